@@ -27,6 +27,7 @@ public sealed class Browser : IAsyncDisposable
     private string _devTools = "";
     private Task _reading = Task.CompletedTask;
     private int _lastCall;
+    private bool _hasLeftEmptyPage;
 
     /// <summary>Why there is no browser here, or null.</summary>
     public static string? Missing { get; } = Needs.Tool(File.Exists(Program), "Chromium is not installed: apt-get install chromium");
@@ -67,7 +68,11 @@ public sealed class Browser : IAsyncDisposable
     }
 
     /// <summary>Goes to another page; what that loads may still be on its way.</summary>
-    public Task GoAsync(Uri address) => CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
+    public Task GoAsync(Uri address)
+    {
+        _hasLeftEmptyPage = address.Scheme != "about";
+        return CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
+    }
 
     /// <summary>Sets the window's size in pixels, and whether its user prefers dark pages.</summary>
     public async Task ResizeAsync(int width, int height, bool isDark = false)
@@ -104,7 +109,9 @@ public sealed class Browser : IAsyncDisposable
     {
         for (var begin = Stopwatch.GetTimestamp(); ; await Task.Delay(50))
         {
-            if (await EvaluateAsync($"document.readyState === 'complete' && Boolean({condition})") is JsonValue value && value.GetValue<bool>())
+            // The empty page with which a tab begins is complete, too.
+            var isThere = "document.readyState === 'complete'" + (_hasLeftEmptyPage ? " && location.protocol !== 'about:'" : "");
+            if (await EvaluateAsync($"{isThere} && Boolean({condition})") is JsonValue value && value.GetValue<bool>())
                 return;
             Assert.True(
                 Stopwatch.GetElapsedTime(begin) < _limit,
