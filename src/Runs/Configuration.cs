@@ -5,6 +5,15 @@ public static class Configuration
 {
     private const int Indent = 2;
 
+    /// <summary>Whether there is no server, so that what one client sends is what another one receives.</summary>
+    /// <param name="text">The file as resolved.</param>
+    internal static bool IsDecentralised(string text)
+    {
+        var keys = Of(text).ToArray();
+        return keys.Any(key => key.Name == "network.all_reduce")
+            || (keys.Any(key => key.Name == "topology.kind") && !keys.Contains(("participation.kind", "walk")));
+    }
+
     /// <summary>Each key of the file with the sections around it, such as <c>data.partition.kind</c>.</summary>
     /// <param name="text">The file as resolved: one key per line, sections indented by two.</param>
     public static IEnumerable<(string Name, string Value)> Of(string text)

@@ -103,4 +103,11 @@ public sealed record ResolvedInput(string Name, string Path)
 {
     /// <summary>Its content: of a folder, a zip archive, which is gone when it is closed.</summary>
     public FileStream Open() => Directory.Exists(Path) ? InputFolder.Pack(Path) : File.OpenRead(Path);
+
+    /// <summary>SHA-256 of its content, lower-case hexadecimal.</summary>
+    internal string Hash()
+    {
+        using var content = Open();
+        return Convert.ToHexStringLower(SHA256.HashData(content));
+    }
 }

@@ -87,14 +87,5 @@ internal sealed record ListedRun(
         };
     }
 
-    /// <summary>Whether there is no server.</summary>
-    /// <param name="experiment">The experiment.yaml, as resolved.</param>
-    public static bool IsDecentralised(string experiment)
-    {
-        var keys = Configuration.Of(experiment).ToArray();
-        return keys.Any(key => key.Name == "network.all_reduce")
-            || (keys.Any(key => key.Name == "topology.kind") && !keys.Contains(("participation.kind", "walk")));
-    }
-
     private static double? Last(double?[] values) => Array.FindLast(values, value => value is not null);
 }

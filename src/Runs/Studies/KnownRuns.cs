@@ -3,7 +3,7 @@ namespace Starling.Reports.Studies;
 /// <summary>The runs that a folder has already, by what they ran.</summary>
 internal sealed class KnownRuns
 {
-    private readonly Dictionary<(string Experiment, string? Program, KernelSignature Kernels), RunFolder> _runs = [];
+    private readonly Dictionary<string, Manifest> _runs = [];
 
     /// <summary>Looks through a folder of run directories, DIRECTORY/NAME/ID; it may be missing.</summary>
     public KnownRuns(string directory)
@@ -19,25 +19,26 @@ internal sealed class KnownRuns
         }
     }
 
-    /// <summary>Number of different runs.</summary>
+    /// <summary>Number of run directories.</summary>
     public int Count => _runs.Count;
 
-    /// <summary>Adds a run directory. Of the same run twice, the complete one counts.</summary>
-    public void Add(string path)
-    {
-        var folder = new RunFolder(path);
-        var manifest = Manifest.Read(folder.Manifest);
-        var key = (manifest.Hashes.Experiment, manifest.Program?.Sha256, manifest.KernelSignature);
-        if (!_runs.ContainsKey(key) || manifest.Hashes.Final is not null)
-            _runs[key] = folder;
-    }
+    /// <summary>Adds a run directory, or reads it anew.</summary>
+    public void Add(string path) => _runs[Path.GetFullPath(path)] = Manifest.Read(new RunFolder(path).Manifest);
 
-    /// <summary>The run of an experiment, complete or not; null where there is none.</summary>
-    public RunFolder? Find(RunSetup setup) =>
-        _runs.GetValueOrDefault((setup.File.Hash, setup.Experiment.Catalogue.Program?.Sha256, setup.Kernels));
+    /// <summary>The run of an experiment, a complete one before others; null where there is none.</summary>
+    public RunFolder? Find(RunSetup setup) => Find(setup, manifest => manifest.KernelSignature == setup.Kernels);
 
     /// <summary>The complete run of an experiment, whatever kernels computed it; null where there is none.</summary>
-    public RunFolder? FindComplete(RunSetup setup) =>
-        _runs.FirstOrDefault(run => run.Key.Experiment == setup.File.Hash && run.Key.Program == setup.Experiment.Catalogue.Program?.Sha256
-            && Manifest.Read(run.Value.Manifest).Hashes.Final is not null).Value;
+    public RunFolder? FindComplete(RunSetup setup) => Find(setup, manifest => manifest.Hashes.Final is not null);
+
+    // The hash of an experiment has the names of its files alone: links or first parameters may have changed under them.
+    private RunFolder? Find(RunSetup setup, Func<Manifest, bool> fits) => _runs
+        .Where(run => run.Value.Hashes.Experiment == setup.File.Hash
+            && run.Value.Program?.Sha256 == setup.Experiment.Catalogue.Program?.Sha256 && fits(run.Value))
+        .OrderBy(run => run.Value.Hashes.Final is null).ThenByDescending(run => run.Key, StringComparer.Ordinal)
+        .Select(run => new RunFolder(run.Key))
+        .FirstOrDefault(folder => setup.File.Inputs.All(input => IsIn(folder, input)));
+
+    private static bool IsIn(RunFolder folder, ResolvedInput input) =>
+        input with { Path = Path.Combine(folder.Inputs, input.Name) } is var copy && File.Exists(copy.Path) && copy.Hash() == input.Hash();
 }

@@ -201,7 +201,9 @@ internal static class StudyRules
 
     // But for its name, and what changes no bit of it.
     private static IEnumerable<string> Repeated(IReadOnlyList<PlannedArm> arms) =>
-        from same in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => TextOf(arm.Experiment))
+        from alike in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => TextOf(arm.Experiment))
+        where alike.Count() > 1
+        from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
         where same.Count() > 1
         select $"{string.Join(", ", same.Select(arm => arm.File))}: these are the same experiment; leave "
             + $"{(same.Count() == 2 ? "one" : "all but one")} out.";

@@ -15,12 +15,13 @@ internal sealed class StudyRun
     private readonly Dictionary<string, double?[]> _values;
     private readonly Dictionary<Budget, double?[]> _spent;
 
-    private StudyRun(string folder, Manifest manifest, IReadOnlyDictionary<string, string> keys, Dictionary<string, double?[]> values)
+    private StudyRun(string folder, Manifest manifest, string experiment, Dictionary<string, double?[]> values)
     {
-        (Folder, Manifest, Keys, _values) = (folder, manifest, keys, values);
+        (Folder, Manifest, _values) = (folder, manifest, values);
+        Keys = Configuration.Of(experiment).DistinctBy(key => key.Name).ToDictionary();
 
         // What a node sends is what its neighbour receives, and counts once.
-        var down = keys.ContainsKey("topology.kind") ? new double?[Rounds] : values["bytes_down"];
+        var down = Configuration.IsDecentralised(experiment) ? new double?[Rounds] : values["bytes_down"];
         _spent = new()
         {
             [Budget.Rounds] = values["round"],
@@ -76,7 +77,7 @@ internal sealed class StudyRun
     }
 
     private static StudyRun Of(string folder, Manifest manifest, string experiment, double?[][] numbers) => new(
-        folder, manifest, Configuration.Of(experiment).DistinctBy(key => key.Name).ToDictionary(), _columns.Zip(numbers).ToDictionary());
+        folder, manifest, experiment, _columns.Zip(numbers).ToDictionary());
 
     /// <summary>Whether something was evaluated.</summary>
     public bool Has(Measure measure) => _values[measure.Column].Any(value => value is not null);

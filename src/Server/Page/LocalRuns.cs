@@ -122,7 +122,8 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
             return RunCurves.None;
         var content = (folder.Path, Stamp.Of(folder));
         return _curves.Get(content) ?? _curves.Keep(content, RunCurves.Read(
-            Checked(folder.Metrics, MaxMetrics), ListedRun.IsDecentralised(File.ReadAllText(Checked(folder.Experiment, MaxText)))));
+            Checked(folder.Metrics, MaxMetrics),
+            Reports.Configuration.IsDecentralised(File.ReadAllText(Checked(folder.Experiment, MaxText)))));
     }
 
     private static string Checked(string path, long limit) => !IsPlain(path)

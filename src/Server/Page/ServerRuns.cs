@@ -62,7 +62,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         if (next.Count == 0)
             return known;
         return _curves.Keep(id, known.With(RunCurves.Of(
-            [.. next.Select(commit => commit.Record)], ListedRun.IsDecentralised(TextOf(info.Submission)))));
+            [.. next.Select(commit => commit.Record)], Reports.Configuration.IsDecentralised(TextOf(info.Submission)))));
     }
 
     public async Task<PageDetails> Details(string id)

@@ -39,6 +39,31 @@ public sealed class StudyCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task RunsAreNotTakenUp_WhereAFileThatTheyReadHasChanged()
+    {
+        var (a, b) = (Arm("a", 1000), Arm("b", 2000));
+        Assert.Equal(2, await RunsAsync());
+        Assert.Equal(2, await RunsAsync());
+        Arm("b", 3000);
+        Assert.Equal(3, await RunsAsync());
+
+        // The two differ in the content of their times.csv alone.
+        string Arm(string name, int nanoseconds)
+        {
+            Directory.CreateDirectory(_folder[name]);
+            _folder.Write($"{name}/times.csv", "client,ns_per_sample\n" + string.Concat(Enumerable.Range(0, 6).Select(i => $"{i},{nanoseconds}\n")));
+            return _folder.Write($"{name}/{name}.yaml", Experiment + "\nalgorithm: { name: fedavg }\ndevices: { kind: trace, path: times.csv }\n");
+        }
+
+        async Task<int> RunsAsync()
+        {
+            var (code, _, error) = await Captured.RunAsync("run", a, b, "--seeds", "1", "--out", _folder["study"]);
+            Assert.True(code == ExitCode.Done, error);
+            return Directory.GetFiles(_folder["study"], "manifest.json", SearchOption.AllDirectories).Length;
+        }
+    }
+
+    [Fact]
     public async Task AStudy_CanBeSeenInAnotherWay_AndRepeatedFromItsPackage()
     {
         await Captured.RunAsync("run", File("fedavg"), File("scaffold"), "--seeds", "2", "--out", _folder["study"], "--quiet");
