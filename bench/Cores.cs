@@ -29,6 +29,27 @@ internal static class Cores
         return Programs.Find("taskset") is { } taskset ? [taskset, "-c", $"{cores[(run - 1) % cores.Count]}"] : [];
     }
 
+    /// <summary>Does something with this process, and those that it starts meanwhile, on one core; on all where <c>taskset</c> is missing.</summary>
+    public static T OnOne<T>(Func<T> work)
+    {
+        var cores = Allowed();
+        Allow(cores.Take(1));
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            Allow(cores);
+        }
+
+        static void Allow(IEnumerable<int> cores)
+        {
+            if (Programs.Find("taskset") is { } taskset)
+                Programs.RunAsync([taskset, "-apc", string.Join(',', cores), $"{Environment.ProcessId}"], CancellationToken.None).Wait();
+        }
+    }
+
     /// <summary>
     /// Work per second of two threads over that of one, for the matrix products of w1 in each thread's own cache: below 2 where two cores
     /// share their arithmetic or their clock.

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 
 namespace Starling.Bench;
 
@@ -24,43 +23,70 @@ internal static class PythonBenchmark
         ("the same as a training loop, with `f.model`", "Loop"),
     ];
 
-    /// <summary>Times rounds of one client on one thread, and describes the result.</summary>
+    /// <summary>Times rounds of one client on one core, then of two on two, and describes the result.</summary>
     /// <exception cref="StarlingException">There is no Python with PyTorch.</exception>
-    public static async Task<string> RunAsync(int runs, CancellationToken cancellation)
+    public static Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
-        using var program = new PythonProgram(_file);
-        var catalogue = program.AddTo(Catalogue.BuiltIn);
-        List<string[]> columns = [["bare loop of PyTorch", .. _ways.Select(way => way.What)]];
+        List<string[]> columns = [["bare loop of PyTorch", .. _ways.Select(way => way.What), "gain of two workers with `f.model` over one"]];
         foreach (var (_, hidden) in _models)
-            columns.AddRange(await ColumnsAsync(catalogue, hidden, runs, cancellation));
+        {
+            var times = Cores.OnOne(() => Alone(hidden, runs, cancellation));
+            var two = SideBySide(hidden, runs, cancellation);
+            var ways = Enumerable.Range(0, times[0].Length).ToArray();
+            columns.Add([
+                .. ways.Select(way => $"{Median(times, time => 1000 * time[way]):0.000} ms"), Cells.Ratio(Median(two, time => 2 * time[2] / time[3]))]);
+            columns.Add([
+                "", .. ways[1..].Select(way => Cells.Ratio(Median(times, time => time[way] / time[0]))),
+                Cells.Ratio(Median(two, time => time[2] / time[3] / (time[0] / time[1])))]);
+        }
+
         string[] heading = ["", .. _models.SelectMany(model => (string[])[model.Parameters, "to the bare loop's"])];
-        return $"""
+        return Task.FromResult($"""
             ## Modules in Python
 
-            A local step on a batch of {Batch}, one thread, the mean of a client's {Steps} in a round, in turn with a bare loop of PyTorch whose batch is
-            there already; medians over {runs} rounds of each.
+            A local step on a batch of {Batch}, the mean of a client's {Steps} in a round, in turn with a bare loop of PyTorch whose batch is there
+            already; medians over {runs} rounds of each. Engine and Python share one core, but for the last row.
 
             {Cells.Table(heading, Enumerable.Range(0, columns[0].Length).Select(row => columns.ConvertAll(column => column[row])))}
-            """;
+            """);
     }
 
-    // Seconds of each way, the bare loop first, and how they compare with it.
-    private static async Task<string[][]> ColumnsAsync(Catalogue catalogue, string[] hidden, int runs, CancellationToken cancellation)
+    // The bare loop, then each way.
+    private static double[][] Alone(string[] hidden, int runs, CancellationToken cancellation)
     {
-        var clients = _ways.Select(way => ClientOf(catalogue, way.Algorithm, hidden, cancellation)).ToArray();
-        List<double[]> times = [];
-        for (var run = 0; run <= runs; run++)
-            times.Add([await BareAsync(hidden, cancellation), .. clients.Select(Seconds)]);
-
-        // The first round starts processes.
-        times.RemoveAt(0);
-        var ways = Enumerable.Range(0, times[0].Length).ToArray();
-        return
-        [
-            Array.ConvertAll(ways, way => Cells.Seconds(Score.Median(times.Select(time => time[way])))),
-            Array.ConvertAll(ways, way => way == 0 ? "" : Cells.Ratio(Score.Median(times.Select(time => time[way] / time[0])))),
-        ];
+        using var program = new PythonProgram(_file);
+        using var bare = new BareLoop(hidden);
+        var catalogue = program.AddTo(Catalogue.BuiltIn);
+        return InTurn(runs, [bare.Round, .. _ways.Select(way => ClientOf(catalogue, way.Algorithm, hidden, cancellation))]);
     }
+
+    // One bare loop, two, one worker, two.
+    private static double[][] SideBySide(string[] hidden, int runs, CancellationToken cancellation)
+    {
+        using var program = new PythonProgram(_file);
+        using BareLoop first = new(hidden), second = new(hidden);
+        var catalogue = program.AddTo(Catalogue.BuiltIn);
+        Action[] clients = [.. Enumerable.Range(0, 2).Select(_ => ClientOf(catalogue, "Loop", hidden, cancellation))];
+        return InTurn(runs, [first.Round, () => Both(first.Round, second.Round), clients[0], () => Both(clients[0], clients[1])]);
+
+        static void Both(Action one, Action other)
+        {
+            var beside = Task.Factory.StartNew(other, TaskCreationOptions.LongRunning);
+            one();
+            beside.GetAwaiter().GetResult();
+        }
+    }
+
+    // Seconds of a step, shape (runs, rounds), in alternating order. A first turn starts processes.
+    private static double[][] InTurn(int runs, Action[] rounds)
+    {
+        Array.ForEach(rounds, round => round());
+        return [.. Enumerable.Range(0, runs).Select(run => run % 2 == 0
+            ? Array.ConvertAll(rounds, Seconds)
+            : [.. Enumerable.Reverse(rounds).Select(Seconds).Reverse()])];
+    }
+
+    private static double Median(double[][] times, Func<double[], double> of) => Score.Median(times.Select(of));
 
     private static Action ClientOf(Catalogue catalogue, string algorithm, string[] hidden, CancellationToken cancellation)
     {
@@ -84,12 +110,28 @@ internal static class PythonBenchmark
         return Stopwatch.GetElapsedTime(start).TotalSeconds / Steps;
     }
 
-    private static async Task<double> BareAsync(string[] hidden, CancellationToken cancellation)
+    // It keeps its memory as workers do, without which a large model takes several times as long.
+    private sealed class BareLoop(string[] hidden) : IDisposable
     {
-        var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named : "python3";
-        var ended = await Programs.RunAsync([python, _file, .. hidden], cancellation);
-        return ended.ExitCode == 0
-            ? double.Parse(ended.Output, CultureInfo.InvariantCulture)
-            : throw new StarlingException($"{_file} failed: {ended.Error}");
+        private readonly Process _process = Process.Start(new ProcessStartInfo(
+            Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named : "python3", ["-B", _file, .. hidden])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            Environment = { ["MALLOC_MMAP_MAX_"] = "0", ["MALLOC_TRIM_THRESHOLD_"] = $"{long.MaxValue}", ["OPENBLAS_NUM_THREADS"] = "1" },
+        })!;
+
+        public void Round()
+        {
+            _process.StandardInput.WriteLine($"{Steps} {Batch}");
+            _ = _process.StandardOutput.ReadLine() ?? throw new StarlingException($"{_file} failed; see above.");
+        }
+
+        public void Dispose()
+        {
+            _process.StandardInput.Dispose();
+            _process.WaitForExit();
+            _process.Dispose();
+        }
     }
 }

@@ -1,9 +1,8 @@
-"""A model and algorithms in Python, and the bare loop beside them: python3 steps.py WIDTH... prints the seconds of a local step."""
+"""A model and algorithms in Python, and the bare loop beside them: python3 steps.py WIDTH... answers each line "STEPS BATCH" when done."""
 
 import sys
-import time
 from pathlib import Path
-from typing import Tuple
+from typing import Dict, Tuple
 
 import torch
 from torch import nn
@@ -11,8 +10,6 @@ from torch.nn import functional as F
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "python"))
 import starling  # noqa: E402
-
-BATCH, STEPS = 16, 200
 
 
 class Mlp(nn.Sequential):
@@ -31,7 +28,7 @@ class Vectors(starling.Algorithm):
 class Loop(starling.Algorithm):
     """FedAvg as a training loop."""
 
-    def client(self, f, x):
+    def client(self, f: starling.Local, x: torch.Tensor) -> Dict[str, torch.Tensor]:
         model = f.model(x)
         sgd = torch.optim.SGD(model.parameters(), lr=f.rate)
         for inputs, labels, _ in f.batches():
@@ -41,18 +38,18 @@ class Loop(starling.Algorithm):
         return dict(dx=f.vector() - x)
 
 
-def main():
+def main() -> None:
     torch.set_num_threads(1)
     model = Mlp(64, 10, tuple(map(int, sys.argv[1:])))
     sgd = torch.optim.SGD(model.parameters(), lr=0.01)
-    inputs, labels = torch.rand(BATCH, 1, 8, 8), torch.arange(BATCH) % 10
-    for steps in 10, STEPS:     # the first ones take memory
-        start = time.perf_counter()
+    for line in sys.stdin:
+        steps, batch = map(int, line.split())
+        inputs, labels = torch.rand(batch, 1, 8, 8), torch.arange(batch) % 10
         for _ in range(steps):
             sgd.zero_grad()
             F.cross_entropy(model(inputs), labels).backward()
             sgd.step()
-    print((time.perf_counter() - start) / STEPS)
+        print(flush=True)
 
 
 if __name__ == "__main__":

@@ -30,7 +30,9 @@ class Network:
         self.dim = sum(p.numel() for p in self._parameters)
         self._is_random = any("dropout" in type(part).__name__.lower() for part in module.modules())
         self._parts: List[Tensor] = []
+        before = torch.get_rng_state()
         self._check(outputs)
+        self._is_random |= not torch.equal(before, torch.get_rng_state())       # F.dropout, attention, noise
         self.start = torch.cat([p.detach().reshape(-1) for p in self._parameters])
 
     @property
@@ -49,8 +51,7 @@ class Network:
     def gradient(self, inputs: Tensor, labels: Tensor, scale: float) -> float:
         """grad ← the gradient of the scaled sum of losses, which is returned."""
         self.module.train()
-        if self._is_random:     # a pure function of parameters and samples, dropout too
-            torch.manual_seed(zlib.crc32(self.flat.numpy().tobytes() + inputs.numpy().tobytes()))
+        self._seed(inputs)
         for p, part in zip(self._parameters, self._parts):
             p.grad = part
         self.grad.zero_()
@@ -61,10 +62,16 @@ class Network:
     def evaluate(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
         """Outputs, shape (rows, outputs), and the losses of a loss of its own, shape (rows) or (0)."""
         self.module.eval()
+        self._seed(inputs)
         with torch.no_grad():
             z = self.module(inputs)
             own = [self.loss(z[i:i + 1], labels[i:i + 1]) for i in range(len(z))] if self.has_own_loss else []
         return z.reshape(-1), torch.stack(own).reshape(-1) if own else torch.empty(0)
+
+    # What a module draws is a pure function of parameters and samples, too.
+    def _seed(self, inputs: Tensor) -> None:
+        if self._is_random:
+            torch.manual_seed(zlib.crc32(self.flat.numpy().tobytes() + inputs.numpy().tobytes()))
 
     # Aggregation sees the trained parameters alone, so that whatever else a step changed would be wrong at once.
     def _check(self, outputs: int) -> None:

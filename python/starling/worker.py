@@ -21,6 +21,8 @@ from .algorithm import Algorithm, Batch, Local, Round
 from .network import Network
 from .program import Program, vectors
 
+GATHERED = 1 << 16      # numbers
+
 
 class Client(Local):
     """f on this side: with the user's module here, or with the engine's model over there."""
@@ -30,16 +32,20 @@ class Client(Local):
         self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
 
     def batches(self) -> Iterator[Batch]:
-        samples = self._worker.client_samples(self._rows, sum(self._sizes)) if self._rows else None
-        at = 0
-        for number, size in enumerate(self._sizes):
+        for number, (inputs, labels) in enumerate(self._gathered() if self._rows else [(None, None)] * len(self._sizes)):
             self.steps += 1
-            if samples is None:
-                yield Batch(None, None, number)
-            else:
-                inputs, labels, order = samples
-                yield Batch(inputs[order[at:at + size]], labels[order[at:at + size]], number)
-            at += size
+            yield Batch(inputs, labels, number)
+
+    # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers.
+    def _gathered(self) -> Iterator[Tuple[Optional[Tensor], Optional[Tensor]]]:
+        inputs, labels, order = self._worker.client_samples(self._rows, sum(self._sizes))
+        at, together = 0, max(1, GATHERED // (inputs[0].numel() * max(self._sizes)))
+        for first in range(0, len(self._sizes), together):
+            sizes = self._sizes[first:first + together]
+            rows = order[at:at + sum(sizes)]
+            # Parts that autograd keeps apart, so that a step may change its own.
+            yield from zip(*(whole.index_select(0, rows).unsafe_split_with_sizes(sizes) for whole in (inputs, labels)))
+            at += len(rows)
 
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
         if batch.inputs is None or batch.labels is None:

@@ -63,6 +63,14 @@ def test_threads_and_repetition_change_no_bit(folder, starling):
     assert "identical" in starling("verify", "net.py", one.path)[1]
 
 
+def test_chance_without_a_module_of_dropout_repeats_too(folder):
+    noise = "class Noise(nn.Module):\n    def forward(self, x): return nn.functional.dropout(x, 0.2)\n"
+    net = write(folder, NET.replace("nn.Dropout(0.1)", "Noise()") + noise)
+    one, two = (package.run("digits.yaml", parallelism=n, model={"kind": net.Net}) for n in (1, 2))
+    assert one.hash == two.hash
+    assert list(one["test_loss"]) == list(two["test_loss"])
+
+
 def test_a_killed_run_is_taken_up(folder, starling):
     net = write(folder, NET)
     whole = package.run("digits.yaml", rounds=20, model={"kind": net.Net})

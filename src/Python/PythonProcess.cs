@@ -38,6 +38,8 @@ internal sealed class PythonProcess : IDisposable
                 // Large temporaries stay in the heap: else the system clears their pages anew in every step.
                 ["MALLOC_MMAP_MAX_"] = "0",
                 ["MALLOC_TRIM_THRESHOLD_"] = $"{long.MaxValue}",
+                // torch.set_num_threads does not reach a BLAS with threads of its own.
+                ["OPENBLAS_NUM_THREADS"] = "1",
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
             },
         };

@@ -25,7 +25,8 @@ def main(labels_path: str, starling: str) -> None:
         sets = ["--set", "rounds=1", "--set", "local.learning_rate=1e-30", "--set", "model.init=kaiming_uniform"]
         subprocess.run([starling, "run", "allreduce.yaml", "--seeds", "5", "--out", folder, *sets], check=True)
         models = [np.load(path) for path in sorted(glob.glob(f"{folder}/*/*/model.npz"))]
-        np.savez("start.npz", **{name: np.mean([model[name] for model in models], axis=0, dtype=np.float64).astype(np.float32) for name in models[0].files if name != "nodes"})
+        means = {name: np.mean([model[name] for model in models], axis=0, dtype=np.float64) for name in models[0].files if name != "nodes"}
+        np.savez("start.npz", **{name: mean.astype(np.float32) for name, mean in means.items()})
 
 
 if __name__ == "__main__":
