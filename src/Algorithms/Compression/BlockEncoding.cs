@@ -5,6 +5,12 @@ namespace Starling.Algorithms.Compression;
 /// <param name="length">Number of its elements.</param>
 internal sealed class BlockEncoding(int offset, int length) : IEncoding
 {
+    /// <summary>First element of the part.</summary>
+    public int Offset => offset;
+
+    /// <summary>Number of its elements.</summary>
+    public int Length => length;
+
     public int Size(int dim) => checked(4 * length);
 
     public void Write(ReadOnlySpan<float> value, Span<byte> into) => MemoryMarshal.AsBytes(value.Slice(offset, length)).CopyTo(into);

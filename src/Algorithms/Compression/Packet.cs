@@ -30,6 +30,9 @@ public sealed class Packet
     /// <summary>Length on the wire in bytes.</summary>
     public int Size => _value is null ? _length : _encoding!.Size(_value.Length);
 
+    /// <summary>How a packet that is to be sent is written.</summary>
+    internal IEncoding Encoding => _encoding!;
+
     /// <summary>Whether the vector is sent uncompressed.</summary>
     internal bool IsDense => _value is not null && _encoding is DenseEncoding;
 

@@ -11,7 +11,8 @@ namespace Starling.Algorithms.Federated;
 /// <param name="delay">τ: last local steps of a round that its update does not see.</param>
 /// <param name="alpha">α: how much of its own fragment a client keeps.</param>
 /// <param name="weighting">How p_i is formed.</param>
-internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, double alpha, Weighting weighting)
+/// <param name="up">How updates travel.</param>
+internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, double alpha, Weighting weighting, Link up)
     : IFederatedAlgorithm<DiLoCo.Server, DiLoCo.Client, ModelMessage, DeltaMessage, WeightedSum>
 {
     public static AlgorithmEntry Entry { get; } = new(
@@ -41,6 +42,7 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
             "Without `fragments`, `delay` and `alpha` it is `fedopt` with `optimizer: { kind: nesterov }`, to the bit.",
             "Clients keep the state of `local.optimizer` between rounds, unless `keep_state: false` is given.",
             "Parts are of equal length, where the paper cuts between layers. With P of them, `local.steps` is the paper's H/P.",
+            "`compression.up` applies to each part by itself: `k` and `fraction` count its numbers.",
             "With `delay` and `alpha: 0`, what the last steps did to the exchanged part is lost.",
         ],
     };
@@ -72,13 +74,13 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         sent.Add(-1, x);                                                        // Δ_i = (y_i − x)[f], after step K − τ
         return fragments == 1
             ? (new(alpha > 0 ? y : null, null), new(ctx.Pack(sent)))
-            : (new(y, x), new(FragmentOf(ctx.Round, x).Pack(sent)));
+            : (new(y, x), new(ctx.Pack(FragmentOf(ctx.Round, x).Part(sent))));
     }
 
     public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx)
     {
-        var (delta, x0) = (upload.Message.Delta, ctx.Problem.X0);
-        return weighting.Part(upload, (fragments == 1 ? delta : delta.Open(FragmentOf(upload.SentRound, x0), x0)).Value);
+        var (delta, sender) = (upload.Message.Delta, ctx.Key.AtRound(upload.SentRound).ForClient(upload.Client));
+        return weighting.Part(upload, (fragments == 1 ? delta : Uplink.Open(up, delta, ctx.Problem.X0, sender)).Value);
     }
 
     public Server Finish(Server server, WeightedSum sum, RoundContext ctx)
@@ -105,12 +107,7 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
     }
 
     // That of round t, 1-based; round 0 merged nothing, and every fragment of y is that of x.
-    private BlockEncoding FragmentOf(int round, Vector x)
-    {
-        var f = (round - 1 + fragments) % fragments;
-        var start = (int)((long)f * x.Length / fragments);
-        return new(start, (int)((f + 1L) * x.Length / fragments) - start);
-    }
+    private BlockEncoding FragmentOf(int round, Vector x) => Fragments.Of(round, fragments, x.Length);
 
     private static FederatedRuntime Create(OptionValues o, RuntimeSettings settings)
     {
@@ -122,16 +119,18 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         if (delay >= settings.Local.Steps)
         {
             throw new InputException(
-                $"algorithm.delay: it is {delay}, and a round has {settings.Local.Steps} steps; use at most {settings.Local.Steps - 1}.");
+                $"algorithm.delay is {delay}, and a round has {settings.Local.Steps} steps; at most {settings.Local.Steps - 1}.");
         }
 
-        if (fragments > 1 && (settings.Up.Compressor ?? settings.Down.Compressor) is not null)
-            throw new InputException("compression: fragments of the model are sent as they are; use fragments: 1, or remove it.");
+        if (fragments > 1 && settings.Down.Compressor is not null)
+            throw new InputException("compression.down: merged fragments are sent as they are; use fragments: 1, or remove it.");
         if (fragments > 1 && settings.Attack is not null)
             throw new InputException("attack: attackers send whole updates, and fragments only parts of them; use fragments: 1.");
         var (eta, mu, alpha, weighting) =
             (o.Number("server_learning_rate"), o.Number("momentum"), o.Number("alpha"), o.Choice<Weighting>("weighting"));
-        return FederatedRuntime.Of(new DiLoCo(eta, mu, fragments, delay, alpha, weighting), settings, opensOwnPackets: fragments > 1);
+        var up = fragments == 1 ? settings.Up : Fragments.Over(settings.Up, fragments, settings.Problem.Layout);
+        return FederatedRuntime.Of(
+            new DiLoCo(eta, mu, fragments, delay, alpha, weighting, up), settings with { Up = up }, opensOwnPackets: fragments > 1);
     }
 
     /// <summary>Server state: model x and momentum m, each of shape (d).</summary>

@@ -61,6 +61,9 @@ public sealed record Link(ICompressor? Compressor, bool ErrorFeedback)
 {
     /// <summary>Dense vectors.</summary>
     public static Link Dense { get; } = new(null, false);
+
+    /// <summary>Makes C for vectors of another layout; null: <see cref="Compressor"/> serves all.</summary>
+    internal Func<ParameterLayout, ICompressor?>? For { get; init; }
 }
 
 /// <summary>Something that is stored or sent as a whole. A type of its own is compiled ahead, which tuples of others are not.</summary>

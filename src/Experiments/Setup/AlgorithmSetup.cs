@@ -8,7 +8,10 @@ internal static class AlgorithmSetup
     {
         // Algorithms that compress in their own way have their own feedback, too.
         var (layout, links) = (problem.Layout, EntryOf(experiment).Compression == CompressionUse.Optional);
-        Link LinkOf(CompressorSection section) => new(CompressorOf(experiment, section, layout), links && section.ErrorFeedback);
+        Link LinkOf(CompressorSection section) => new(CompressorOf(experiment, section, layout), links && section.ErrorFeedback)
+        {
+            For = part => CompressorOf(experiment, section, part),
+        };
         var (up, down) = (LinkOf(experiment.Compression.Up), LinkOf(experiment.Compression.Down));
         var options = experiment.Algorithm.Options.Select(option => (option.Name, ValueOf(option, layout.Dim)));
         return EntryOf(experiment).Create(new(options), new(problem, experiment.Seed, local, up, down)
