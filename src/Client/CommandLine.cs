@@ -49,6 +49,7 @@ internal static partial class CommandLine
             VerifyCommand.Create(terminal, catalogue),
             PlanCommand.Create(terminal, catalogue),
             new TimeCommand(terminal, catalogue).Create(),
+            new AdviseCommand(terminal, catalogue).Create(),
             new CompareCommand(terminal, catalogue).Create(),
             new ReportCommand(terminal, catalogue).Create(),
             new PageCommand(terminal).Create(),

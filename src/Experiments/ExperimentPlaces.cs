@@ -28,6 +28,6 @@ public static partial class ExperimentPlaces
         return place;
     }
 
-    [GeneratedRegex("^([a-z0-9_]+(?:\\.[a-z0-9_]+)*): ")]
+    [GeneratedRegex("^([a-z0-9_]+(?:\\.[a-z0-9_]+)*)(?:: | is | have )")]
     private static partial Regex LeadingKey();
 }

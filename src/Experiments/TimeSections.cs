@@ -17,6 +17,9 @@ public sealed record NetworkSection(string Kind, double Jitter, ServerSection Se
     /// <summary>How clients add up their updates without a server, <c>ring</c> for example; null: there is a server.</summary>
     public string? AllReduce { get; init; }
 
+    /// <summary>The client that adds up where <see cref="AllReduce"/> is <c>star</c>, 0-based. The default is 0.</summary>
+    public int Root { get; init; }
+
     /// <summary>Places of the clients, whose lines messages between them share; null: all are in one place.</summary>
     public ValueList<OptionValues>? Sites { get; init; }
 }

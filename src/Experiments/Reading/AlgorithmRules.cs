@@ -37,13 +37,13 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
         {
             Fault(
                 $"algorithm.{needing.Name}",
-                $"a client that misses a round would keep an old part of the model; use {needing.Name}: {needing.Default}");
+                $"a client that misses a round would keep an old fragment; use {needing.Name}: {needing.Default}");
         }
 
         if (algorithm.LateStepsOption is { } late && file.Get<long>($"algorithm.{late}") > 0
             && file.HasValue("devices") && !file.HasValue("network.all_reduce"))
         {
-            Fault($"algorithm.{late}", "it needs network.all_reduce, to know when the answer comes");
+            faults.Add(file.PlaceOf($"algorithm.{late}"), "", $"algorithm.{late} needs network.all_reduce, to know when the answer comes");
         }
     }
 

@@ -107,6 +107,11 @@ internal sealed class TimeRules(SectionValues file, AlgorithmEntry algorithm, Fa
             Fault("network.sites", "messages to a server share its own link; remove it, or add all_reduce");
         if (file.HasValue("network.sites") && file.Get<string>("network.kind") == "edges")
             Fault("network.sites", "edges has the links between places; remove it, or use another kind");
+        var isStar = file.Get<string>("network.all_reduce") == "star";
+        if (isStar && file.HasValue("network.sites"))
+            Fault("network.sites", "messages of a star share the link of its root; remove it, or use another pattern");
+        if (!isStar && file.Get<long>("network.root") > 0)
+            Fault("network.root", "it is the client that adds up in a star; remove it, or use all_reduce: star");
         if (file.Get<string>("network.all_reduce") is { } pattern)
             CheckAllReduce(pattern);
         else if (HasServer && file.Get<string>("network.kind") == "edges")
@@ -133,15 +138,13 @@ internal sealed class TimeRules(SectionValues file, AlgorithmEntry algorithm, Fa
         if (Schedule != Rounds || file.Get<string>("participation.kind") is not (null or "full")
             || SharedQuestions.Incomplete.Any(file.IsSet))
         {
-            Fault(Key, "it needs every client in every round; leave schedule away, or use a server");
+            faults.Add(file.PlaceOf(Key), "", $"{Key} needs every client in every round; leave schedule away, or use a server");
         }
 
-        foreach (var key in (string[])["network.server.up", "network.server.down", "aggregation"])
-        {
-            if (file.HasValue(key))
-                Fault(key, "with all_reduce there is no server; remove it");
-        }
-
+        if (file.HasValue("network.server.up") || file.HasValue("network.server.down"))
+            Fault("network.server", "with all_reduce there is none; remove it");
+        if (file.HasValue("aggregation"))
+            Fault("aggregation", "with all_reduce there is no server; remove it");
         if (file.Get<string>("compression.down.kind") is not (null or "none"))
             Fault("compression.down", "with all_reduce there is no server; remove it");
         if (pattern != "ring" && file.Get<string>("compression.up.kind") is not (null or "none"))
@@ -170,7 +173,7 @@ internal sealed class TimeRules(SectionValues file, AlgorithmEntry algorithm, Fa
         if (file.HasValue("schedule.tolerate") && (file.HasValue("schedule.wait_for") || file.HasValue("schedule.deadline")))
             Fault("schedule.tolerate", "it decides alone when a round closes; remove wait_for and deadline");
         if (file.Get<Duration>("schedule.grace").Nanoseconds > 0 && !file.HasValue("schedule.wait_for"))
-            Fault("schedule.grace", "it begins when wait_for updates are there; give wait_for");
+            faults.Add(file.PlaceOf("schedule.grace"), "", "schedule.grace begins when wait_for uploads are there; give wait_for");
         if (Schedule == Rounds)
             return;
         if (algorithm.NeedsRounds)

@@ -16,6 +16,7 @@ internal static class TimeSchema
         {
             Words = AllReduce.Words, IsLater = true, DefaultText = "through the server",
         },
+        Option.Count("root", 0, "The client that adds up in a star.", min: 0) with { IsLater = true },
         Site.Key,
         new("server", OptionKind.Section, "The server's own link; up is from clients to the server.")
         {

@@ -36,6 +36,8 @@ internal static class KeyNotes
                 + "trains; personalised: true measures those of the clients";
         }
 
+        if (AlgorithmSetup.LateSteps(experiment) is > 0 and var late && experiment.Algorithm.Options.NumberOrNull("alpha") == 0)
+            yield return $"algorithm.alpha: with 0, what the last {late} steps of a round do to the exchanged fragment is lost";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability takes every external client to answer in time";
     }

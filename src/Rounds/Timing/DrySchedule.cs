@@ -23,9 +23,10 @@ internal sealed class DrySchedule : IScheduledWork
     // How many clients work with each version.
     private readonly Dictionary<int, int> _users = [];
 
-    public DrySchedule(RunSetup setup, DryRun lengths)
+    /// <param name="schedule">Another schedule for the same clients, at its beginning; null: the experiment's.</param>
+    public DrySchedule(RunSetup setup, DryRun lengths, ISchedule? schedule = null)
     {
-        (_lengths, _schedule) = (lengths, setup.Time!.NewSchedule());
+        (_lengths, _schedule) = (lengths, schedule ?? setup.Time!.NewSchedule());
         (_lastRounds, _counts, _messages) = (new int[setup.Clients], new int[setup.Clients], new Messages[setup.Clients]);
     }
 

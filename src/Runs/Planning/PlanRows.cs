@@ -27,14 +27,12 @@ internal static class PlanRows
             yield return ("returning", $"{Bytes(late.Returning)}, when it has missed a round");
         }
 
-        if (setup.Time?.AllReduce is { } pattern)
-            yield return ("all-reduce", $"{pattern.Word}, {pattern.Steps} steps in a round");
         yield return ("in all", InAll(experiment, plan));
         var states = $"{TerminalNumbers.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
         yield return ("memory", $"{TerminalNumbers.Bytes(memory.Data)} of data, {states}");
         yield return ("disk", Disk(plan.Disk));
         yield return ("kernels", $"{setup.Kernels}");
-        foreach (var row in plan.Time is { } time ? TimeRows.Of(time, setup.IsGossip) : [])
+        foreach (var row in plan.Time is { } time ? TimeRows.Of(time, setup) : [])
             yield return row;
         foreach (var row in setup.Privacy is { } account ? PrivacyRows.Of(setup, account, samples.Smallest) : [])
             yield return row;

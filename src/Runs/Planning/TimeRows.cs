@@ -5,11 +5,13 @@ internal static class TimeRows
 {
     private const int Shown = 5;
 
-    public static IEnumerable<(string Name, string Text)> Of(TimePlan plan, bool isGossip)
+    public static IEnumerable<(string Name, string Text)> Of(TimePlan plan, RunSetup setup)
     {
         if (plan.Seconds is { } seconds)
             yield return ("simulated", $"{TerminalNumbers.Duration(TimeSpan.FromSeconds((double)seconds))} in all{Idle(plan)}");
-        if (isGossip)
+        foreach (var row in setup.Time?.AllReduce is { } pattern ? Exchange(pattern, plan, setup) : [])
+            yield return row;
+        if (setup.Experiment.IsDecentralised)
             yield break;
         yield return ("updates", $"{plan.Updates:N0}, {plan.Late:N0} dispatches late and {plan.Lost:N0} lost");
         if (plan.Staleness.Count > 1)
@@ -22,6 +24,22 @@ internal static class TimeRows
 
         if (plan.Versions > 1)
             yield return ("versions", $"clients work with up to {plan.Versions} versions of the model at a time");
+    }
+
+    private static IEnumerable<(string Name, string Text)> Exchange(AllReduce pattern, TimePlan plan, RunSetup setup)
+    {
+        var clients = setup.Clients;
+        var bytes = pattern.BytesOfAll(DryRun.Of(setup).Rounds[0].First.Up, clients) / clients;
+        var computing = plan.IdleShare is { } idle ? $"; clients compute {Percent(1 - idle)} of the time" : "";
+        yield return (
+            "all-reduce", $"{pattern.Word}, {pattern.Steps} steps and {TerminalNumbers.Bytes(bytes)} per client and round{computing}");
+        var turns = AlgorithmSetup.EntryOf(setup.Experiment).CycleOf?.Invoke(setup.Experiment.Algorithm.Options) ?? 1;
+        var plain = 8L * (setup.Problem.Layout.Dim / turns) * (clients - 1) / clients;
+        if (setup.Experiment.Compression.Up.Kind != "none" && bytes >= plain)
+        {
+            yield return ("note", $"compression.up: it gains nothing with {clients} clients, who pass each other's updates on; without it "
+                + $"each sends {TerminalNumbers.Bytes(plain)}");
+        }
     }
 
     private static string Idle(TimePlan plan) =>

@@ -26,14 +26,17 @@ internal sealed class EdgeTimes
 
     public static Kind<NetworkTimes, NetworkTask> Kind { get; } = new(
         "edges",
-        "As a file says, edge by edge; for decentralised algorithms.",
+        "As a file says, edge by edge; for decentralised algorithms and all_reduce.",
         [
             Option.File(
                 "path", "CSV with from, to, bits_per_second and latency_s, a line for each direction of an edge.", FileFormat.EdgeSpeeds),
         ],
-        (o, task) => NetworkTimes.Of(new EdgeTimes(
-            o.Text("path"), ClientTable.Read(new(("path", o.Text("path")), ("format", "csv")), FileFormat.EdgeSpeeds),
-            task.Clients.Clients)));
+        (o, task) => NetworkTimes.Of(Read(o.Text("path"), task.Clients.Clients)));
+
+    /// <summary>Reads a CSV file of edges between so many nodes.</summary>
+    /// <exception cref="InputException">It is no such table, or has an edge twice, or other nodes.</exception>
+    public static EdgeTimes Read(string path, int nodes) =>
+        new(path, ClientTable.Read(new(("path", path), ("format", "csv")), FileFormat.EdgeSpeeds), nodes);
 
     /// <summary>Requires that there are these edges and no others.</summary>
     public void Check(HashSet<(int From, int To)> edges)

@@ -33,7 +33,7 @@ internal sealed record Site(int Clients, long Up, long Down, long Latency)
         var sum = sites.Sum(site => (long)site.Clients);
         return sum == clients
             ? sites
-            : throw new InputException($"network.sites: they have {sum} clients, and the experiment has {clients}.");
+            : throw new InputException($"network.sites have {sum} clients, data.clients is {clients}; give each client a site.");
     }
 }
 

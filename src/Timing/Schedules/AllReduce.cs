@@ -4,7 +4,7 @@ namespace Starling.Timing.Schedules;
 
 /// <summary>
 /// Whom clients send which parts of their vectors, step by step, until each has the sum of all: in every step a client sends one message
-/// and receives one.
+/// and receives one, but for a star.
 /// </summary>
 /// <param name="Word">Its word in the experiment file.</param>
 /// <param name="Steps">Number of steps.</param>
@@ -15,16 +15,23 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     private const int BytesOfNumber = sizeof(float);
 
     /// <summary>The patterns of key <c>network.all_reduce</c>.</summary>
-    public static IReadOnlyList<string> Words { get; } = ["ring", "halving", "hierarchical"];
+    public static IReadOnlyList<string> Words { get; } = ["ring", "halving", "hierarchical", "star"];
+
+    /// <summary>
+    /// The client of a star that gets all vectors in the first step, and in the second sends the sum back the same ways; else null.
+    /// </summary>
+    public int? Root { get; private init; }
 
     /// <summary>The pattern of a word.</summary>
     /// <param name="word">One of <see cref="Words"/>.</param>
     /// <param name="clients">Number of clients N.</param>
     /// <param name="sites">Where the clients are; null: all in one place.</param>
     /// <param name="isCompressed">Whether messages are compressed, and so cannot be added on the way.</param>
+    /// <param name="root">The client that adds up in a star, 0-based.</param>
     /// <exception cref="InputException">The pattern is not for so many clients.</exception>
-    public static AllReduce Of(string word, int clients, Site[]? sites, bool isCompressed) => word switch
+    public static AllReduce Of(string word, int clients, Site[]? sites, bool isCompressed, int root = 0) => word switch
     {
+        "star" => Star(clients, root),
         "halving" => Halving(clients),
         "hierarchical" => Hierarchical(clients, sites),
         _ => isCompressed ? Gathering(clients) : Ring(clients),
@@ -48,16 +55,20 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
         var lengths = new long[times.Clients];
         for (var step = 0; step < Steps; step++)
         {
-            for (var from = 0; from < times.Clients; from++)
+            for (var client = 0; client < times.Clients; client++)
             {
-                var (to, _) = Message(step, from, lengths);
-                if (!edges.Has(from, to))
+                var (from, to) = Root is { } root && step == 1 ? (root, client) : (client, Message(step, client, lengths).To);
+                if (from != to && !edges.Has(from, to))
                     throw new InputException($"network.path: no line for {from} → {to}, which the {Word} needs; add one.");
             }
         }
 
         return times;
     }
+
+    private static AllReduce Star(int n, int root) => root < n
+        ? new("star", n == 1 ? 0 : 2, (_, i, lengths) => (root, i == root ? 0 : lengths[i])) { Root = n == 1 ? null : root }
+        : throw new InputException($"network.root: there is no client {root}; use 0 to {n - 1}.");
 
     // N − 1 steps after which client i has the sum of part i + 1, and as many that pass the sums on.
     private static AllReduce Ring(int n) => new("ring", 2 * (n - 1), (step, i, lengths) =>

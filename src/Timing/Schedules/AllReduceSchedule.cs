@@ -82,7 +82,9 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
         var work = Array.ConvertAll(clients, client => times.OfWork(client, _version));
         var ready = Array.ConvertAll(clients, client => checked(begun[client] + times.OfEarlyWork(client, _version)));
         var (sent, received) = (new long[clients.Length], new long[clients.Length]);
-        ready = _lines is null ? StepByStep(ready, Send) : OverLines(ready, Send);
+        ready = pattern.Root is { } root ? Through(root, ready, lengths[root], sent, received)
+            : _lines is null ? StepByStep(ready, Send)
+            : OverLines(ready, Send);
         foreach (var client in clients)
         {
             var worked = checked(begun[client] + work[client]);
@@ -117,6 +119,27 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
             var (rate, latency) = times.OfEdge(from, to, _version);
             return new(to, bytes, rate is { } limit ? Nanoseconds.OfTransfer(bytes, limit) : 0, latency);
         }
+    }
+
+    // When each client has the sum that the root has formed.
+    private long[] Through(int root, long[] ready, long length, long[] sent, long[] received)
+    {
+        Array.Fill(sent, length);
+        sent[root] *= sent.Length - 1;
+        sent.CopyTo(received, 0);
+        var summed = OverLinkOf(root, ready, length, client => times.OfEdge(client, root, _version)).Max();
+        return OverLinkOf(root, Array.ConvertAll(ready, _ => summed), length, client => times.OfEdge(root, client, _version));
+    }
+
+    // One direction of the root's link, as a server's: as fast as its fastest edge, one message after another, the root's own among them.
+    private static long[] OverLinkOf(int root, long[] ready, long length, Func<int, (long? Rate, long Latency)> edgeOf)
+    {
+        var clients = Enumerable.Range(0, ready.Length).ToArray();
+        var edges = Array.ConvertAll(clients, client => client == root ? default : edgeOf(client));
+        var (link, there) = (new QueuedLink(edges.Max(edge => edge.Rate)!.Value), new long[ready.Length]);
+        foreach (var client in clients.OrderBy(client => ready[client]))
+            there[client] = link.Begin(ready[client], client, length, edges[client].Rate).End!.Value + edges[client].Latency;
+        return there;
     }
 
     // When each client has taken part in all steps.

@@ -1,0 +1,108 @@
+using System.Text.Json;
+
+namespace Starling.Timing.Links;
+
+/// <summary>What <c>iperf3 -J</c> measured of one direction between two machines.</summary>
+/// <param name="Path">Its file.</param>
+/// <param name="From">Address of the sender.</param>
+/// <param name="To">Address of the receiver.</param>
+/// <param name="Rate">Bits per second that arrived, at least 1.</param>
+/// <param name="Latency">Half of the shortest round trip, nanoseconds; null where the report has none, as those of receivers.</param>
+internal sealed record IperfReport(string Path, string From, string To, long Rate, long? Latency)
+{
+    private const int MaxBytes = 64 << 20;
+    private const string Remedy = "make it with `iperf3 -c HOST -J`, one file for each test";
+
+    /// <summary>Whether a file is JSON, by its name or its first character.</summary>
+    /// <exception cref="InputException">It cannot be read.</exception>
+    public static bool IsAt(string path) => IsNamed(path) || InputFile.Read(path, file => new StreamReader(file).Peek() == '{');
+
+    /// <summary>Reads files, and the *.json of folders.</summary>
+    /// <exception cref="InputException">One is no report of TCP in one direction, or a direction is there twice; all faults.</exception>
+    public static IReadOnlyList<IperfReport> ReadAll(IEnumerable<string> paths)
+    {
+        var (reports, faults) = (new List<IperfReport>(), new List<string>());
+        foreach (var path in paths.SelectMany(FilesAt))
+        {
+            try
+            {
+                reports.Add(InputFile.Read(path, file => Read(path, file)));
+            }
+            catch (InputException e)
+            {
+                faults.AddRange(e.Faults);
+            }
+        }
+
+        faults.AddRange(
+            from same in reports.GroupBy(report => $"{report.From} → {report.To}", report => report.Path)
+            where same.Count() > 1
+            select $"{string.Join(", ", same)}: each measures {same.Key}; keep one.");
+        return faults.Count == 0 ? reports : throw new InputException(faults);
+    }
+
+    private static bool IsNamed(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
+
+    private static string[] FilesAt(string path) => !Directory.Exists(path) ? [path]
+        : Directory.GetFiles(path).Where(file => IsNamed(file) && System.IO.Path.GetFileName(file)[0] != '.')
+            .Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } files ? files
+        : throw new InputException($"{path}: the folder has no report, *.json; {Remedy}.");
+
+    private static IperfReport Read(string path, FileStream file)
+    {
+        if (file.Length > MaxBytes)
+            throw new InputException($"{path}: larger than {MaxBytes >> 20} MiB, which no report is; {Remedy}.");
+        try
+        {
+            // PowerShell writes UTF-16.
+            using var document = JsonDocument.Parse(new StreamReader(file).ReadToEnd());
+            return Of(path, document.RootElement);
+        }
+        catch (JsonException e)
+        {
+            throw new InputException($"{path}, line {e.LineNumber + 1}: this is not one report in JSON; {Remedy}.");
+        }
+    }
+
+    private static IperfReport Of(string path, JsonElement report)
+    {
+        if (Text("error") is { } error)
+            throw new InputException($"{path}: iperf3 failed ({error}); measure again.");
+        if (Text("start.test_start.protocol") is not (null or "TCP") || Find(report, "end.sum_received_bidir_reverse") is not null)
+            throw new InputException($"{path}: this is no test of TCP in one direction; measure without --udp and --bidir.");
+        var (local, remote) = (Host("start.connected.0.local_host"), Host("start.connected.0.remote_host"));
+        if (local == remote)
+            throw new InputException($"{path}: both ends are {local}; measure between two machines.");
+        const string Received = "end.sum_received.bits_per_second";
+        var rate = Number(Received) is double bits and >= 1 and < 1e18 ? Nanoseconds.Round(bits) : throw Lacks(Received);
+        var trip = Number("end.streams.0.sender.min_rtt");
+        long? latency = trip is > 0 and < 1e12 ? Nanoseconds.Round(trip.Value * 1000 / 2) : null;
+        var isOfServer = Find(report, "start.accepted_connection") is not null;
+        var sends = (Number("start.test_start.reverse") == 1) == isOfServer;
+        return sends ? new(path, local, remote, rate, latency) : new(path, remote, local, rate, latency);
+
+        string? Text(string key) => Find(report, key) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+
+        double? Number(string key) => Find(report, key) is { ValueKind: JsonValueKind.Number } number ? number.GetDouble() : null;
+
+        string Host(string key) => Text(key) ?? throw Lacks(key);
+
+        InputException Lacks(string key) => new($"{path}: {key} is missing or impossible; {Remedy}.");
+    }
+
+    // By names with dots between them; 0 is the first of a list.
+    private static JsonElement? Find(JsonElement node, string key)
+    {
+        foreach (var name in key.Split('.'))
+        {
+            if (name == "0" && node.ValueKind == JsonValueKind.Array && node.GetArrayLength() > 0)
+                node = node[0];
+            else if (node.ValueKind == JsonValueKind.Object && node.TryGetProperty(name, out var inner))
+                node = inner;
+            else
+                return null;
+        }
+
+        return node;
+    }
+}
