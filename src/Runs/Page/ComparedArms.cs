@@ -25,7 +25,16 @@ internal sealed record ComparedArms(
     public static ComparedArms Of(StudyTable table) => new(
         [.. table.Headings],
         [.. table.Comparison.Rows.Zip(table.Comparison.Arms, (row, arm) => ComparedArm.Of(row, arm, [.. table.Cells(row)]))],
-        table.Notes, table.Caption);
+        table.Notes, table.Caption + Shortened(table.Comparison));
+
+    // The list above has results of whole runs, which look like a contradiction.
+    private static string Shortened(ArmComparison comparison)
+    {
+        var longer = comparison.Arms.Where(arm => comparison.Spent(arm, Budget.Rounds) > comparison.Most).Select(arm => arm.Name).ToArray();
+        return comparison.Options.At == Budget.Rounds && longer.Length > 0
+            ? $" Later rounds of {string.Join(", ", longer)} do not count here."
+            : "";
+    }
 }
 
 /// <summary>A row of the comparison.</summary>
