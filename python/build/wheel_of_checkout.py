@@ -16,7 +16,7 @@ def engine() -> Iterator[Tuple[str, bytes]]:
     """What ./starling needs to build the command line."""
     for pattern in ("starling", "global.json", ".editorconfig", "Directory.*", "src/**/*", "examples/**/*.yaml", "python/starling/*.py"):
         for path in sorted(HERE.parent.glob(pattern)):
-            if path.is_file() and not {"bin", "obj"} & set(path.parts):
+            if path.is_file() and not {"bin", "obj"} & set(path.relative_to(HERE.parent).parts):
                 yield path.relative_to(HERE.parent).as_posix(), path.read_bytes()
 
 
@@ -38,9 +38,11 @@ def build_wheel(folder: str, config_settings: Optional[Any] = None, metadata_dir
     head = (
         f"Metadata-Version: 2.1\nName: starling-federated\nVersion: {VERSION}\nRequires-Python: >=3.9\nRequires-Dist: numpy\n"
         "Provides-Extra: torch\nRequires-Dist: torch>=1.13; extra == 'torch'\n"
+        f"Description-Content-Type: text/markdown\n\n{(HERE / 'README.md').read_text(encoding='utf-8')}"
     )
     tag = "Wheel-Version: 1.0\nGenerator: wheel_of_checkout\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
     parts = [*files(), (f"{info}/METADATA", head.encode()), (f"{info}/WHEEL", tag.encode())]
+    parts.append((f"{info}/entry_points.txt", b"[console_scripts]\nstarling = starling.__main__:main\n"))
     record = "".join(f"{name},sha256={digest(data)},{len(data)}\n" for name, data in parts)
     wheel = f"{NAME}-{VERSION}-py3-none-any.whl"
     with zipfile.ZipFile(Path(folder, wheel), "w", zipfile.ZIP_DEFLATED) as archive:

@@ -6,7 +6,7 @@ import os
 import shlex
 import shutil
 from pathlib import Path
-from typing import List
+from typing import List, Optional
 
 IS_WORKER = False
 """Whether this process computes for a run."""
@@ -14,10 +14,11 @@ IS_WORKER = False
 
 def command() -> List[str]:
     """The command line of the engine: what $STARLING names, else `starling` on the PATH, else the sources that came with this package."""
-    if "STARLING" in os.environ:
-        return shlex.split(os.environ["STARLING"])
-    if found := shutil.which("starling"):
-        return [found]
+    if (named := shlex.split(os.environ.get("STARLING", ""))) and not _leads_here(shutil.which(named[0])):
+        return named
+    for folder in os.get_exec_path():
+        if (found := shutil.which("starling", path=folder)) and not _leads_here(found):
+            return [found]
     own = Path(__file__).parent / "engine_sources"
     checkout = Path(__file__).parents[2]
     if (checkout / "starling").is_file() and (checkout / "src").is_dir():
@@ -25,6 +26,14 @@ def command() -> List[str]:
     if not own.is_dir():
         raise RuntimeError("the engine is not installed: put `starling` on the PATH, or name it in $STARLING")
     return [str(_copy(own) / "starling")]
+
+
+# The command that pip installs is no engine, nor is what pyenv and its kin put before it.
+def _leads_here(program: Optional[str]) -> bool:
+    if program is None:
+        return False
+    with open(program, "rb") as file:
+        return b"starling.__main__" in file.read(4096) or Path(program).parent.name == "shims"
 
 
 # The engine builds itself beside its sources, where a user may not write.

@@ -49,7 +49,12 @@ def test_the_package_installs_and_runs_the_example(folder, checkout, source):
     assert done.returncode == 0, done.stdout
     (folder / "mine.py").write_text((ROOT / "README.md").read_text().split("```python\n")[1].split("```")[0])
     (folder / "script.py").write_text(SCRIPT)
-    environment = {**os.environ, "XDG_CACHE_HOME": str(folder / "cache"), "PATH": "/usr/bin:/bin"}
+    environment = {**os.environ, "XDG_CACHE_HOME": str(folder / "cache"), "PATH": f"{folder}/new/bin:/usr/bin:/bin"}
+    _, net, _, commands, _ = (ROOT / "python" / "README.md").read_text().split("```")
+    (folder / "first").mkdir()
+    (folder / "first" / "net.py").write_text(net.removeprefix("python"))
+    subprocess.run(["sh", "-ec", commands], cwd="first", env=environment, check=True, timeout=300)
+    assert list(folder.glob("first/runs/*/*/model.npz"))
     done = subprocess.run([python, "script.py"], env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
     assert done.returncode == 0, done.stdout
     accuracy, engine = done.stdout.split()[-2:]
