@@ -150,7 +150,7 @@ public static class ExperimentFile
         try
         {
             using var stream = File.OpenRead(path);
-            var buffer = new byte[MaxBytes + 1];
+            var buffer = new byte[(stream.CanSeek && stream.Length > 0 ? Math.Min(stream.Length, MaxBytes) : MaxBytes) + 1];
             var length = stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
             if (length > MaxBytes)
                 throw new InputException($"{path}: larger than 1 MiB; an experiment file is a page of YAML");

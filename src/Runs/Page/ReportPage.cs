@@ -26,7 +26,8 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
     public void Write(string path)
     {
         var isOne = Runs.Count == 1;
-        var (script, style) = ($"\n{PageFiles.ReportScript}", $"\n{PageFiles.Style}\n{ChartStyle.Css}\n");
+        var script = PageFiles.ReportScript;
+        var style = $"\n{PageFiles.Style}\n{ChartStyle.Css}\n";
         using var file = new AtomicFile(path);
         using (var html = new StreamWriter(file.Stream, leaveOpen: true))
         {
@@ -39,7 +40,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
                 <meta name="viewport" content="width=device-width, initial-scale=1"/>
                 <meta name="color-scheme" content="light dark"/>
                 <meta http-equiv="Content-Security-Policy"
-                content="default-src 'none'; script-src {Hash(script)}; style-src {Hash(style)}"/>
+                content="default-src 'none'; script-src {Hash(script)}; style-src {Hash(Encoding.UTF8.GetBytes(style))}"/>
                 <title>{Html.Escape(Title)}</title>
                 <style>
                 """);
@@ -63,15 +64,15 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
                 """);
             html.Flush();
             file.Stream.Write(ViewsJson.BytesOf(new ReportData(Runs, ComparedKeys.Of(Runs.Select(run => run.Run)), Comparison)));
-            html.Write("</script>\n<script>");
-            html.Write(script);
+            file.Stream.Write("</script>\n<script>"u8);
+            file.Stream.Write(script);
             html.Write("</script>\n</body>\n</html>\n");
         }
 
         file.Commit();
     }
 
-    private static string Hash(string text) => $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}'";
+    private static string Hash(ReadOnlySpan<byte> text) => $"'sha256-{Convert.ToBase64String(SHA256.HashData(text))}'";
 }
 
 /// <summary>What the script of a report reads.</summary>
