@@ -60,6 +60,9 @@ public sealed record ModelSection(
     /// <summary>The word of <see cref="Init"/> for models that bring their first parameters.</summary>
     internal const string Stored = "stored";
 
+    /// <summary>The section <c>parts</c>: what is shared, personal or frozen, and adapters; null: all is shared.</summary>
+    public OptionValues? Parts { get; init; }
+
     /// <summary>Whether the labels are classes, and not numbers to be met.</summary>
     public bool HasClasses => Loss != "half_squared_error";
 }

@@ -23,7 +23,9 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
     public Downloads Downloads => Folder.Downloads;
 
     /// <summary>Length of the longest message that the server can send now, in bytes.</summary>
-    public long MaxBytes => _setup is { } setup ? BlobLimits.MessageBytes(setup.Architecture.Layout.Dim) : MaxInitialBytes;
+    public long MaxBytes => _setup?.Runtime.Settings.Problem is { } problem
+        ? BlobLimits.MessageBytes(problem.Parts?.Layout.Dim ?? problem.Layout.Dim)
+        : MaxInitialBytes;
 
     private StateFolder Folder => _folder ?? throw new InvalidOperationException("The server has not named the experiment.");
 

@@ -11,12 +11,14 @@ internal sealed class ChosenByLoss(RunSetup setup, Workers workers)
 
     /// <summary>The participants of a round, ascending.</summary>
     /// <param name="round">Round, 1-based: the next one, or the last one again after it has failed.</param>
-    /// <param name="x">The model, shape (d).</param>
-    public int[] Next(int round, Vector x)
+    /// <param name="models">The models; each client has its personal part, where there is one.</param>
+    public int[] Next(int round, IModels models)
     {
-        var losses = new double[setup.Clients];
+        var (losses, common) = (new double[setup.Clients], models.Model);
         workers.ForEach(Portions.Of(_clients, setup.Data.Partition.Count, workers.Networks.Count), (client, objective) =>
         {
+            using var scope = new VectorScope();
+            var x = setup.HasPersonalPart ? models.PersonalModel(client)! : common;
             var f = setup.ObjectiveOf(objective, client);
             losses[client] = f.Loss(x, Batch.Full(f.SampleCount));
         });

@@ -20,7 +20,7 @@ internal sealed class ExchangeRounds : IRounds
         (_setup, _workers, _runtime, _schedule) = (setup, workers, setup.Gossip, setup.NewExchanges!());
         _shelf = new StateShelf(_runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory);
         _rows = new StateRows(_runtime, _shelf);
-        Models = new NodeModels(setup.Clients, setup.Architecture.Layout.Dim, node => _runtime.Model(_rows.Get(node)));
+        Models = WholeModels.OfNodes(setup, node => _runtime.Model(_rows.Get(node)));
     }
 
     public IModels Models { get; }

@@ -20,7 +20,7 @@ internal sealed class FederatedRounds : IRounds
         _chosen = setup.Participation is ILossParticipation ? new ChosenByLoss(setup, workers) : null;
     }
 
-    public IModels Models => new ClientModels(_server, _runtime, _rows);
+    public IModels Models => WholeModels.Of(_runtime, new ClientModels(_server, _runtime, _rows), _rows);
 
     public IReadOnlyList<ICheckpointTable> Tables => [_rows];
 
@@ -32,7 +32,7 @@ internal sealed class FederatedRounds : IRounds
     {
         // A round may have no local steps.
         cancellation.ThrowIfCancellationRequested();
-        var participants = _chosen?.Next(round, _server.Model) ?? _setup.Participation.Participants(round);
+        var participants = _chosen?.Next(round, Models) ?? _setup.Participation.Participants(round);
         if (participants.Length == 0 && _chosen is null)
             return Timed(_server.Close(round, [], null));
         // Whoever is asked for its loss has received the message, even if nobody was chosen then.

@@ -16,7 +16,7 @@ internal sealed class GossipRounds : IRounds
         _shelf = new StateShelf(runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory);
         _rows = new StateRows(runtime, _shelf);
         _clock = RoundClock.Of(setup);
-        Models = new NodeModels(setup.Clients, setup.Architecture.Layout.Dim, node => runtime.Model(_rows.Get(node)));
+        Models = WholeModels.OfNodes(setup, node => runtime.Model(_rows.Get(node)));
     }
 
     public IModels Models { get; }

@@ -33,7 +33,13 @@ internal sealed class PersonalEvaluation
             using var scope = new VectorScope();
             var place = Array.BinarySearch(_clients, client);
             var rows = tests.Partition.Samples(client).Span;
-            var own = models.PersonalModel(client) ?? Adapted(common, _setup.ObjectiveOf(objective, client));
+            var f = _setup.ObjectiveOf(objective, client);
+            var own = models switch
+            {
+                WholeModels parted when _setup.Experiment.Evaluation.FineTune is not null => parted.FineTuned(client, f, Adapted),
+                WholeModels parted when _adaptation.Steps > 0 => parted.Adapted(f, Adapted),
+                _ => models.PersonalModel(client) ?? Adapted(common, f),
+            };
             Take(objective.Evaluate(own, tests.Samples, rows), results.Personal, place);
             Take(objective.Evaluate(common, tests.Samples, rows), results.Common, place);
         });

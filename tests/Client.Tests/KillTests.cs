@@ -30,6 +30,7 @@ public sealed class KillTests : IDisposable, IRunObserver
             + "local: { steps: 1, batch_size: 32, learning_rate: 0.05 }",
         "algorithm: { name: ad_psgd }\ntopology: { kind: ring }\nlocal: { steps: 1, batch_size: 32, learning_rate: 0.05 }",
         "algorithm: { name: fedavg }\nlocal: { steps: 5, batch_size: 32, learning_rate: 0.05, adversarial: { radius: 0.1, random_start: true } }",
+        "algorithm: { name: fedavg }\nparticipation: { kind: uniform, count: 6 }\nmodel: { kind: mlp, hidden: [64], parts: { personal: 1 } }",
     ];
 
     private static readonly string[] _schedules =
@@ -54,6 +55,7 @@ public sealed class KillTests : IDisposable, IRunObserver
     [InlineData(7)]
     [InlineData(8)]
     [InlineData(9)]
+    [InlineData(10)]
     public async Task KilledRun_IsResumedToTheSameBits(int seed)
     {
         var file = _folder.Write("killed.yaml", Text(_algorithms[seed % _algorithms.Length]));
@@ -110,7 +112,7 @@ public sealed class KillTests : IDisposable, IRunObserver
         rounds: {{Rounds}}
         parallelism: 2
         data: { source: digits, clients: 10, partition: { kind: dirichlet, alpha: 0.5 } }
-        {{(algorithm.Contains(Large, StringComparison.Ordinal) ? "" : Small)}}
+        {{(algorithm.Contains("model:", StringComparison.Ordinal) ? "" : Small)}}
         {{(algorithm.Contains("local:", StringComparison.Ordinal) ? "" : "local: { steps: 15, batch_size: 32, learning_rate: 0.05, momentum: 0.5 }")}}
         {{algorithm}}
         evaluation: { every: 3, metrics: [f1], per_client: true }

@@ -20,12 +20,13 @@ internal static class Digits
         var participation = entry.NeedsFullParticipation || topology != "" ? "" : "participation: { kind: uniform, count: 4 }\n";
         var steps = entry.Kind == AlgorithmKind.OneStep || entry.NeedsSingleStep ? 1 : 3;
         var compression = entry.Compression == CompressionUse.Own ? "compression: { up: { kind: top_k, fraction: 0.1 } }\n" : "";
+        var parts = entry.NeedsAdapters ? ", parts: { adapters: { rank: 2 } }" : "";
         return $$"""
             name: {{algorithm.Replace('_', '-')}}
             seed: 11
             rounds: {{rounds}}
             data: { source: digits, clients: 6, partition: {{(entry.NeedsSharedData ? "{ kind: pool, samples: 1438 }" : "{ kind: dirichlet, alpha: 0.5 }")}} }
-            model: {{(entry.NeedsModel is { } model ? $"{{ kind: {model}, components: 2 }}" : "{ kind: mlp, hidden: [16] }")}}
+            model: {{(entry.NeedsModel is { } model ? $"{{ kind: {model}, components: 2 }}" : $"{{ kind: mlp, hidden: [16]{parts} }}")}}
             local: { steps: {{steps}}, batch_size: {{(entry.NeedsFullBatches ? "full" : "16")}}, learning_rate: 0.05 }
             algorithm: {{Example(entry)}}
             {{(entry.NeedsLevels ? "bilevel: { upper: { kind: weights, ridge: 0.01 } }" : "")}}

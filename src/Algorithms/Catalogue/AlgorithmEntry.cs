@@ -105,6 +105,12 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether it is for problems with two levels: section <c>bilevel</c> of the experiment file.</summary>
     public bool NeedsLevels { get; init; }
 
+    /// <summary>Whether it is for models with adapters: <c>model.parts.adapters</c> of the experiment file.</summary>
+    public bool NeedsAdapters { get; init; }
+
+    /// <summary>Whether its clients compute the model themselves, so that it cannot have parts.</summary>
+    internal bool HasWholeModel { get; init; }
+
     /// <summary>Whether it moves the adjoint of such a problem by itself, so that <c>bilevel.direction</c> must be implicit.</summary>
     internal bool MovesAdjoint { get; init; }
 

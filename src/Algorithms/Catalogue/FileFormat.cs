@@ -46,7 +46,7 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
         new("partition", "client") { Example = "client=...", Remedy = "clients are in client; " + Others };
 
     /// <summary>Where training starts, for <c>model.init</c>.</summary>
-    public static FileFormat Parameters { get; } = new("initial-parameters", "params", "mean_params")
+    public static FileFormat Parameters { get; } = new("initial-parameters", "params", "mean_params", "adapters")
     {
         Example = "params=...",
         Remedy = "parameters are in params; " + Others,

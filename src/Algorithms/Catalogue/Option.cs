@@ -55,6 +55,12 @@ public enum OptionKind
 
     /// <summary>A list of such mappings: <see cref="ValueList{T}"/> of <see cref="OptionValues"/>.</summary>
     Sections,
+
+    /// <summary>
+    /// Tensors of the model: a number of last layers from 1 on, int; a name in which * is any characters, string; or a list of such names,
+    /// <see cref="ValueList{T}"/> of string.
+    /// </summary>
+    Tensors,
 }
 
 /// <summary>

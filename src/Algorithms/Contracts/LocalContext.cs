@@ -81,8 +81,10 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
         for (var step = 0; step < steps && f.SampleCount > 0; step++)
         {
             cancellation.ThrowIfCancellationRequested();
+            Personal?.BeginStep();
             // The sequence is over, but until another begins on this thread its order is still there.
             yield return _another!();
+            Personal?.EndStep();
             scope.Recycle();
         }
     }
@@ -105,6 +107,12 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
 
     /// <summary>What the client's optimiser keeps between its rounds: before the call and, when the solver is done, after it.</summary>
     internal OptimizerState? Optimizer { get; set; }
+
+    /// <summary>The personal part of the model, which is told when steps begin and end; null: there is none.</summary>
+    internal PersonalPart? Personal { get; set; }
+
+    /// <summary>Whether batches are for the personal part alone, and drawn apart from the algorithm's.</summary>
+    internal bool IsOfPersonalSteps { get; init; }
 
     /// <summary>A solver for this call: optimiser, clipping, weight decay and momentum as configured.</summary>
     public LocalSolver Solver() => new(Options, LearningRate) { Context = this };

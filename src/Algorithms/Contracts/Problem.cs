@@ -20,6 +20,9 @@ public sealed record Problem(Vector X0, ParameterLayout Layout, int Clients, Sur
 
     /// <summary>Who is linked, where nodes exchange in pairs; else null.</summary>
     internal Graph? Graph { get; init; }
+
+    /// <summary>The model of which x is the shared part; null: x is all of it.</summary>
+    internal ModelParts? Parts { get; init; }
 }
 
 /// <summary>One-off facts about the data of all clients, found when they are first asked for.</summary>

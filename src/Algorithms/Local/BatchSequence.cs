@@ -6,6 +6,9 @@ namespace Starling.Algorithms.Local;
 /// </summary>
 internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationToken cancellation) : IEnumerable<Batch>, IEnumerator<Batch>
 {
+    // Images of personal steps are changed by the second half of the round's random numbers.
+    private const long PersonalDraws = 1L << 31;
+
     private readonly VectorScope _step = new();
     private RandomStream? _random;
     private int[] _order = [];
@@ -23,11 +26,13 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
 
     public bool MoveNext()
     {
+        ctx.Personal?.EndStep();
         _step.Recycle();
         if (samples == 0 || ctx.Steps >= ctx.Options.StepsFor(samples))
             return false;
         cancellation.ThrowIfCancellationRequested();
         ctx.Steps++;
+        ctx.Personal?.BeginStep();
         Current = Another();
         return true;
     }
@@ -41,11 +46,12 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
             { } size when IsPoisson => Sample(Math.Min(1, (double)size / samples)),
             { } size => Next(size),
         };
-        return batch with { Draws = new(ctx.Key, _batches++ * Largest) };
+        return batch with { Draws = new(ctx.Key, (ctx.IsOfPersonalSteps ? PersonalDraws : 0) + (_batches++ * Largest)) };
     }
 
     public void Dispose()
     {
+        ctx.Personal?.EndStep();
         _step.Dispose();
         if (_order.Length > 0)
             OrderPool.Return(_order);
@@ -84,7 +90,7 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
 
     private void Begin()
     {
-        _random ??= ctx.Key.Stream(Purpose.Batches);
+        _random ??= ctx.Key.Stream(ctx.IsOfPersonalSteps ? Purpose.PersonalSteps : Purpose.Batches);
         _order = _order.Length > 0 ? _order : OrderPool.Rent(samples);
     }
 

@@ -102,6 +102,15 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             gradient.Scale(scale);
     }
 
+    /// <summary>Makes the buffer of the momentum in the present scope, for steps that are made in other ones.</summary>
+    /// <param name="y">The parameters.</param>
+    /// <returns>This solver.</returns>
+    internal LocalSolver WithMomentumFor(Vector y)
+    {
+        _momentum = options.Momentum == 0 ? null : y.ZerosLike();
+        return this;
+    }
+
     // The rate of this step, which state.npz shows.
     private void Begin()
     {

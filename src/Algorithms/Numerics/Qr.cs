@@ -60,7 +60,8 @@ internal static class Qr
         return sum;
     }
 
-    private static void Add(double[] into, double factor, double[] row)
+    /// <summary>into ← into + factor·row.</summary>
+    public static void Add(double[] into, double factor, double[] row)
     {
         for (var j = 0; j < into.Length; j++)
             into[j] += factor * row[j];

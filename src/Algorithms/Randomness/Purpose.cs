@@ -96,6 +96,9 @@ public enum Purpose
     /// <summary>How the images of a batch are mirrored and shifted.</summary>
     Augment = 31,
 
+    /// <summary>The order of a client's samples in the steps of its personal part alone.</summary>
+    PersonalSteps = 32,
+
     /// <summary>What a client in Python draws.</summary>
     Python = 33,
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Starling.Algorithms.Runtime;
 
 /// <summary>The bridge between a federated algorithm's records and bytes.</summary>
@@ -79,14 +77,17 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
     public override Vector? PersonalModel(object? row, int client) =>
         (algorithm as IPersonalised<TClient>)?.PersonalModel(((ClientRow<TClient>)(row ?? InitRow(client))).State);
 
+    internal override float[]? PersonalPart(object row) => (((ClientRow<TClient>)row).State as IKeptPersonal)?.Personal;
+
     public override string? Remark(object server) => algorithm.Remark(StateOf(server));
 
-    public override bool ReportsState => algorithm is IStateReport<TServer, TClient>;
+    public override bool ReportsState => algorithm is IStateReport<TServer, TClient> || Settings.Problem.Parts is not null;
 
     public override IReadOnlyList<StateValue> Report(object server, int round)
     {
         using var scope = new VectorScope();
-        return algorithm is IStateReport<TServer, TClient> reports ? [.. reports.Report(StateOf(server), ContextOf(round, []))] : [];
+        var own = (algorithm as IStateReport<TServer, TClient>)?.Report(StateOf(server), ContextOf(round, [])) ?? [];
+        return Settings.Problem.Parts is null ? [.. own] : [.. own, StateValue.Of("shared", Model(server))];
     }
 
     public override IReadOnlyList<StateValue> Report(object server, object? row, int client, IObjective f, int round)
@@ -95,7 +96,8 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
             return [];
         using var scope = new VectorScope();
         var ctx = new LocalContext(round, Settings.Problem, Key(round, client), Settings.Local);
-        return [.. reports.Report(StateOf(server), ((ClientRow<TClient>)(row ?? InitRow(client))).State, f, ctx)];
+        var state = ((ClientRow<TClient>)(row ?? InitRow(client))).State;
+        return [.. reports.Report(StateOf(server), state, PartedObjective.Of(f, state, ctx), ctx)];
     }
 
     public override object InitServer()
@@ -148,10 +150,8 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
         };
         try
         {
-            if (Settings.Local.Lessons is { } curriculum)
-                f = curriculum.Select(f, ModelIn(down), ctx);
-            if (Settings.Local.Perturbation is { } how)
-                f = new Adversarial(f, how, ctx.Key.Stream(Purpose.Perturbation));
+            if (Settings is not { Local: { Lessons: null, Perturbation: null }, Problem.Parts: null })
+                f = LocalProblem.Of(f, before.State, ModelIn(down), !opensOwnPackets, ctx);
             var (state, up) = algorithm.Local(before.State, down, f, ctx);
             RequireFinite(up, ctx);
             var next = KeepsClientState ? _clients.Keep(new(state, uplink.Error, held, broadcast.Delta is null ? 0 : round), scope) : null;
@@ -216,15 +216,15 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
     }
 
     // The model is what section compression applies to.
-    private Vector ModelIn(TDown down)
+    private Packet? ModelIn(TDown down)
     {
-        Vector? model = null;
+        Packet? model = null;
         _down.Replace(down, leaf =>
         {
-            model = (leaf as Packet)?.Value ?? model;
+            model = leaf as Packet ?? model;
             return leaf;
         });
-        return model ?? throw new UnreachableException($"A {typeof(TDown).Name} has no model.");
+        return model;
     }
 
     private static TServer StateOf(object server) => ((ServerRow<TServer>)server).State;

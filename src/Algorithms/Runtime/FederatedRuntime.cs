@@ -39,9 +39,9 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         var seesOthers = settings.Attack?.Rule.Together is not null;
         return (settings.Aggregation ?? (seesOthers ? new(new Mean(), 1) : null)) is { } aggregation
             && algorithm is IFederatedAlgorithm<TServer, TClient, TDown, DeltaMessage, TPart> plain
-            ? WithOptimizers(
+            ? Keeping(
                 new Gathering<TServer, TClient, TDown, TPart>(plain, aggregation, settings.Attack), settings, opensOwnPackets, dampsItself)
-            : WithOptimizers(algorithm, settings, opensOwnPackets, dampsItself);
+            : Keeping(algorithm, settings, opensOwnPackets, dampsItself);
     }
 
     /// <summary>The server's state before round 1.</summary>
@@ -55,6 +55,9 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="row">The client's row; null: the initial one.</param>
     /// <param name="client">Client, 0-based.</param>
     public abstract Vector? PersonalModel(object? row, int client);
+
+    /// <summary>The personal part of the model in a client's row, shape (p); null where there is none.</summary>
+    internal abstract float[]? PersonalPart(object row);
 
     /// <summary>A sentence on parameters that are finite but not to be trusted; null where there is nothing to say.</summary>
     public abstract string? Remark(object server);
@@ -128,7 +131,7 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="round">Round, 1-based.</param>
     public abstract object FinishEmpty(object server, int round);
 
-    private static FederatedRuntime WithOptimizers<TServer, TClient, TDown, TUp, TPart>(
+    private static FederatedRuntime Keeping<TServer, TClient, TDown, TUp, TPart>(
         IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> algorithm, RuntimeSettings settings, bool opensOwnPackets,
         bool dampsItself)
         where TServer : class
@@ -138,6 +141,9 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         where TPart : class => settings.Local.KeepsState
         ? new FederatedRuntime<TServer, KeptOptimizer<TClient>, TDown, TUp, TPart>(
             new KeepingOptimizer<TServer, TClient, TDown, TUp, TPart>(algorithm), settings, opensOwnPackets, dampsItself)
+        : settings.Problem.Parts is { HasPersonal: true }
+        ? new FederatedRuntime<TServer, KeptPersonal<TClient>, TDown, TUp, TPart>(
+            new KeepingPersonal<TServer, TClient, TDown, TUp, TPart>(algorithm), settings, opensOwnPackets, dampsItself)
         : new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, settings, opensOwnPackets, dampsItself);
 }
 

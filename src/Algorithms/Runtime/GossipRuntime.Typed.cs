@@ -30,7 +30,7 @@ internal sealed class GossipRuntime<TNode, TMessage>(
     public override AlgorithmRuntime With(RuntimeSettings other) =>
         new GossipRuntime<TNode, TMessage>(algorithm, other, compressor);
 
-    public override Vector Model(object row) => algorithm.Model((TNode)row);
+    public override Vector Model(object row) => Joined(algorithm.Model((TNode)row), (row as IKeptPersonal)?.Personal);
 
     public override object InitRow(int owner)
     {
@@ -45,7 +45,7 @@ internal sealed class GossipRuntime<TNode, TMessage>(
         var before = (TNode)(row ?? InitRow(task.Node));
         return Guard(task, (ctx, scope) =>
         {
-            var (state, message) = algorithm.Send(before, f, ctx);
+            var (state, message) = algorithm.Send(before, PartedObjective.Of(f, before, ctx), ctx);
             _messages.Replace(message, leaf => RequireFinite(leaf, "message", ctx));
             var next = _nodes.Keep(state, scope);
             return new SendReply(next, _messages.Encode(message, scope), ctx.Steps);
@@ -70,7 +70,7 @@ internal sealed class GossipRuntime<TNode, TMessage>(
         var decoded = new Inbound<TMessage>[inbox.Count];
         for (var i = 0; i < decoded.Length; i++)
             decoded[i] = new(inbox[i].From, inbox[i].Weight, _messages.Decode(inbox[i].Message, X0));
-        var state = algorithm.Mix((TNode)row, decoded, f, ctx);
+        var state = algorithm.Mix((TNode)row, decoded, PartedObjective.Of(f, row, ctx), ctx);
         if (ctx.Steps > 0)
             RequireFinite(algorithm.Model(state), "model", ctx);
         var next = _nodes.Keep(state, scope);

@@ -7,9 +7,10 @@ namespace Starling.Algorithms.Runtime;
 public abstract class GossipRuntime : AlgorithmRuntime
 {
     private protected GossipRuntime(RuntimeSettings settings)
-        : base(settings)
-    {
-    }
+        : base(settings) => FirstModel = Joined(settings.Problem.X0, settings.Problem.Parts?.FirstPersonal);
+
+    /// <summary>What <see cref="Model"/> is before round 1; not to be changed.</summary>
+    public Vector FirstModel { get; }
 
     /// <summary>Makes the runtime of an algorithm.</summary>
     /// <param name="algorithm">The algorithm.</param>
@@ -19,15 +20,15 @@ public abstract class GossipRuntime : AlgorithmRuntime
         IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor = null)
         where TNode : class
         where TMessage : class => settings is { Aggregation: null, Attack: null }
-        ? new GossipRuntime<TNode, TMessage>(algorithm, settings, compressor)
-        : new GossipRuntime<NodeState, NodeMessage>(
+        ? Keeping(algorithm, settings, compressor)
+        : Keeping(
             new RobustMixing((IGossipAlgorithm<NodeState, NodeMessage>)algorithm, settings.Aggregation, settings.Attack), settings,
             compressor);
 
     /// <summary>Sends per round, each followed by one mixing; at least 1.</summary>
     public abstract int Phases { get; }
 
-    /// <summary>The parameters x_i in a row, shape (d).</summary>
+    /// <summary>The parameters x_i in a row, shape (d); with <c>model.parts</c> the shared ones, then the personal ones.</summary>
     public abstract Vector Model(object row);
 
     /// <summary>A node's work before a mixing.</summary>
@@ -52,6 +53,17 @@ public abstract class GossipRuntime : AlgorithmRuntime
     /// <param name="task">Round, phase and node.</param>
     /// <exception cref="DivergedException">A loss, or what local steps after the mixing led to, is not finite.</exception>
     public abstract MixReply Mix(object row, IReadOnlyList<Inbound<WireBuffer>> inbox, IObjective f, NodeTask task);
+
+    /// <summary>x, and behind it the personal part where there is one.</summary>
+    private protected Vector Joined(Vector x, float[]? personal) =>
+        personal is null or [] ? x : Settings.Problem.Parts!.Placed([.. x.ToArray(), .. personal]);
+
+    private static GossipRuntime Keeping<TNode, TMessage>(
+        IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor)
+        where TNode : class
+        where TMessage : class => settings.Problem.Parts is { HasPersonal: true }
+        ? new GossipRuntime<KeptPersonal<TNode>, TMessage>(new KeepingPersonal<TNode, TMessage>(algorithm), settings, compressor)
+        : new GossipRuntime<TNode, TMessage>(algorithm, settings, compressor);
 }
 
 /// <summary>Round, phase and node of one call.</summary>

@@ -20,6 +20,7 @@ internal static class ScalarReader
             "false" or "False" or "FALSE" => false,
             _ => null,
         },
+        OptionKind.Tensors => plain && int.TryParse(text, CultureInfo.InvariantCulture, out var layers) ? layers : text,
         OptionKind.Size => Size(text),
         OptionKind.Duration => Duration.Parse(text),
         OptionKind.BitRate => BitRate.Parse(text),

@@ -15,7 +15,7 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
     public object? Read(Option key, Node node, string path) => (key.Kind, node) switch
     {
         (OptionKind.WordOrFile, MapNode map) => FileOfMapping(key, map, path),
-        (OptionKind.Numbers or OptionKind.Integers or OptionKind.Words, ListNode list) => Items(key, list, path),
+        (OptionKind.Numbers or OptionKind.Integers or OptionKind.Words or OptionKind.Tensors, ListNode list) => Items(key, list, path),
         (OptionKind.Numbers or OptionKind.Integers or OptionKind.Words, _) => WrongType(key, node, path),
         (_, ScalarNode scalar) => Scalar(key, scalar, path),
         _ => WrongType(key, node, path),
@@ -95,7 +95,7 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
         var kind = key.Kind switch
         {
             OptionKind.Integers => OptionKind.Integer,
-            OptionKind.Words => OptionKind.Word,
+            OptionKind.Words or OptionKind.Tensors => OptionKind.Word,
             _ => OptionKind.Number,
         };
         var item = key with { Kind = kind };

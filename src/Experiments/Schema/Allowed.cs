@@ -22,6 +22,7 @@ internal static class Allowed
             OptionKind.Numbers => "a list of numbers" + (Range(key) is "" ? "" : $", each{Range(key)}"),
             OptionKind.Integers => "a list of whole numbers, each" + Range(key),
             OptionKind.Words => "a list of " + (key.Words.Count == 0 ? "names" : string.Join(", ", key.Words)),
+            OptionKind.Tensors => "a number of last layers >= 1, a name of tensors with * for any characters, or a list of names",
             OptionKind.Sections => $"a list of mappings with the keys {string.Join(", ", key.Section!.Keys.Select(k => k.Name))}",
             _ => (key.TakesTrue ? "true or " : "") + Mapping(key.Section!),
         };

@@ -237,7 +237,8 @@ internal static class ExperimentSchema
             Format = FileFormat.Parameters,
             TakesRun = true,
         },
-        Optional("regulariser", "A term of the training loss that depends on the parameters alone.", Kinds(catalogue.Regularisers)));
+        Optional("regulariser", "A term of the training loss that depends on the parameters alone.", Kinds(catalogue.Regularisers)),
+        PartLayout.Key);
 
     private static SectionSpec Data(Catalogue catalogue)
     {

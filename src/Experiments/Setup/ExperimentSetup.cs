@@ -42,8 +42,10 @@ public static class ExperimentSetup
         CheckMetrics(experiment, data);
         CheckAttack(experiment, data.Partition.Clients);
         CheckSharedData(experiment, data);
-        var architecture =
-            BilevelSetup.Extended(experiment, ModelOf(experiment, InputShape.Of(data.Train), target), data.Partition.Clients);
+        var model = ModelOf(experiment, InputShape.Of(data.Train), target);
+        experiment = PartsSetup.Resolved(experiment, model);
+        var parts = PartsSetup.LayoutOf(experiment, model);
+        var architecture = BilevelSetup.Extended(experiment, model, data.Partition.Clients);
         SamplePreparation.Check(data, architecture);
         Dataset?[] all = [data.Train, data.Test, data.ClientTests?.Samples, data.Upper?.Samples];
         foreach (var samples in all.OfType<Dataset>().Distinct())
@@ -52,7 +54,7 @@ public static class ExperimentSetup
         var clients = data.Partition.Clients + experiment.Data.ExternalClients;
         if (TrainedClasses.Check(experiment, data) is { } note)
             data = data with { Notes = [.. data.Notes, note] };
-        var x0 = InitialParameters(experiment, architecture);
+        var x0 = InitialParameters.Of(experiment, architecture, parts);
         var graph = GraphSetup.LinksOf(experiment, clients);
         var population = PopulationOf(experiment, data, clients) with { Graph = graph };
         var (kind, options) = experiment.Participation;
@@ -62,10 +64,10 @@ public static class ExperimentSetup
             Rounds = experiment.Rounds,
             SamplingRate = RateOf(kind, participation, clients),
             Graph = graph,
-        };
+        }.SharedPart(experiment, parts);
         var epsilon = PrivacyAccount.TargetOf(experiment);
         experiment = PrivacyAccount.WithNoise(experiment, problem.SamplingRate, data);
-        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(architecture.Layout, experiment.Rounds) with
+        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
         {
             Lessons = LessonsOf(experiment, data),
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, data.Normalisation?.Section),
@@ -287,17 +289,4 @@ public static class ExperimentSetup
 
         return zero;
     });
-
-    // x₀, shape (d).
-    private static float[] InitialParameters(Experiment experiment, Architecture architecture)
-    {
-        var model = architecture.Levels?.Model ?? architecture;
-        var own = experiment.Model.Init switch
-        {
-            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model.Layout),
-            { Word: "zeros" } => new float[model.Layout.Dim],
-            _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
-        };
-        return own.Length == architecture.Layout.Dim ? own : architecture.Levels!.Start(own);
-    }
 }

@@ -20,7 +20,7 @@ public sealed record ExternalSetup(
 
     /// <summary>Makes a client ready for its first order.</summary>
     /// <param name="configuration">What <see cref="ExternalConfiguration"/> wrote, at most 1 MiB.</param>
-    /// <param name="x0">The server's initial parameters x₀, shape (d).</param>
+    /// <param name="x0">The server's initial parameters x₀, shape (d), and behind them those of adapters.</param>
     /// <param name="data">This client's samples, as <see cref="DataLoader.LoadOwn"/> loads them.</param>
     /// <param name="target">Where models are computed; null: a GPU if there is one.</param>
     /// <param name="catalogue">What the configuration may name; null: what comes with Starling.</param>
@@ -39,12 +39,13 @@ public sealed record ExternalSetup(
             samples = samples.AugmentedBy(Augmentation.Of(changes, input));
         var architecture = ExperimentSetup.ModelOf(experiment, input, target);
         architecture.Check(samples);
-        RequireParameters(x0, architecture.Layout.Dim);
+        var parts = PartsSetup.LayoutOf(experiment, architecture);
+        RequireParameters(x0, parts?.Dim ?? architecture.Layout.Dim);
         var problem = new Problem(target.Place(x0), architecture.Layout, experiment.Data.ExternalClients, Survey.None)
         {
             Rounds = experiment.Rounds,
-        };
-        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(architecture.Layout, experiment.Rounds) with
+        }.SharedPart(experiment, parts);
+        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
         {
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, experiment.Data.Normalise),
         });

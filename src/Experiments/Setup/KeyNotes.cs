@@ -36,6 +36,14 @@ internal static class KeyNotes
                 + "trains; personalised: true measures those of the clients";
         }
 
+        if (setup.HasPersonalPart && !experiment.Evaluation.Personalised)
+        {
+            yield return "model.parts: train_loss and the test columns are of a model whose personal part nobody has trained; "
+                + "evaluation.personalised: true measures those of the clients";
+        }
+
+        if (setup is { HasPersonalPart: true, IsGossip: true, HasExternalClients: true })
+            yield return "model.parts: no neighbour gets a node's personal part, but the server does, to evaluate it";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability takes every external client to answer in time";
     }

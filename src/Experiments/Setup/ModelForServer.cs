@@ -25,7 +25,7 @@ internal static class ModelForServer
     public static Experiment Write(Experiment experiment, string folder)
     {
         var setup = ExperimentSetup.Load(experiment, ComputeTarget.Host);
-        var (start, path) = (setup.Problem.X0.ToArray(), Path.Combine(folder, $"{experiment.Model.Kind}.safetensors"));
+        var (start, path) = (setup.Start.ToArray(), Path.Combine(folder, $"{experiment.Model.Kind}.safetensors"));
         Directory.CreateDirectory(folder);
         SafeTensorsWriter.Write(
             path,
@@ -42,10 +42,24 @@ internal static class ModelForServer
             Model = experiment.Model with
             {
                 Kind = ExternalModel.Kind.Name,
-                Init = new(ModelSection.Stored, null),
+                Init = setup.Problem.Parts is { HasAdapters: true }
+                    ? new(null, WithAdapters(folder, start, setup.Architecture.Layout.Dim))
+                    : new(ModelSection.Stored, null),
+                Parts = setup.Experiment.Model.Parts,
                 Options = ExternalModel.Kind.Values(("path", path)),
             },
         };
+    }
+
+    // They are drawn behind the model's own numbers, of which a server does not know how many there are.
+    private static string WithAdapters(string folder, float[] start, int dim)
+    {
+        var path = Path.Combine(folder, "start.npz");
+        using var npz = new NpzWriter(path);
+        npz.Add<float>("params", [dim], start.AsSpan(0, dim));
+        npz.Add<float>("adapters", [start.Length - dim], start.AsSpan(dim));
+        npz.Complete();
+        return path;
     }
 
     private static ModelKind KindOf(Experiment experiment) => experiment.Catalogue.Models.Named(experiment.Model.Kind);

@@ -1,3 +1,5 @@
+using Starling.Algorithms.Vectors;
+
 namespace Starling.Experiments.Setup;
 
 /// <summary>An experiment with everything loaded, checked and resolved, ready for round 1.</summary>
@@ -14,6 +16,14 @@ public sealed record RunSetup
 
     /// <summary>What the algorithm is told before round 1.</summary>
     public Problem Problem => Runtime.Settings.Problem;
+
+    /// <summary>
+    /// All parameters before round 1, shape (d), and behind them those of adapters. <see cref="Problem"/> has the shared ones alone.
+    /// </summary>
+    public Vector Start => Problem.Parts?.Start ?? Problem.X0;
+
+    /// <summary>Whether clients keep a part of the model to themselves: <c>model.parts</c>.</summary>
+    public bool HasPersonalPart => Problem.Parts is { HasPersonal: true };
 
     /// <summary>The algorithm.</summary>
     public required AlgorithmRuntime Runtime { get; init; }

@@ -21,6 +21,23 @@ internal static class StoredParameters
         : StateDictReader.IsOne(path) ? Arrange(path, StateDictReader.Read(path), layout, model)
         : ReadArray(path, layout.Dim, model.Dim);
 
+    /// <summary>A and B of each adapter, where an NPZ archive brings them; else null.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="count">How many numbers the experiment's adapters have.</param>
+    /// <exception cref="InputException">Those of the file have another number.</exception>
+    public static float[]? Adapters(string path, int count)
+    {
+        if (SafeTensorsReader.IsOne(path) || StateDictReader.IsOne(path))
+            return null;
+        using var npz = NpzReader.OpenOnly(path, FileFormat.Parameters);
+        var values = npz.Contains("adapters") ? npz.ReadAsSingle("adapters").Data : null;
+        return values is null || values.Length == count
+            ? values
+            : throw new InputException(
+                $"model.init: {path} has {values.Length} numbers in 'adapters', but model.parts.adapters has {count}; use the same rank "
+                + "and weights, or remove the array.");
+    }
+
     private static float[] Arrange(string path, IReadOnlyList<SafeTensor> tensors, ParameterLayout layout, ParameterLayout model) =>
         Arrange(path, tensors, tensors.Any(tensor => tensor.Name == layout.Slots[^1].Name) ? layout : model);
 

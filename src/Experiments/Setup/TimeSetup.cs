@@ -141,7 +141,15 @@ public sealed class TimeSetup
         var looksTwice = (experiment.Local.Optimizer?["sam"] ?? experiment.Local.Optimizer?["extragradient"]) is not null;
         var eachTime = experiment.Bilevel is not { Direction.Kind: var direction } ? 1 : direction == "penalty" ? 3 : 4;
         var moves = experiment.Local.Adversarial?.Integer("steps") ?? 0;
-        return sum * entry.PassesOf(options) * (looksTwice ? 2 : 1) * eachTime * (1 + moves);
+        sum *= entry.PassesOf(options) * (looksTwice ? 2L : 1) * eachTime;
+        if (PartsSetup.PersonalSteps(experiment) is > 0 and var steps)
+        {
+            var alone = experiment.Local with { Steps = steps };
+            foreach (var count in samples)
+                sum += alone.SamplesFor(count);
+        }
+
+        return sum * (1 + moves);
     }
 
     private static ClientTimes TimesOf(Experiment experiment, DevicesSection section, Population clients, Func<int, int> samples)

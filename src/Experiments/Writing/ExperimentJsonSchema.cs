@@ -151,6 +151,11 @@ internal static class JsonValueSchema
             ["minItems"] = 1,
             ["items"] = key.Words.Count == 0 ? new() { ["type"] = "string" } : Words(key),
         },
+        OptionKind.Tensors => new()
+        {
+            ["anyOf"] = new JsonArray(
+                Ranged("integer", key), new JsonObject { ["type"] = "string" }, Main(key with { Kind = OptionKind.Words })),
+        },
         _ when key.Pattern is { } pattern => new() { ["type"] = "string", ["pattern"] = pattern },
         _ => new() { ["type"] = "string" },
     };

@@ -35,7 +35,7 @@ internal sealed class EventRounds : IRounds, IScheduledWork
         _uploads = new ScheduledUploads(setup);
     }
 
-    public IModels Models => new ClientModels(_server, _runtime, _rows);
+    public IModels Models => WholeModels.Of(_runtime, new ClientModels(_server, _runtime, _rows), _rows);
 
     public IReadOnlyList<ICheckpointTable> Tables => [_rows, _versions];
 

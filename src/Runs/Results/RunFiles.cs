@@ -124,7 +124,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         MixedKernels = setup.MixedKernels,
         Hashes = new(
             setup.File.Hash, ExperimentSetup.DataHash(setup.Data), setup.Data.Partition.Sha256,
-            ModelFiles.Hash(setup.Problem.X0), finalHash),
+            ModelFiles.Hash(setup.Start), finalHash),
         Packages = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             [".NET"] = RuntimeInformation.FrameworkDescription,

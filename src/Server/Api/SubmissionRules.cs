@@ -63,6 +63,15 @@ internal static class SubmissionRules
             throw new InputException(faults);
     }
 
+    /// <summary>Checks what only the model tells.</summary>
+    /// <returns>The same experiment.</returns>
+    /// <exception cref="InputException">A server does not support it.</exception>
+    public static RunSetup Checked(RunSetup setup) =>
+        setup is { HasPersonalPart: true, IsGossip: false, Experiment.Evaluation.Personalised: true }
+            ? throw new InputException(
+                "evaluation.personalised: on a server personal parts stay with their clients; use `starling run` without --server.")
+            : setup;
+
     private static ApiProblem TooMuch(string message) => new(ProblemKind.Limit, message);
 
     // The server chooses the GPU of each client.

@@ -22,7 +22,7 @@ internal sealed class Submissions(
     public Task<(string Name, string Text)[]> Plan(IncomingFiles files, CancellationToken cancellation) => Alone(
         () =>
         {
-            var setup = Load(files);
+            var setup = SubmissionRules.Checked(Load(files));
             return PlanRows.Of(setup, RunPlan.Of(setup)).ToArray();
         },
         cancellation);

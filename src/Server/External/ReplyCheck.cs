@@ -47,7 +47,7 @@ internal static class ReplyCheck
         switch (order.Work)
         {
             case RemoteWork.Mix:
-                return buffer.VectorAt(0, setup.Problem.X0).IsFinite()
+                return buffer.VectorAt(0, setup.Gossip.FirstModel).IsFinite()
                     ? 0
                     : throw new CodecException("The node's parameters hold a number that is infinite or NaN.");
             case RemoteWork.Send:

@@ -182,7 +182,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
 
     private ApiProblem? CheckLength(RemoteOrder order, long length)
     {
-        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * Slot.Dim : 0 : (long?)null;
+        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * Slot.Setup.Gossip.FirstModel.Length : 0 : (long?)null;
         var most = expected ?? Math.Min(BlobLimits.MessageBytes(Slot.Dim), Array.MaxLength);
         return length <= most && length >= (expected ?? 1)
             ? null

@@ -6,7 +6,7 @@ internal sealed class FederatedState(LoadedExperiment experiment, ExperimentStor
     private readonly FederatedRuntime _runtime = experiment.Setup.Federated;
     private readonly FederatedServer _server = new(experiment.Setup.Federated);
 
-    public IModels Models => _server;
+    public IModels Models => WholeModels.Of(_runtime, _server);
 
     public void Load(int round, IReadOnlyDictionary<int, int> lastRounds)
     {

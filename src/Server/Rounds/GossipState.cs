@@ -11,12 +11,12 @@ internal sealed class GossipState : IRoundState
     public GossipState(LoadedExperiment experiment, ExperimentStore store)
     {
         (_experiment, _store, _models) = (experiment, store, new Vector?[experiment.Setup.Clients]);
-        Models = new NodeModels(_models.Length, experiment.Setup.Architecture.Layout.Dim, node => _models[node] ??= Stored(node));
+        Models = WholeModels.OfNodes(experiment.Setup, node => _models[node] ??= Stored(node));
     }
 
     public IModels Models { get; }
 
-    private Vector X0 => _experiment.Setup.Problem.X0;
+    private Vector X0 => _experiment.Setup.Gossip.FirstModel;
 
     public void Load(int round, IReadOnlyDictionary<int, int> lastRounds)
     {

@@ -92,7 +92,7 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
     public Lazy<(string Configuration, IReadOnlyList<string> LaterKeys, BlobSource Initial)> Invitation { get; } = new(() => (
         ExternalConfiguration.Write(setup),
         ExternalConfiguration.LaterKeys(setup),
-        new(setup.Problem.X0 is { Storage: FlatStorage flat } ? flat.Bytes : Payload.Of(setup.Problem.X0).Buffer.Memory)));
+        new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.Of(setup.Start).Buffer.Memory)));
 
     public ClientStates States { get; } = new(id, setup.Runtime, store);
 }

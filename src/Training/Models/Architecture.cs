@@ -38,6 +38,9 @@ public sealed record Architecture(
     /// <summary>Whether its networks tell the gradient by their inputs, where these are any numbers.</summary>
     internal bool HasInputGradients { get; init; }
 
+    /// <summary>Names of the tensors that the model itself marks as not to be trained.</summary>
+    internal IReadOnlyList<string> Frozen { get; init; } = [];
+
     /// <summary>A term of the training objective beside the loss of the samples; null: none.</summary>
     public Regulariser? Regulariser { get; init; }
 

@@ -32,13 +32,20 @@ internal static class TorchScriptModel
             initial.Add((_, tensor) => start.CopyTo(tensor));
         }
 
-        return task.ByTorch(layout, initial, device => Model(file.Load(device), task.Input)) with { WriteModule = file.Write };
+        return task.ByTorch(layout, initial, device => Model(file.Load(device), task.Input)) with
+        {
+            WriteModule = file.Write,
+            Frozen = [.. module.named_parameters().Where(pair => !pair.parameter.requires_grad).Select(pair => pair.name)],
+        };
     }
 
     private static TorchModel Model(jit.ScriptModule<Tensor, Tensor> module, InputShape input)
     {
         module.eval();
-        return new([.. module.parameters()], x => module.call(Shaped(x, input)));
+        // Networks give the gradient of the whole model, from which that of adapters follows.
+        Tensor[] parameters = [.. module.parameters()];
+        Array.ForEach(parameters, parameter => parameter.requires_grad = true);
+        return new(parameters, x => module.call(Shaped(x, input)));
     }
 
     // Zeros and ones are numbers of words, too.

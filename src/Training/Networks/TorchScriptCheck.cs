@@ -34,8 +34,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         {
             if (parameter.dtype != float32)
                 throw Refused($"the elements of '{name}' are {parameter.dtype}", "call model.float() before it is saved");
-            if (!parameter.requires_grad)
-                throw Refused($"'{name}' takes no gradient, and all parameters are trained", "keep it with register_buffer instead");
+            parameter.requires_grad = true;
             var place = parameter.storage<float>().data_ptr();
             if (!places.TryAdd(place, name))
                 throw Refused($"'{name}' is also '{places[place]}'", "give each layer parameters of its own");

@@ -8,7 +8,7 @@ public sealed class EveryServerBasedAlgorithmTests
     private static readonly Quadratic[] _clients = Quadratics.Heterogeneous(d: 37);
 
     public static TheoryData<string> Names { get; } =
-        [.. AlgorithmCatalogue.All.Where(entry => entry.Kind != AlgorithmKind.Gossip).Select(entry => entry.Name)];
+        [.. AlgorithmCatalogue.All.Where(entry => entry is { Kind: not AlgorithmKind.Gossip, NeedsAdapters: false }).Select(entry => entry.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -46,9 +46,10 @@ public sealed class JoinTests : IDisposable
     [Theory(Timeout = 120_000)]
     [InlineData("fedau")]
     [InlineData("dfedsam")]
-    public async Task AServerThatRestarts_IsFoundAgain_ToTheSameHashes(string algorithm)
+    [InlineData("fedavg", ", parts: { personal: 1 }")]
+    public async Task AServerThatRestarts_IsFoundAgain_ToTheSameHashes(string algorithm, string parts = "")
     {
-        var yaml = Digits.Of(algorithm, rounds: 8);
+        var yaml = Digits.Of(algorithm, rounds: 8).Replace("[16]", "[16]" + parts, StringComparison.Ordinal);
         var expected = Digits.InProcess(yaml);
         var port = FreePort.Next();
         var host = await FederationHost.Start(Folder("server"), port);

@@ -26,6 +26,7 @@ internal static class Digits
     private static string Text(AlgorithmEntry entry)
     {
         var steps = entry.Kind == AlgorithmKind.OneStep || entry.NeedsSingleStep ? 1 : 3;
+        var parts = entry.NeedsAdapters ? ", parts: { adapters: { rank: 2 } }" : "";
         return $$"""
             name: digits
             seed: 7
@@ -37,7 +38,7 @@ internal static class Digits
               train_samples: 300
               clients: {{Clients}}
               partition: {{(entry.NeedsSharedData ? "{ kind: pool, samples: 300 }" : "{ kind: dirichlet, alpha: 0.5 }")}}
-            model: {{(entry.NeedsModel is { } model ? $"{{ kind: {model}, components: 2 }}" : "{ kind: linear }")}}
+            model: {{(entry.NeedsModel is { } model ? $"{{ kind: {model}, components: 2 }}" : $"{{ kind: linear{parts} }}")}}
             local: { steps: {{steps}}, batch_size: {{(entry.NeedsFullBatches ? "full" : "16")}}, learning_rate: 0.05 }
             algorithm: {{Example(entry)}}
             {{(entry.NeedsLevels ? "bilevel: { upper: { kind: weights, ridge: 0.01 } }" : "")}}

@@ -109,7 +109,6 @@ public sealed class TorchScriptTests : IDisposable
     [InlineData("nn.Linear(64, 3)", "it cannot compute samples of shape (8, 1, 8, 8)")]
     [InlineData("nn.Flatten(), nn.Dropout(0.5), nn.Linear(64, 3)", "as with dropout")]
     [InlineData("nn.BatchNorm2d(1), nn.Flatten(), nn.Linear(64, 3)", "'0.running_mean'", "use GroupNorm", "frozen_buffers: true")]
-    [InlineData("nn.Flatten(), nn.Linear(64, 3).requires_grad_(False)", "'1.weight' takes no gradient", "register_buffer")]
     [InlineData("nn.Flatten(), nn.Linear(64, 3).double()", "'1.weight' are Float64", "model.float()")]
     [InlineData("nn.Flatten()", "no parameters")]
     [InlineData("nn.Flatten(), nn.Linear(64, 3), Rounded()", "its outputs have no gradient", "detach")]

@@ -53,6 +53,14 @@ public sealed class ModelForServerTests : IDisposable
         Assert.Contains("give this client its own with --model FILE", Assert.Throws<InputException>(() => Join(null)).Message);
     }
 
+    [Fact]
+    public void Adapters_BeginAsTheyDoWithoutAServer()
+    {
+        var experiment = Digits.Of("flexlora", Data);
+
+        Assert.Equal(ExperimentSetup.Load(experiment).Start.ToArray(), Served(experiment).Start.ToArray());
+    }
+
     [Theory]
     [InlineData("  kind: linear\nrounds: 9\n", "is no section of an experiment file")]
     [InlineData("", "is no section of an experiment file")]

@@ -1,0 +1,105 @@
+namespace Starling.Algorithms.Federated;
+
+/// <summary>
+/// FlexLoRA: Bai, Chen, Qian, Yao, Li, "Federated fine-tuning of large language models under heterogeneous tasks and client resources",
+/// 2024, with one rank for all clients. The server averages the products B·A, and not the factors.
+/// </summary>
+/// <param name="weighting">How p_i is formed.</param>
+/// <param name="adapters">The adapters, with the places of their factors in x.</param>
+internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
+    : IFederatedAlgorithm<ModelState, None, ModelMessage, ModelMessage, FlexLora.Sum>
+{
+    public static AlgorithmEntry Entry { get; } = new(
+        "flexlora", "FlexLoRA", "Bai et al., 2024", AlgorithmKind.Federated, CompressionUse.None, [Option.Weighting("uniform")],
+        (o, s) => FederatedRuntime.Of(
+            new FlexLora(o.Choice<Weighting>("weighting"), SharedAdapters(s.Problem.Parts?.Layout)), s, dampsItself: true))
+    {
+        NeedsAdapters = true,
+        NeedsRounds = true,
+        TakesOptimizer = true,
+        Implementation = typeof(FlexLora),
+        Messages = "down 4d, up 4d",
+        Verified = "an independent implementation",
+        Details =
+        [
+            "d is the shared part of the model: A and B of every adapter, and other shared tensors, which are averaged.",
+            "All clients have the same rank, and both factors get the root of the singular values.",
+            "Where the mean has a lower rank, the other columns of B are 0 and their rows of A stay, so that they can learn again.",
+            "Where the p_i of a round do not add up to 1, the rest is the weight of what the server had.",
+        ],
+    };
+
+    public ModelState Init(Problem problem) => new(problem.X0);
+
+    public None InitClient(Problem problem, int client) => None.Value;
+
+    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
+
+    public (None State, ModelMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx) =>
+        (state, new(ctx.Pack(down.X.Value + FedAvg.Update(down.X.Value, f, ctx))));
+
+    public Sum Contribute(Upload<ModelMessage> upload, RoundContext ctx)
+    {
+        var y = upload.Message.X.Value;
+        var part = weighting.Part(upload, upload.Damping * y);
+        return new(part, upload.Damping * part.Weight, Products(upload.Damping * part.Weight, y.ToArray()));
+    }
+
+    public ModelState Finish(ModelState server, Sum sum, RoundContext ctx)
+    {
+        var divisor = weighting.Divisor(sum.Models, ctx);
+        var rest = 1 - (sum.Damped / divisor);
+        var x = Vector.Combine(rest, server.X, 1 / divisor, sum.Models.Delta).ToArray();    // other tensors: Σ p_i y_i
+        var (m, start) = (Products(rest, server.X.ToArray()), 0);
+        Qr.Add(m, 1 / divisor, sum.Products);                           // M = Σ p_i B_i A_i
+        foreach (var adapter in adapters)
+        {
+            double[][] rows = [.. m[start..(start += adapter.W.Length)].Chunk(adapter.Inputs)];
+            Array.Clear(x, adapter.B.Offset, adapter.B.Length);
+            foreach (var (k, (s, u, v)) in Svd.Largest(rows, adapter.Rank).Index())         // M ≈ U_r S_r V_rᵀ
+            {
+                for (var i = 0; i < u.Length; i++)
+                    x[adapter.OfB(i, k)] = (float)(u[i] * Math.Sqrt(s));                    // B = U_r √S_r
+                for (var j = 0; j < v.Length; j++)
+                    x[adapter.OfA(k, j)] = (float)(Math.Sqrt(s) * v[j]);                    // A = √S_r V_rᵀ
+            }
+        }
+
+        return new(server.X.Like(x));
+    }
+
+    public Vector Model(ModelState server) => server.X;
+
+    private static Adapter[] SharedAdapters(PartLayout? parts) =>
+    [
+        .. from adapter in parts?.Adapters ?? []
+           let factors = (A: parts!.Shared.Find(adapter.A), B: parts.Shared.Find(adapter.B))
+           where factors is not (null, null)
+           select factors is ({ } a, { } b) ? adapter with { A = a, B = b } : throw new InputException(
+               $"model.parts: flexlora needs both of {adapter.A.Name} and {adapter.B.Name}; share them, or use fedavg."),
+    ];
+
+    // weight·B·A of one adapter after the other, row by row.
+    private double[] Products(double weight, float[] x)
+    {
+        var (products, row) = (new double[adapters.Sum(adapter => adapter.W.Length)], 0);
+        foreach (var adapter in adapters)
+        {
+            for (var i = 0; i < adapter.Outputs; i++, row += adapter.Inputs)
+            {
+                for (var k = 0; k < adapter.Rank; k++)
+                {
+                    var b = weight * x[adapter.OfB(i, k)];
+                    var a = x.AsSpan(adapter.OfA(k, 0), adapter.Inputs);
+                    for (var j = 0; j < a.Length; j++)
+                        products[row + j] += b * a[j];
+                }
+            }
+        }
+
+        return products;
+    }
+
+    /// <summary>Σ λ_i w_i y_i with Σ w_i; Σ λ_i w_i; Σ λ_i w_i B_i A_i. The damping λ_i is 1 unless an update is late.</summary>
+    public sealed record Sum(WeightedSum Models, double Damped, double[] Products);
+}

@@ -1,0 +1,87 @@
+namespace Starling.Algorithms.Parts;
+
+/// <summary>Which tensors are shared, personal and frozen. "All" tensors are the model's, then A and B of each adapter.</summary>
+/// <param name="Model">The model's own tensors, d numbers.</param>
+/// <param name="Adapters">In the order of their weights.</param>
+/// <param name="Shared">x, what algorithms see and messages hold: d_s numbers.</param>
+/// <param name="Personal">v, what is trained and stays with its client: p numbers.</param>
+/// <param name="Frozen">What is neither trained nor sent.</param>
+internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> Adapters, Part Shared, Part Personal, Part Frozen)
+{
+    /// <summary>Key <c>model.parts</c>.</summary>
+    public static Option Key { get; } = new("parts", OptionKind.Section, "Which parameters are shared, personal or frozen, and adapters.")
+    {
+        Nullable = true,
+        IsLater = true,
+        Section = new(
+        [
+            Tensors("shared", "What algorithms see and messages hold.") with { DefaultText = "the rest; with adapters, these" },
+            Tensors("personal", "What is trained and stays with its client.") with
+            {
+                DefaultText = "none; with `shared` and without adapters, the rest",
+            },
+            Tensors("frozen", "What is neither trained nor sent.") with { DefaultText = "none; with adapters, the rest" },
+            Option.Count("personal_steps", null, "Steps of the personal part alone, before those of the algorithm.") with
+            {
+                Required = false, DefaultText = "both parts move together",
+            },
+            new("adapters", OptionKind.Section, "Factors A and B beside weights, which count as W + scale·B·A (LoRA).")
+            {
+                Nullable = true,
+                Section = new(
+                [
+                    Option.Count("rank", null, "Rows of A, columns of B."),
+                    Option.Positive("scale", 1, "Factor of the product, PEFT's alpha/r."),
+                    Tensors("on", "The weights that get them; tensors with one axis get none.") with { Default = "*" },
+                ]),
+            },
+        ]),
+    };
+
+    /// <summary>Numbers of all tensors.</summary>
+    public int Dim => Shared.Dim + Personal.Dim + Frozen.Dim;
+
+    /// <summary>A and B of each adapter.</summary>
+    public IEnumerable<TensorSlot> Factors => Adapters.SelectMany(adapter => new[] { adapter.A, adapter.B });
+
+    /// <summary>The same tensors, of which the factors of all adapters are shared and the others frozen.</summary>
+    public PartLayout AdaptersAlone() => new(Model, Adapters, new(Factors), new([]), new(Model.Slots));
+
+    /// <summary>Follows a section <c>parts</c>.</summary>
+    /// <exception cref="InputException">A pattern has no match, a tensor is named twice, or nothing is left to train.</exception>
+    public static PartLayout Of(OptionValues section, ParameterLayout model)
+    {
+        var all = new Part(model.Slots).Layout;
+        var adapters = section.Section("adapters") is { } asked ? AdaptersOf(asked, model, all) : [];
+        var named = new Dictionary<TensorSlot, string>();
+        foreach (var role in (string[])["shared", "personal", "frozen"])
+        {
+            var chosen = TensorChoice.Of(role, section[role], model, all.Slots);
+            if (chosen.Where(named.ContainsKey).ToArray() is [var first, ..] twice)
+            {
+                throw new InputException(
+                    $"model.parts.{role}: {TensorChoice.Names(twice)} cannot be {role} and {named[first]}; name each tensor once.");
+            }
+
+            Array.ForEach(chosen, tensor => named.Add(tensor, role));
+        }
+
+        var rest = adapters.Length > 0 ? "frozen" : section["shared"] is null ? "shared" : "personal";
+        var roles = all.Slots.ToLookup(tensor => named.GetValueOrDefault(tensor, tensor.Offset < model.Dim ? rest : "shared"));
+        return roles.Contains("shared") || roles.Contains("personal")
+            ? new(model, adapters, new(roles["shared"]), new(roles["personal"]), new(roles["frozen"]))
+            : throw new InputException($"model.parts.frozen: nothing is left to train of {TensorChoice.Names(all.Slots)}; freeze less.");
+    }
+
+    private static Option Tensors(string name, string summary) => new(name, OptionKind.Tensors, summary) { Min = 1 };
+
+    private static Adapter[] AdaptersOf(OptionValues section, ParameterLayout model, ParameterLayout all)
+    {
+        var weights = TensorChoice.Of(
+            "adapters.on", section["on"], model, [.. model.Slots.Where(slot => slot is { Shape.Count: > 1, Length: > 0 })]);
+        var adapters = Array.ConvertAll(weights, weight => Adapter.Append(all, weight, section.Integer("rank"), section.Number("scale")));
+        return all.Slots.CountBy(slot => slot.Name).FirstOrDefault(name => name.Value > 1).Key is not { } taken
+            ? adapters
+            : throw new InputException($"model.parts.adapters: the model has a tensor {taken} already; use shared and frozen alone.");
+    }
+}

@@ -1,0 +1,112 @@
+namespace Starling.Algorithms.Parts;
+
+/// <summary>
+/// A client's problem as a function of the shared part x: that of the whole model at (x, v_i). It lasts as long as the scope that it was
+/// made in.
+/// </summary>
+internal sealed class PartedObjective : IObjective
+{
+    private readonly ModelParts _parts;
+    private readonly IObjective _f;
+    private readonly PersonalPart? _personal;
+    private readonly Vector _all, _whole, _gradient, _wholeGradient;
+    private int _stepsAlone;
+    private bool _hasFrozen;
+
+    /// <summary>Makes the problem.</summary>
+    /// <param name="parts">The model.</param>
+    /// <param name="f">The problem of the whole model.</param>
+    /// <param name="personal">v_i; null where nothing is personal.</param>
+    public PartedObjective(ModelParts parts, IObjective f, PersonalPart? personal = null)
+    {
+        (_parts, _f, _personal) = (parts, f, personal);
+        (_all, _gradient) = (parts.Start.Empty(), parts.Start.Empty());
+        (_whole, _wholeGradient) = parts.HasAdapters ? (parts.Room(f.Dim), _gradient.Slice(0, f.Dim)) : (_all, _gradient);
+        _stepsAlone = parts.PersonalSteps;
+    }
+
+    public int Dim => Layout.Shared.Dim;
+
+    public int SampleCount => _f.SampleCount;
+
+    private PartLayout Layout => _parts.Layout;
+
+    /// <summary>The problem that an algorithm gets in a call: the same where the model has no parts.</summary>
+    /// <param name="f">The problem of the whole model.</param>
+    /// <param name="state">State of the client or node.</param>
+    /// <param name="ctx">The call; from now on its steps move the personal part.</param>
+    /// <param name="received">The x at which the personal part makes its steps alone; null: that of the first gradient.</param>
+    public static IObjective Of(IObjective f, object state, LocalContext ctx, Vector? received = null)
+    {
+        if (ctx.Problem.Parts is not { } parts)
+            return f;
+        ctx.Personal = state is IKeptPersonal kept ? new(parts, kept.Personal, ctx) : null;
+        var parted = new PartedObjective(parts, f, ctx.Personal);
+        if (received is not null)
+            parted.StepAloneAt(received);
+        return parted;
+    }
+
+    public void Gradient(Vector x, Batch batch, Vector into)
+    {
+        StepAloneAt(x);
+        _f.Gradient(Whole(x), batch, _wholeGradient);
+        Layout.Shared.Take(Pulled(), into);
+    }
+
+    public void Descend(Vector y, Batch batch, in Step step)
+    {
+        StepAloneAt(y);
+        if (_parts.HasAdapters || step is not { Anchor: null, Drift: null } || _personal?.AgreesWith(step) == false)
+        {
+            using var scope = new VectorScope();
+            var g = y.Empty();
+            Gradient(y, batch, g);
+            step.Apply(y, g);
+            return;
+        }
+
+        // Closed forms make a step of the whole model faster than they write its gradient.
+        _f.Descend(Whole(y), batch, step);
+        _hasFrozen = false;
+        Layout.Shared.Take(_all, y);
+        _personal?.KeepResult(_all);
+    }
+
+    public double Loss(Vector x, Batch batch) => _f.Loss(Whole(x), batch);
+
+    private void StepAloneAt(Vector x)
+    {
+        if (_stepsAlone == 0)
+            return;
+        _personal!.StepAlone(this, _stepsAlone, batch =>
+        {
+            _f.Gradient(Whole(x), batch, _wholeGradient);
+            Pulled();
+        });
+        _stepsAlone = 0;
+    }
+
+    // Valid until it is asked for again.
+    private Vector Whole(Vector x)
+    {
+        if (!_hasFrozen)
+            Layout.Frozen.Restore(_parts.Start, _all);
+        _hasFrozen = true;
+        Layout.Shared.Put(x, _all);
+        if (_personal is not null)
+            Layout.Personal.Put(_personal.V, _all);
+        if (_parts.HasAdapters)
+            _parts.Merge(_all, _whole);
+        return _whole;
+    }
+
+    // The gradient of all tensors from that of the whole model; g_v is kept.
+    private Vector Pulled()
+    {
+        if (_parts.HasAdapters)
+            _parts.Pull(_all, _gradient);
+        _personal?.KeepGradient(_gradient);
+        return _gradient;
+    }
+}

@@ -1,0 +1,45 @@
+namespace Starling.Algorithms.Parts;
+
+/// <summary>The tensors that a value of <see cref="OptionKind.Tensors"/> names.</summary>
+internal static class TensorChoice
+{
+    private const int MostNames = 100;
+
+    /// <summary>The chosen tensors in their order.</summary>
+    /// <param name="key">The key below <c>model.parts</c>, for messages.</param>
+    /// <param name="value">Its value; null names none.</param>
+    /// <param name="model">The model, whose layers are counted.</param>
+    /// <param name="among">The tensors that may be chosen.</param>
+    /// <exception cref="InputException">A pattern has no match, or there are fewer layers.</exception>
+    public static TensorSlot[] Of(string key, object? value, ParameterLayout model, IReadOnlyList<TensorSlot> among)
+    {
+        var patterns = Patterns(key, value, model);
+        TensorSlot[] chosen = [.. among.Where(tensor => patterns.Any(pattern => Matches(pattern, tensor.Name)))];
+        var idle = patterns.FirstOrDefault(pattern => !chosen.Any(tensor => Matches(pattern, tensor.Name)));
+        // Layers may have tensors that cannot be chosen, beside others.
+        return idle is null || (value is int && chosen.Length > 0)
+            ? chosen
+            : throw new InputException($"model.parts.{key}: '{idle}' matches none of {Names(among)}; use these, and * for any characters.");
+    }
+
+    /// <summary>The value as patterns: layers are the names of their tensors.</summary>
+    /// <inheritdoc cref="Of"/>
+    public static IReadOnlyList<string> Patterns(string key, object? value, ParameterLayout model)
+    {
+        if (value is not int count)
+            return value is string pattern ? [pattern] : (IReadOnlyList<string>?)value ?? [];
+        var layers = model.Slots.Select(slot => slot.Name).GroupBy(name => name[..Math.Max(0, name.LastIndexOf('.'))]).ToArray();
+        return count <= layers.Length
+            ? [.. layers[^count..].SelectMany(layer => layer)]
+            : throw new InputException(
+                $"model.parts.{key}: the model has no {count} layers, but {Names(model.Slots)}; use at most {layers.Length}.");
+    }
+
+    /// <summary>Names of tensors, for messages.</summary>
+    public static string Names(IReadOnlyList<TensorSlot> tensors) =>
+        string.Join(", ", tensors.Take(MostNames).Select(tensor => tensor.Name))
+        + (tensors.Count > MostNames ? $" and {tensors.Count - MostNames} more" : "");
+
+    private static bool Matches(string pattern, string name) =>
+        System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+}

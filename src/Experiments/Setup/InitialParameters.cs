@@ -1,0 +1,44 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>Key <c>model.init</c>.</summary>
+internal static class InitialParameters
+{
+    /// <summary>x₀, shape (d), and behind it A and B of each adapter.</summary>
+    /// <exception cref="InputException">The file does not fit the model, or an adapter could never learn.</exception>
+    public static float[] Of(Experiment experiment, Architecture architecture, PartLayout? parts)
+    {
+        var model = architecture.Levels?.Model ?? architecture;
+        var own = experiment.Model.Init switch
+        {
+            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model.Layout),
+            { Word: "zeros" } => new float[model.Layout.Dim],
+            _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
+        };
+        var stored = experiment.Model.Init.Path is { } file ? StoredParameters.Adapters(file, parts?.Dim - own.Length ?? 0) : null;
+        if (parts is { Adapters.Count: > 0 })
+            return Learning([.. own, .. stored ?? Drawn(model, parts, new(experiment.Seed))], parts);
+        return own.Length == architecture.Layout.Dim ? own : architecture.Levels!.Start(own);
+    }
+
+    // Behind the model's own numbers, whether these are used or not.
+    private static float[] Drawn(Architecture model, PartLayout parts, RandomKey key) => Initialiser.KaimingUniform(
+        model with
+        {
+            Layout = new Part([.. model.Layout.Slots, .. parts.Factors]).Layout,
+            Initial = [.. model.Initial, .. parts.Adapters.SelectMany(StartOf)],
+        },
+        key)[model.Layout.Dim..];
+
+    private static InitialValues[] StartOf(Adapter adapter) => [Initialiser.Uniform(adapter.Inputs), Initialiser.Constant(0)];
+
+    private static float[] Learning(float[] start, PartLayout parts)
+    {
+        foreach (var (_, a, b, _) in parts.Adapters)
+        {
+            if (parts.Frozen.Find(a) is null && parts.Frozen.Find(b) is not null && !start.AsSpan(b.Offset, b.Length).ContainsAnyExcept(0))
+                throw new InputException($"model.parts.frozen: {b.Name} stays 0, so that {a.Name} has no gradient; freeze A instead.");
+        }
+
+        return start;
+    }
+}

@@ -1,0 +1,123 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>Section <c>model.parts</c>. What is personal follows from the model's tensors, so that the file alone cannot tell.</summary>
+internal static class PartsSetup
+{
+    /// <summary>The experiment with the tensors that the model itself marks among the frozen ones.</summary>
+    /// <exception cref="InputException">The experiment cannot have parts, or lacks those that it needs.</exception>
+    public static Experiment Resolved(Experiment experiment, Architecture model)
+    {
+        if (model.Frozen.Count > 0)
+            experiment = experiment with { Model = experiment.Model with { Parts = WithMarks(experiment.Model.Parts, model) } };
+        var algorithm = AlgorithmSetup.EntryOf(experiment);
+        if (algorithm.NeedsAdapters && experiment.Model.Parts?["adapters"] is null)
+            throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs them, such as {{ rank: 4 }}.");
+        if (experiment.Model.Parts is { } section)
+            Refuse(FaultsOfAny(experiment, algorithm, section));
+        return experiment;
+    }
+
+    /// <summary>Which tensors are what; null where the model has no parts.</summary>
+    /// <exception cref="InputException">The parts do not fit the model, or the rest of the experiment.</exception>
+    public static PartLayout? LayoutOf(Experiment experiment, Architecture model)
+    {
+        if (experiment.Model.Parts is not { } section)
+            return null;
+        var layout = PartLayout.Of(section, model.Layout);
+        if (4L * layout.Dim > WireBuffer.MostBytes && layout.Adapters.Count > 0)
+            throw new InputException($"model.parts.adapters.rank: {layout.Dim} parameters are more than can be stored; lower it.");
+        var algorithm = AlgorithmSetup.EntryOf(experiment);
+        Refuse(FaultsOfPersonal(experiment, algorithm, layout).Concat(FaultsOfShared(experiment, algorithm, layout)));
+        return layout;
+    }
+
+    /// <summary>The problem as the algorithm sees it: that of the shared part.</summary>
+    /// <param name="whole">The problem with the start of all tensors.</param>
+    /// <param name="experiment">The experiment.</param>
+    /// <param name="layout">Its parts; null: it has none.</param>
+    public static Problem SharedPart(this Problem whole, Experiment experiment, PartLayout? layout) => layout is null ? whole : whole with
+    {
+        X0 = layout.Shared.Of(whole.X0),
+        Layout = layout.Shared.Layout,
+        Parts = new(layout, whole.X0)
+        {
+            PersonalSteps = PersonalSteps(experiment),
+            ReceivesModel = AlgorithmSetup.EntryOf(experiment) is { Kind: AlgorithmKind.Federated, Compression: CompressionUse.Optional },
+        },
+    };
+
+    /// <summary>Steps of the personal part alone in a round.</summary>
+    public static int PersonalSteps(Experiment experiment) => experiment.Model.Parts?.IntegerOrNull("personal_steps") ?? 0;
+
+    private static OptionValues WithMarks(OptionValues? section, Architecture model)
+    {
+        var frozen = new ValueList<string>(TensorChoice.Patterns("frozen", section?["frozen"], model.Layout).Union(model.Frozen));
+        return new(PartLayout.Key.Section!.Keys.Select(key => (key.Name, key.Name == "frozen" ? frozen : section?[key.Name])));
+    }
+
+    private static IEnumerable<string> FaultsOfAny(Experiment experiment, AlgorithmEntry algorithm, OptionValues section)
+    {
+        const string remedy = "remove parts, and let every parameter take a gradient";
+        if (section.All(key => key.Value is null))
+            yield return "model.parts: it names nothing; give shared, personal, frozen or adapters, or remove it";
+        if (experiment.Bilevel is not null)
+            yield return $"model.parts: bilevel divides the parameters in its own way; {remedy}";
+        if (experiment.Catalogue.Models.Named(experiment.Model.Kind).HasOwnLoss)
+            yield return $"model.parts: a {experiment.Model.Kind} brings its loss, and is trained as a whole; remove parts";
+        if (algorithm.HasWholeModel)
+            yield return $"model.parts: the clients of {algorithm.Name} have the whole module; {remedy}";
+    }
+
+    private static IEnumerable<string> FaultsOfPersonal(Experiment experiment, AlgorithmEntry algorithm, PartLayout layout)
+    {
+        if (layout.Personal.Dim == 0)
+        {
+            if (PersonalSteps(experiment) > 0)
+                yield return "model.parts.personal_steps: nothing is personal; give parts.personal, or remove it";
+            yield break;
+        }
+
+        var (key, remedy) = experiment.Model.Parts!["personal"] is null
+            ? ("model.parts.shared", "what is not shared is personal, so name it in parts.frozen")
+            : ("model.parts.personal", "remove parts.personal");
+        if (algorithm.HasPersonalModels || algorithm.AdaptationOption is not null)
+            yield return $"{key}: {algorithm.Name} has personal models of its own; {remedy}";
+        if (algorithm.AsksForLosses || algorithm.NeedsSharedData)
+            yield return $"{key}: the steps of {algorithm.Name} have no last gradient that could move a personal part; {remedy}";
+        if (experiment.Local.Privacy is not null)
+            yield return $"{key}: local.privacy does not hide samples from a personal part, on which updates depend; {remedy}";
+        if (experiment.Local.Optimizer is not null)
+            yield return $"{key}: a personal part moves by SGD, and not by local.optimizer; {remedy}";
+    }
+
+    private static IEnumerable<string> FaultsOfShared(Experiment experiment, AlgorithmEntry algorithm, PartLayout layout)
+    {
+        var first = layout.Model.Slots[0];
+        foreach (var option in algorithm.Options.Where(option => option.Surveying is not null && layout.Shared.Find(first) is null))
+        {
+            if (experiment.Algorithm.Options.TextOrNull(option.Name) == option.Surveying)
+                yield return $"algorithm.{option.Name}: {option.Surveying} needs {first.Name} to be shared; use {option.Default}";
+        }
+
+        if (layout.Shared.Dim > 0)
+            yield break;
+        const string alone = "model.parts shares nothing, so that every client trains alone";
+        if (algorithm.Name != "fedavg")
+            yield return $"algorithm.name: {alone}; use fedavg";
+        (string Key, bool IsSet)[] ofMessages =
+        [
+            ("compression", experiment.Compression is not { Up.Kind: "none", Down.Kind: "none" }),
+            ("aggregation", experiment.Aggregation is { IsMean: false }),
+            ("attack", experiment.Attack is not null),
+            ("data.external_clients", experiment.Data.ExternalClients > 0),
+        ];
+        foreach (var (key, _) in ofMessages.Where(key => key.IsSet))
+            yield return $"{key}: {alone}; remove it";
+    }
+
+    private static void Refuse(IEnumerable<string> faults)
+    {
+        if (faults.Select(fault => $"{fault}.").ToArray() is { Length: > 0 } found)
+            throw new InputException(found);
+    }
+}

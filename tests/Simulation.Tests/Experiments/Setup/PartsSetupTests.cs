@@ -1,0 +1,70 @@
+namespace Starling.Simulation.Tests.Experiments.Setup;
+
+public sealed class PartsSetupTests
+{
+    private const string All = "0.weight, 0.bias, 2.weight, 2.bias";
+
+    [Theory]
+    [InlineData("personal: 1", "0.weight 0.bias", "2.weight 2.bias")]
+    [InlineData("shared: 1", "2.weight 2.bias", "0.weight 0.bias")]
+    [InlineData("shared: 1, frozen: 0.weight", "2.weight 2.bias", "0.bias")]
+    [InlineData("personal: ['*.bias', '2.*']", "0.weight", "0.bias 2.weight 2.bias")]
+    [InlineData("adapters: { rank: 2, on: 1 }", "2.lora_A.weight 2.lora_B.weight", "")]
+    [InlineData("adapters: { rank: 2, on: '0.*' }, shared: 1", "2.weight 2.bias 0.lora_A.weight 0.lora_B.weight", "")]
+    [InlineData("adapters: { rank: 2 }, personal: '*.lora_B.weight'", "0.lora_A.weight 2.lora_A.weight", "0.lora_B.weight 2.lora_B.weight")]
+    public void Tensors_HaveTheirRoles_AlsoByTheResolvedFile(string parts, string shared, string personal)
+    {
+        var setup = Load("fedavg", parts);
+
+        Assert.Equal((shared, personal), (Names(setup.Problem.Layout), Names(setup.Problem.Parts!.Layout.Personal.Layout)));
+        Assert.Equal(setup.Experiment.Model, ExperimentFile.Parse(setup.File.Text, "digits.yaml").Model);
+        Assert.Equal(["model.parts"], ExternalConfiguration.LaterKeys(setup));
+        Assert.Equal(personal != "", setup.Notes.Any(note => note.Contains("evaluation.personalised", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("fedavg", "", "model.parts: it names nothing")]
+    [InlineData("fedavg", "personal: 0", "model.parts.personal: 0 is out of range")]
+    [InlineData("fedavg", "personal: []", "model.parts.personal: an empty list")]
+    [InlineData("fedavg", "personal: 3", $"model.parts.personal: the model has no 3 layers, but {All}; use at most 2")]
+    [InlineData("fedavg", "personal: ['2.*', 'fc*']", $"model.parts.personal: 'fc*' matches none of {All};")]
+    [InlineData("fedavg", "personal: 1, frozen: '*.bias'", "model.parts.frozen: 2.bias cannot be frozen and personal")]
+    [InlineData("fedavg", "frozen: '*'", $"model.parts.frozen: nothing is left to train of {All};")]
+    [InlineData("fedavg", "frozen: 1, personal_steps: 2", "model.parts.personal_steps: nothing is personal")]
+    [InlineData("fedavg", "adapters: { rank: 2, on: '*.bias' }", "adapters.on: '*.bias' matches none of 0.weight, 2.weight;")]
+    [InlineData("fedavg", "adapters: { rank: 10000000 }", "model.parts.adapters.rank: ")]
+    [InlineData("fedavg", "adapters: { rank: 2 }, frozen: '*B.weight'", "0.lora_B.weight stays 0")]
+    [InlineData("fedavg", "personal: 1", "not by local.optimizer", "local.optimizer={ kind: adam }")]
+    [InlineData("fedavg", "personal: 1", "local.privacy does not hide", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
+    [InlineData("fedavg", "personal: '*'", "compression: model.parts shares nothing", "compression.up={ kind: sign }")]
+    [InlineData("fedavg", "personal: '*'", "data.external_clients: model.parts shares nothing", "data.external_clients=1")]
+    [InlineData("scaffold", "personal: '*'", "every client trains alone; use fedavg")]
+    [InlineData("ditto", "personal: 1", "model.parts.personal: ditto has personal models of its own; remove parts.personal")]
+    [InlineData("per_fedavg", "shared: 1", "model.parts.shared: per_fedavg has personal models of its own")]
+    [InlineData("onebit_adam", "shared: 1", "zero_inputs needs 0.weight to be shared", "algorithm.frozen_mask=zero_inputs")]
+    [InlineData("flexlora", "frozen: 1", "model.parts.adapters: missing; flexlora needs them")]
+    [InlineData("flexlora", "adapters: { rank: 2 }, frozen: '*A.weight'", "flexlora needs both of 0.lora_A.weight and 0.lora_B.weight")]
+    public void WhatCannotBeDone_IsRefused(string algorithm, string parts, string fault, params string[] sets) =>
+        Assert.Contains(fault, Assert.Throws<InputException>(() => Load(algorithm, parts, sets)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void Adapters_AreDrawnBehindTheModel_WhichStaysAsItIs()
+    {
+        var (start, plain) = (Load("fedavg", "adapters: { rank: 2, on: '0.*' }").Start.ToArray(), Load("fedavg", "frozen: 1").Start.ToArray());
+
+        Assert.Equal(plain, start[..610]);
+        Assert.InRange(start[610..738].Max(Math.Abs), 0.11, 0.125);
+        Assert.NotEqual(plain[..128], start[610..738]);
+        Assert.Equal(new float[16], start[738..]);
+    }
+
+    [Fact]
+    public void StoredAdapters_OfAnotherRank_AreRefused() => WhatCannotBeDone_IsRefused(
+        "fedavg", "adapters: { rank: 3 }", "has 180 numbers in 'adapters', but model.parts.adapters has 270",
+        $"model.init={{ path: {SourceTree.Path("tests/golden/p1-flexlora-full/init.npz")} }}");
+
+    private static RunSetup Load(string algorithm, string parts, params string[] sets) =>
+        ExperimentSetup.Load(Digits.Of(algorithm, [$"model={{ kind: mlp, hidden: [8], parts: {{ {parts} }} }}", .. sets]));
+
+    private static string Names(ParameterLayout layout) => string.Join(' ', layout.Slots.Select(slot => slot.Name));
+}
