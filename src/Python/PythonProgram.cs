@@ -136,6 +136,7 @@ internal sealed class PythonProgram : IDisposable
         {
             Implementation = typeof(PythonRule),
             HasOwnSteps = true,
+            HasWholeModel = true,
             Passes = kind[4].GetInt32(),
         };
     }

@@ -76,6 +76,8 @@ internal static class AlgorithmPages
 
         if (entry.NeedsLevels)
             yield return "bilevel={ upper: { kind: weights, ridge: 0.01 }, upper_rate: 10 }";
+        if (entry.NeedsAdapters)
+            yield return "model.parts={ adapters: { rank: 8, scale: 2 } }";
         if (entry.NeedsSharedData)
             yield return "data.partition={ kind: pool, samples: 1438 }";
         if (entry.Compression == CompressionUse.Own)
@@ -215,6 +217,8 @@ internal static class AlgorithmPages
             needs.Add($"`model.kind: {model}`");
         if (entry.NeedsLevels)
             needs.Add("section `bilevel`");
+        if (entry.NeedsAdapters)
+            needs.Add("`model.parts.adapters`");
         if (entry.NeedsSharedData)
             needs.Add("every client to hold all samples");
         if (entry.NeedsFixedTopology)

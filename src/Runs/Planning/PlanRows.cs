@@ -19,6 +19,12 @@ internal static class PlanRows
         foreach (var note in setup.Notes)
             yield return ("note", note);
         yield return ("parameters", $"{dim:N0} ({TerminalNumbers.Bytes(4L * dim)}), {setup.Architecture.Path}");
+        if (setup.Problem.Parts?.Layout is { } parts)
+        {
+            var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - dim:N0} of all these in adapters";
+            yield return ("parts", $"{parts.Shared.Dim:N0} shared, {parts.Personal.Dim:N0} personal, {parts.Frozen.Dim:N0} frozen{more}");
+        }
+
         foreach (var traffic in plan.Traffic)
             yield return (traffic.FromRound == 1 ? "bytes" : $"from round {traffic.FromRound}", Bytes(traffic, setup, plan));
         if (plan.Late is { } late)
