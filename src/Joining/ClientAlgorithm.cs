@@ -87,13 +87,25 @@ internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
 /// <summary>Counts the gradients that a client computes.</summary>
 /// <param name="inner">The client's problem f_i.</param>
 /// <param name="progress">Receives the count after each gradient.</param>
-internal sealed class CountedObjective(IObjective inner, Action<int> progress) : IObjective
+internal sealed class CountedObjective(IObjective inner, Action<int> progress) : IObjective, ILayers
 {
     private int _count;
 
     public int Dim => inner.Dim;
 
     public int SampleCount => inner.SampleCount;
+
+    public bool IsAugmented => ILayers.Of(inner).IsAugmented;
+
+    ILayers? IObjective.Layers => inner.Layers is null ? null : this;
+
+    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.Of(inner).Read(x, batch, layer);
+
+    public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
+    {
+        ILayers.Of(inner).Gradient(x, batch, term, into);
+        progress(++_count);
+    }
 
     public void Gradient(Vector x, Batch batch, Vector into)
     {

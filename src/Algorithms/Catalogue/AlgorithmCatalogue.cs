@@ -7,6 +7,7 @@ public static class AlgorithmCatalogue
     public static IReadOnlyList<AlgorithmEntry> All { get; } =
     [
         FedAvg.Entry, FedProx.Entry, Scaffold.Entry, FedDyn.Entry, FedSpeed.Entry, FedAu.Entry, Mifa.Entry, FedVarp.Entry, FedCm.Entry,
+        FedGamma.Entry, FedSmoo.Entry, FedLesam.Entry, FedWmSam.Entry, FedAcg.Entry, Moon.Entry, FedNtd.Entry, Apfl.Entry,
         FedSam.Entry, MoFedSam.Entry, FedOpt.Adam, FedOpt.Yogi, FedOpt.Adagrad, FedAvgM.Entry, ServerOptimizer.Entry, DiLoCo.Entry,
         FedHyper.Entry, DpFedAvg.Entry, FedNova.Entry, PFedMe.Entry, Ditto.Entry, PerFedAvg.Entry, FedAsync.Entry, FedGdaGt.Entry,
         ProxSkipVip.Entry, FedZo.Entry, FZooS.Entry, FedPca.Entry, MultiBlock.Entry, FedNest.Entry,

@@ -59,6 +59,9 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether clients ask for losses alone, and never for a gradient.</summary>
     public bool AsksForLosses { get; init; }
 
+    /// <summary>The layer of the model on which clients add a term to their loss; null: they need none.</summary>
+    internal Layer? NeedsLayer { get; init; }
+
     /// <summary>Whether every step must see all samples of its client, as where losses of different steps are compared.</summary>
     public bool NeedsFullBatches { get; init; }
 
@@ -188,7 +191,7 @@ public sealed record AlgorithmEntry(
     public int PassesOf(OptionValues options) => PassesOption is { } name ? options.Integer(name) : Passes;
 
     /// <summary>The file of <see cref="Implementation"/>, from the root of the repository.</summary>
-    public string File => $"src/{Implementation.Namespace!["Starling.".Length..].Replace('.', '/')}/{Implementation.Name}.cs";
+    public string File => $"src/{Implementation.Namespace!["Starling.".Length..].Replace('.', '/')}/{Implementation.Name.Split('`')[0]}.cs";
 
     /// <summary>Sizes of the messages in the symbols of the documentation, for example <c>down 4d, up 4d</c>.</summary>
     public string Messages { get; init; } = "";

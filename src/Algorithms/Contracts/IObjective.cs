@@ -9,6 +9,9 @@ public interface IObjective
     /// <summary>Number of local samples n_i.</summary>
     int SampleCount { get; }
 
+    /// <summary>The layers of the model; null where the problem shows none.</summary>
+    internal ILayers? Layers => null;
+
     /// <summary>into ← ∇f_i(x) over the batch.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="batch">The samples of the mean.</param>

@@ -43,8 +43,7 @@ internal sealed class Scaffold(double serverRate)
         }
 
         var delta = ctx.Pack(y - x);
-        var next = ci - c;                                              // line 12, option II: c_i⁺ = c_i − c − Δ_i/(Kη)
-        next.Add(-1 / (ctx.Options.LengthOf(ctx.Steps) * ctx.LearningRate), delta.Value);
+        var next = NextControl(ci, c, delta.Value, ctx);
         return (new(next), new(next - ci, delta));
     }
 
@@ -55,6 +54,14 @@ internal sealed class Scaffold(double serverRate)
         Vector.Combine(1, server.C, 1.0 / ctx.Clients, sum.DeltaC));             // c ← c + (1/N) Σ_S (c_i⁺ − c_i)
 
     public Vector Model(Server server) => server.X;
+
+    /// <summary>c_i⁺ after the client's steps, from its c_i, the server's c and its update Δ_i, each of shape (d).</summary>
+    internal static Vector NextControl(Vector ci, Vector c, Vector delta, LocalContext ctx)
+    {
+        var next = ci - c;                                              // line 12, option II: c_i⁺ = c_i − c − Δ_i/(Kη)
+        next.Add(-1 / (ctx.Options.LengthOf(ctx.Steps) * ctx.LearningRate), delta);
+        return next;
+    }
 
     /// <summary>Server state: model x and control variate c, each of shape (d).</summary>
     public sealed record Server(Vector X, Vector C);

@@ -65,11 +65,19 @@ internal sealed class Curriculum
     /// <summary>A problem on some of its samples.</summary>
     /// <param name="f">On all samples.</param>
     /// <param name="samples">Their indices, ascending.</param>
-    private sealed class Subset(IObjective f, int[] samples) : IObjective
+    private sealed class Subset(IObjective f, int[] samples) : IObjective, ILayers
     {
         public int Dim => f.Dim;
 
         public int SampleCount => samples.Length;
+
+        public bool IsAugmented => ILayers.Of(f).IsAugmented;
+
+        ILayers? IObjective.Layers => f.Layers is null ? null : this;
+
+        public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.Of(f).Read(x, Of(batch), layer);
+
+        public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into) => ILayers.Of(f).Gradient(x, Of(batch), term, into);
 
         public void Gradient(Vector x, Batch batch, Vector into) => f.Gradient(x, Of(batch), into);
 

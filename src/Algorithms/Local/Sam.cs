@@ -24,4 +24,20 @@ public sealed class Sam(double rho, double guard = 1e-7)
         f.Gradient(Ascend(y, g), batch, g);
         return g;
     }
+
+    /// <summary>ρ u/(‖u‖ + guard) for a direction u, shape (d).</summary>
+    internal Vector Ascent(Vector u) => rho / (u.Norm() + guard) * u;
+
+    /// <summary>
+    /// What the published code of FedLESAM and FedWMSAM has in place of <see cref="Ascent"/>. It takes number k of u for tensor k, all of
+    /// which becomes ρ u_k/(Σ_k |u_k| + guard).
+    /// </summary>
+    internal Vector ShiftOfTensors(Vector u, ParameterLayout layout)
+    {
+        var (first, shift) = (u.Slice(0, layout.Slots.Count), u.Empty());
+        var scale = rho / (first.Norm1() + guard);
+        foreach (var (slot, number) in layout.Slots.Zip(first.ToArray()))
+            shift.Slice(slot.Offset, slot.Length).Storage.Fill((float)(scale * number));
+        return shift;
+    }
 }

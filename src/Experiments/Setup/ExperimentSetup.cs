@@ -155,6 +155,7 @@ public static class ExperimentSetup
         };
         var architecture = new ModelTask(input, loss, target, model.Bias)
             .Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
+        LayerCheck.Check(experiment, architecture);
         return model.Regulariser is not { } section ? architecture : architecture with
         {
             Regulariser = experiment.Catalogue.Regularisers.Named(section.Kind).Create(section.Options, architecture.Layout),

@@ -169,11 +169,19 @@ internal sealed class DryClient(FederatedRuntime runtime, RunSetup setup)
 }
 
 /// <summary>A problem without data: loss 1 and a gradient of ones everywhere.</summary>
-internal sealed class DryObjective(int dim) : IObjective
+internal sealed class DryObjective(int dim) : IObjective, ILayers
 {
     public int Dim => dim;
 
     public int SampleCount => 1;
+
+    public bool IsAugmented => false;
+
+    ILayers IObjective.Layers => this;
+
+    public float[][] Read(Vector x, Batch batch, Layer layer) => [[]];
+
+    public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into) => Gradient(x, batch, into);
 
     public void Gradient(Vector x, Batch batch, Vector into) => into.Storage.Fill(1);
 

@@ -37,6 +37,8 @@ internal sealed class AlgorithmCheck(Experiment experiment)
             ? ("Clients ask for losses alone, which simulated times do not count.", null)
             : entry.HasUnevenWork || entry.IsAsynchronous
             ? ("What clients compute does not follow from their samples and steps, as the algorithm's entry says.", null)
+            : entry.NeedsLayer is not null
+            ? ("Clients read layers of other models beside their gradients, which simulated times count roughly.", null)
             : first.CallsOf(Interrupted) == 0
             ? ("Clients compute in a process of their own, where gradients are not counted.", null)
             : ("Clients compute as many gradients as the algorithm's entry states, so that simulated times are right.",

@@ -97,6 +97,14 @@ internal sealed class CheckedRounds
             inner.Gradient(x, scale, accumulate, into);
         }
 
+        public void Gradient(Vector x, float scale, bool accumulate, LayerTerm term, Vector into)
+        {
+            count.Add(_loaded);
+            inner.Gradient(x, scale, accumulate, term, into);
+        }
+
+        public ReadOnlySpan<float> Read(Vector x, Layer layer) => inner.Read(x, layer);
+
         public int? AddClipped(Vector x, double c, Vector into)
         {
             var longer = inner.AddClipped(x, c, into);

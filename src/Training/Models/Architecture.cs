@@ -38,6 +38,9 @@ public sealed record Architecture(
     /// <summary>Whether its networks tell the gradient by their inputs, where these are any numbers.</summary>
     internal bool HasInputGradients { get; init; }
 
+    /// <summary>The layers that its networks show.</summary>
+    internal Layer[] Layers { get; init; } = [];
+
     /// <summary>A term of the training objective beside the loss of the samples; null: none.</summary>
     public Regulariser? Regulariser { get; init; }
 
@@ -158,6 +161,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
         new(layout, initial, "autograd", () => new TorchNetwork(layout, Input.Features, create, Loss, Target.Device))
         {
             HasInputGradients = true,
+            Layers = [Layer.Outputs],
         };
 
     /// <summary>Refuses <c>bias: false</c> for a model whose layers are as they are.</summary>

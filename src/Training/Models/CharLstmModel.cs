@@ -26,7 +26,11 @@ internal static class CharLstmModel
         layout.Add("fc.weight", task.Outputs, Hidden).Add("fc.bias", task.Outputs);
         // Both the LSTM and the linear layer go by the hidden units.
         InitialValues[] initial = [Initialiser.Normal, .. Enumerable.Repeat(Initialiser.Uniform(Hidden), layout.Slots.Count - 1)];
-        return task.ByTorch(layout, initial, device => Model(task.Outputs, device)) with { Vocabulary = Characters };
+        return task.ByTorch(layout, initial, device => Model(task.Outputs, device).WithHead(bias: true)) with
+        {
+            Vocabulary = Characters,
+            Layers = [Layer.Representation, Layer.Outputs],
+        };
     }
 
     private static TorchModel Model(int outputs, Device device)
@@ -38,7 +42,7 @@ internal static class CharLstmModel
         return new([.. modules.SelectMany(module => module.parameters())], x =>
         {
             var (steps, _, _) = lstm.call(embedding.call(x.to_type(int64)));
-            return linear.call(steps.select(1, -1));
+            return steps.select(1, -1);
         });
     }
 }

@@ -23,24 +23,22 @@ internal static class CnnModel
         int[] inputs =
             [image.Channels * Convolution.Area, layers.Second.Channels * Convolution.Area, .. layers.Dense.Select(layer => layer.Inputs)];
         var fanIn = inputs.SelectMany(count => Enumerable.Repeat(count, 2)).ToArray();
-        return task.Target.UsesAutograd
-            ? task.ByTorch(layout, fanIn, Forward(image))
-            : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new CnnNetwork(layers, task.Loss))
-            {
-                HasInputGradients = true,
-            };
+        var model = task.Target.UsesAutograd
+            ? task.ByTorch(layout, Initialiser.Uniform(fanIn), device => TorchModel.Of(layout, Hidden(image), device).WithHead(bias: true))
+            : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new CnnNetwork(layers, task.Loss));
+        return model with { HasInputGradients = true, Layers = [Layer.Representation, Layer.Outputs] };
     }
 
-    /// <summary>conv5×5 ReLU maxpool2, conv5×5 ReLU maxpool2, fully connected layers with ReLU between them; valid padding.</summary>
+    /// <summary>conv5×5 ReLU maxpool2, conv5×5 ReLU maxpool2, all fully connected layers but the last with ReLU; valid padding.</summary>
     /// <param name="image">Shape of the inputs.</param>
-    private static ForwardPass Forward(ImageShape image) => (x, p) =>
+    private static ForwardPass Hidden(ImageShape image) => (x, p) =>
     {
         x = x.view(-1, image.Channels, image.Height, image.Width);
         x = F.max_pool2d(F.relu(SameBitsConvolution.ByProduct(x, p[0], p[1])), 2);
         x = F.max_pool2d(F.relu(SameBitsConvolution.ByProduct(x, p[2], p[3])), 2);
-        x = F.linear(x.flatten(1), p[4], p[5]);
-        for (var weight = 6; weight < p.Count; weight += 2)
-            x = F.linear(F.relu(x), p[weight], p[weight + 1]);
+        x = x.flatten(1);
+        for (var weight = 4; weight < p.Count - 2; weight += 2)
+            x = F.relu(F.linear(x, p[weight], p[weight + 1]));
         return x;
     };
 }

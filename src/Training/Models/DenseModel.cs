@@ -25,26 +25,22 @@ internal static class DenseModel
         var layers = widths.Zip(widths.Skip(1))
             .Select((size, l) => Dense.Append(layout, name(l), size.First, size.Second, task.Bias)).ToArray();
         var fanIn = layers.SelectMany(layer => Enumerable.Repeat(layer.Inputs, task.Bias ? 2 : 1)).ToArray();
-        return task.Target.UsesAutograd
-            ? task.ByTorch(layout, fanIn, Forward(layers.Length, task.Bias))
-            : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new DenseNetwork(layers, task.Loss))
-            {
-                HasInputGradients = true,
-            };
+        var model = task.Target.UsesAutograd
+            ? task.ByTorch(
+                layout, Initialiser.Uniform(fanIn),
+                device => TorchModel.Of(layout, Hidden(hidden.Count, task.Bias), device).WithHead(task.Bias))
+            : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new DenseNetwork(layers, task.Loss));
+        return model with { HasInputGradients = true, Layers = hidden.Count > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs] };
     }
 
-    /// <summary>Fully connected layers with ReLU between them.</summary>
+    /// <summary>Fully connected layers with ReLU after each.</summary>
     /// <param name="layers">Number of layers.</param>
     /// <param name="bias">Whether each has a bias.</param>
-    private static ForwardPass Forward(int layers, bool bias) => (x, p) =>
+    private static ForwardPass Hidden(int layers, bool bias) => (x, p) =>
     {
         var stride = bias ? 2 : 1;
         for (var l = 0; l < layers; l++)
-        {
-            x = F.linear(x, p[l * stride], bias ? p[(l * stride) + 1] : null);
-            x = l < layers - 1 ? F.relu(x) : x;
-        }
-
+            x = F.relu(F.linear(x, p[l * stride], bias ? p[(l * stride) + 1] : null));
         return x;
     };
 }

@@ -33,8 +33,10 @@ internal static class ResNetModel
 
         layers.Layout.Add("fc.weight", task.Outputs, inputs).Add("fc.bias", task.Outputs);
         layers.Initial.AddRange(Initialiser.Uniform([inputs, inputs]));
-        return task.ByTorch(
-            layers.Layout, layers.Initial, (x, p) => new Pass(p).Outputs(x.view(-1, image.Channels, image.Height, image.Width)));
+        var model = task.ByTorch(layers.Layout, layers.Initial, device => TorchModel.Of(layers.Layout, Body, device).WithHead(bias: true));
+        return model with { Layers = [Layer.Representation, Layer.Outputs] };
+
+        Tensor Body(Tensor x, IReadOnlyList<Tensor> p) => new Pass(p).Outputs(x.view(-1, image.Channels, image.Height, image.Width));
     }
 
     private sealed class Layers
@@ -70,7 +72,7 @@ internal static class ResNetModel
             x = F.relu(Layer(x, stride: 1));
             for (var stage = 0; stage < _widths.Length; stage++)
                 x = Block(Block(x, stride: stage == 0 ? 1 : 2), stride: 1);
-            return F.linear(x.mean([2, 3]), parameters[_next], parameters[_next + 1]);
+            return x.mean([2, 3]);
         }
 
         // Where the size of the image changes, the shortcut has a layer of its own.

@@ -22,7 +22,8 @@ internal static class TorchScriptModel
         task.RequireBias("torchscript");
         var file = new TorchScriptFile(path);
         using var scope = NewDisposeScope();
-        new TorchScriptCheck(file, Samples(task.Input).to(task.Target.Device)).Run(task.Outputs, frozenBuffers);
+        var check = new TorchScriptCheck(file, Samples(task.Input).to(task.Target.Device));
+        check.Run(task.Outputs, frozenBuffers);
         var (layout, initial) = (new ParameterLayout(), new List<InitialValues>());
         using var module = file.Load(CPU);
         foreach (var (name, parameter) in module.named_parameters())
@@ -32,13 +33,20 @@ internal static class TorchScriptModel
             initial.Add((_, tensor) => start.CopyTo(tensor));
         }
 
-        return task.ByTorch(layout, initial, device => Model(file.Load(device), task.Input)) with { WriteModule = file.Write };
+        return task.ByTorch(layout, initial, device => Model(file.Load(device), task.Input)) with
+        {
+            WriteModule = file.Write,
+            Layers = check.HasRepresentation ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
+        };
     }
 
     private static TorchModel Model(jit.ScriptModule<Tensor, Tensor> module, InputShape input)
     {
         module.eval();
-        return new([.. module.parameters()], x => module.call(Shaped(x, input)));
+        return new([.. module.parameters()], x => TorchScriptFile.Call(module, Shaped(x, input)).Outputs)
+        {
+            Both = x => TorchScriptFile.Call(module, Shaped(x, input))!,
+        };
     }
 
     // Zeros and ones are numbers of words, too.

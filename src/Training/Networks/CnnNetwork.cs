@@ -25,10 +25,20 @@ internal sealed class CnnNetwork(CnnLayers layers, LossKind loss) : INetwork
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
 
     /// <inheritdoc/>
-    public void Gradient(Vector x, float scale, bool accumulate, Vector into)
+    public void Gradient(Vector x, float scale, bool accumulate, Vector into) => Gradient(x, scale, accumulate, term: null, into);
+
+    /// <inheritdoc/>
+    public void Gradient(Vector x, float scale, bool accumulate, LayerTerm? term, Vector into)
     {
-        Backpropagate(x.Values, scale);
+        Backpropagate(x.Values, scale, term: term);
         AddGradient(1, accumulate ? 1 : 0, into.Writable);
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<float> Read(Vector x, Layer layer)
+    {
+        Forward(x.Values, _samples);
+        return _dense.ValuesOf(layer, _samples.Count);
     }
 
     /// <inheritdoc/>
@@ -76,11 +86,11 @@ internal sealed class CnnNetwork(CnnLayers layers, LossKind loss) : INetwork
     }
 
     // Images have their channels innermost, and so have their deltas, which are found where there is room for them.
-    private void Backpropagate(ReadOnlySpan<float> parameters, float scale, Span<float> imageDeltas = default)
+    private void Backpropagate(ReadOnlySpan<float> parameters, float scale, Span<float> imageDeltas = default, LayerTerm? term = null)
     {
         var rows = _samples.Count;
         Forward(parameters, _samples);
-        _dense.Backpropagate(parameters, _samples.Batch, rows, scale);
+        _dense.Backpropagate(parameters, _samples.Batch, rows, scale, term);
         _dense.InputDeltas(parameters, rows, _flatDeltas.Span);
         Transpose(_flatDeltas.Span, rows, layers.Second.Outputs, layers.Second.PooledPositions, _second.Deltas);
         _second.Backward(_first.Outputs, rows, _first.Deltas);

@@ -24,9 +24,12 @@ internal sealed class DenseNetwork(IReadOnlyList<Dense> layers, LossKind loss) :
     }
 
     /// <inheritdoc/>
-    public void Gradient(Vector x, float scale, bool accumulate, Vector into)
+    public void Gradient(Vector x, float scale, bool accumulate, Vector into) => Gradient(x, scale, accumulate, term: null, into);
+
+    /// <inheritdoc/>
+    public void Gradient(Vector x, float scale, bool accumulate, LayerTerm? term, Vector into)
     {
-        Backpropagate(x.Values, scale);
+        Backpropagate(x.Values, scale, term);
         _dense.AddGradient(_samples.Inputs, _samples.Count, 1, accumulate ? 1 : 0, into.Writable);
     }
 
@@ -37,6 +40,13 @@ internal sealed class DenseNetwork(IReadOnlyList<Dense> layers, LossKind loss) :
         var longer = _dense.Clip(_samples.Inputs, _samples.Count, c);
         _dense.AddGradient(_samples.Inputs, _samples.Count, 1, 1, into.Writable);
         return longer;
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<float> Read(Vector x, Layer layer)
+    {
+        _dense.Forward(x.Values, _samples.Inputs, _samples.Count);
+        return _dense.ValuesOf(layer, _samples.Count);
     }
 
     /// <inheritdoc/>
@@ -63,10 +73,10 @@ internal sealed class DenseNetwork(IReadOnlyList<Dense> layers, LossKind loss) :
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start) =>
         _evaluation.Evaluate(x, data, rows, into, start);
 
-    private void Backpropagate(ReadOnlySpan<float> parameters, float scale)
+    private void Backpropagate(ReadOnlySpan<float> parameters, float scale, LayerTerm? term = null)
     {
         _dense.Forward(parameters, _samples.Inputs, _samples.Count);
-        _dense.Backpropagate(parameters, _samples.Batch, _samples.Count, scale);
+        _dense.Backpropagate(parameters, _samples.Batch, _samples.Count, scale, term);
     }
 }
 

@@ -51,19 +51,30 @@ internal sealed class DenseStack(IReadOnlyList<Dense> layers, LossKind loss)
         return _outputs[^1].Span[..(rows * Outputs)];
     }
 
+    /// <summary>After <see cref="Forward"/>: shape (rows, width). One layer alone has no representation.</summary>
+    public ReadOnlySpan<float> ValuesOf(Layer layer, int rows) =>
+        layer == Layer.Outputs ? _outputs[^1].Span[..(rows * Outputs)] : _outputs[^2].Span[..(rows * layers[^1].Inputs)];
+
     /// <summary>After <see cref="Forward"/>: δ_last = scale·∂loss/∂z, then δ_l = (δ_{l+1} W_{l+1}) ⊙ [z_l > 0].</summary>
     /// <param name="parameters">All parameters of the model.</param>
     /// <param name="batch">Labels or targets of the samples.</param>
     /// <param name="rows">Number of samples.</param>
     /// <param name="scale">Factor, 1/batch for a mean.</param>
+    /// <param name="term">What is added to the loss of each sample; null: nothing.</param>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
-    public void Backpropagate(ReadOnlySpan<float> parameters, in Batched batch, int rows, float scale)
+    public void Backpropagate(ReadOnlySpan<float> parameters, in Batched batch, int rows, float scale, LayerTerm? term)
     {
+        // First, since δ_last takes the place of the outputs.
+        var slopes = term?.Slopes(ValuesOf(term.Layer, rows), batch.Labels);
         Loss.Differentiate(loss, _deltas[^1].Span[..(rows * Outputs)], Outputs, batch, scale);
+        if (term?.Layer == Layer.Outputs)
+            Add(scale, slopes, _deltas[^1].Span);
         for (var l = layers.Count - 1; l > 0; l--)
         {
             var delta = _deltas[l - 1].Span[..(rows * layers[l].Inputs)];
             MultiplyByWeight(l, parameters, rows, delta);
+            if (term?.Layer == Layer.Representation && l == layers.Count - 1)
+                Add(scale, slopes, delta);
             Activations.MaskByPositive(delta, _outputs[l - 1].Span);
         }
     }
@@ -121,6 +132,9 @@ internal sealed class DenseStack(IReadOnlyList<Dense> layers, LossKind loss)
             Activations.AddColumnSums(layer.BiasOf(target), delta, factor, beta, _columnSums);
         }
     }
+
+    private static void Add(float scale, ReadOnlySpan<float> slopes, Span<float> delta) =>
+        TensorPrimitives.MultiplyAdd(slopes, scale, delta[..slopes.Length], delta);
 
     private Span<float> DeltaOf(int l, int row) => _deltas[l].Span.Slice(row * layers[l].Outputs, layers[l].Outputs);
 

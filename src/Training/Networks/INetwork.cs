@@ -19,6 +19,13 @@ public interface INetwork
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     void Gradient(Vector x, float scale, bool accumulate, Vector into);
 
+    /// <summary>The same with a term on one of <see cref="Architecture.Layers"/> beside the loss of each sample.</summary>
+    internal void Gradient(Vector x, float scale, bool accumulate, LayerTerm term, Vector into) =>
+        throw new NotSupportedException("This network shows no layers.");
+
+    /// <summary>One of <see cref="Architecture.Layers"/> at x, shape (d): values of shape (loaded, width), until the next call.</summary>
+    internal ReadOnlySpan<float> Read(Vector x, Layer layer) => throw new NotSupportedException("This network shows no layers.");
+
     /// <summary>into ← into + Σ_loaded g·min(1, c/‖g‖), where g = ∇loss(x) of one sample.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="c">Largest norm of a summand, above 0.</param>

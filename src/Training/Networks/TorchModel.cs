@@ -12,6 +12,30 @@ public delegate Tensor ForwardPass(Tensor input, IReadOnlyList<Tensor> parameter
 /// <param name="Forward">The outputs, shape (rows, outputs), from inputs of shape (rows, features).</param>
 internal sealed record TorchModel(Tensor[] Parameters, Func<Tensor, Tensor> Forward)
 {
+    /// <summary>The outputs and what the last layer took in, from the same inputs; null: it does not tell.</summary>
+    public Func<Tensor, (Tensor Outputs, Tensor Representation)>? Both { get; init; }
+
+    /// <summary>The outputs, and the values of a layer on the way.</summary>
+    public (Tensor Outputs, Tensor Values) Through(Layer layer, Tensor inputs)
+    {
+        if (layer == Layer.Representation)
+            return Both!(inputs);
+        var outputs = Forward(inputs);
+        return (outputs, outputs);
+    }
+
+    /// <summary>The model whose last parameters are a linear layer on what this one gives.</summary>
+    public TorchModel WithHead(bool bias)
+    {
+        return new(Parameters, x => Pass(x).Outputs) { Both = Pass };
+
+        (Tensor Outputs, Tensor Representation) Pass(Tensor x)
+        {
+            var z = Forward(x);
+            return (nn.functional.linear(z, Parameters[bias ? ^2 : ^1], bias ? Parameters[^1] : null), z);
+        }
+    }
+
     /// <summary>A model that is a function of its parameters.</summary>
     public static TorchModel Of(ParameterLayout layout, ForwardPass forward, Device device)
     {

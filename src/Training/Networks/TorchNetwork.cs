@@ -42,11 +42,14 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
 
     /// <inheritdoc/>
-    public void Gradient(Vector x, float scale, bool accumulate, Vector into)
+    public void Gradient(Vector x, float scale, bool accumulate, Vector into) => Gradient(x, scale, accumulate, term: null, into);
+
+    /// <inheritdoc/>
+    public void Gradient(Vector x, float scale, bool accumulate, LayerTerm? term, Vector into)
     {
         Take(x);
         using var scope = NewDisposeScope();
-        var loss = LossOf(Outputs(_samples), _samples);
+        var loss = term is null ? LossOf(Outputs(_samples), _samples) : LossWith(term);
         if (!float.IsFinite(loss.item<float>()))
             throw new NotFiniteNumberException("The loss is not finite.");
         var gradients = autograd.grad([loss], _model.Parameters);
@@ -55,6 +58,14 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         foreach (var (parameter, gradient) in _model.Parameters.Zip(gradients))
             parameter.copy_(gradient);
         Give(_flat.TimesInPlace(scale), accumulate, into);
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<float> Read(Vector x, Layer layer)
+    {
+        Take(x);
+        using var scope = NewDisposeScope();
+        return NumbersOf(_model.Through(layer, InputsOf(_samples)).Values);
     }
 
     /// <inheritdoc/>
@@ -112,6 +123,16 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         }
 
         return model;
+    }
+
+    private static float[] NumbersOf(Tensor values) => [.. MemoryMarshal.Cast<byte, float>(values.detach().cpu().contiguous().bytes)];
+
+    // Σ values·slopes has the gradient of the term.
+    private Tensor LossWith(LayerTerm term)
+    {
+        var (outputs, values) = _model.Through(term.Layer, InputsOf(_samples));
+        var slopes = tensor(term.Slopes(NumbersOf(values), _samples.Batch.Labels), float32).to(_device);
+        return (values.flatten() * slopes).sum().PlusInPlace(LossOf(outputs, _samples));
     }
 
     private Tensor Outputs(LoadedSamples samples) => _model.Forward(InputsOf(samples));

@@ -10,6 +10,9 @@ namespace Starling.Training.Networks;
 /// <param name="samples">The samples, shape (n, …) as the module gets them, on the device that will train it.</param>
 internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
 {
+    /// <summary>After the checks: whether the module returns a representation, too: float32, shape (n, width), with a gradient.</summary>
+    public bool HasRepresentation { get; private set; }
+
     /// <summary>Does all checks.</summary>
     /// <param name="outputs">Outputs that a sample must have.</param>
     /// <param name="frozenBuffers">Whether buffers that training would change stay as they are.</param>
@@ -80,7 +83,9 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     {
         try
         {
-            return module.call(samples);
+            var (outputs, z) = TorchScriptFile.Call(module, samples);
+            HasRepresentation = z is { dtype: ScalarType.Float32, requires_grad: true, shape: [var rows, > 0] } && rows == samples.shape[0];
+            return outputs;
         }
         catch (Exception e) when (e is ExternalException or InvalidCastException)
         {

@@ -35,6 +35,15 @@ internal sealed class TorchScriptFile
     /// <summary>A new copy of the module.</summary>
     public jit.ScriptModule<Tensor, Tensor> Load(Device device) => jit.load<Tensor, Tensor>(_content, device);
 
+    /// <summary>What a module returns: its outputs, or <c>(outputs, representation)</c>.</summary>
+    /// <exception cref="InvalidCastException">It returns something else.</exception>
+    public static (Tensor Outputs, Tensor? Representation) Call(jit.ScriptModule module, Tensor inputs) => module.forward(inputs) switch
+    {
+        Tensor outputs => (outputs, null),
+        (Tensor outputs, Tensor representation) => (outputs, representation),
+        _ => throw new InvalidCastException("it returns neither a tensor nor (outputs, representation)"),
+    };
+
     /// <summary>Writes the module with other parameters, so that <c>torch.jit.load</c> reads it.</summary>
     /// <param name="path">Where it will stand; a file that is there is replaced.</param>
     /// <param name="parameters">All of them, in the module's order.</param>

@@ -4,7 +4,7 @@ namespace Starling.Training.Objectives;
 /// <param name="model">The model.</param>
 /// <param name="network">One of its networks.</param>
 /// <param name="data">The training samples of all clients.</param>
-public sealed class ClientObjective(Architecture model, INetwork network, Dataset data) : IObjective
+public sealed class ClientObjective(Architecture model, INetwork network, Dataset data) : IObjective, ILayers
 {
     private readonly Regulariser? _regulariser = model.Regulariser;
     private readonly TwoLevels? _levels = model.Levels;
@@ -18,6 +18,10 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
 
     /// <inheritdoc/>
     public int SampleCount => _samples.Length;
+
+    ILayers? IObjective.Layers => model.Layers.Length > 0 ? this : null;
+
+    bool ILayers.IsAugmented => data.Augmentation is not null;
 
     private Dataset Data => _isReversed ? data.Reversed : data;
 
@@ -57,6 +61,19 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         var samples = SamplesOf(batch, out var rows);
         new MeanLoss(network, samples, rows).Gradient(x, into, how, random);
         _regulariser?.AddGradient(x, into);
+    }
+
+    void ILayers.Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
+    {
+        var samples = SamplesOf(batch, out var rows);
+        new MeanLoss(network, samples, rows).Gradient(x, into, term: term);
+        _regulariser?.AddGradient(x, into);
+    }
+
+    float[][] ILayers.Read(Vector x, Batch batch, Layer layer)
+    {
+        var samples = SamplesOf(batch, out var rows);
+        return new MeanLoss(network, samples, rows).Read(x, layer);
     }
 
     /// <inheritdoc/>

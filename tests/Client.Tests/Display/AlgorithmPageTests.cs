@@ -70,7 +70,7 @@ public sealed partial class AlgorithmPageTests
     {
         var entry = AlgorithmCatalogue.All.Named(name);
 
-        Assert.Contains($"sealed class {entry.Implementation.Name}", SourceTree.Read(entry.File));
+        Assert.Contains($"sealed class {entry.Implementation.Name.Split('`')[0]}", SourceTree.Read(entry.File));
         Assert.Contains(
             entry.Implementation.GetInterfaces(),
             contract => contract.Name.StartsWith(entry.Kind == AlgorithmKind.Gossip ? "IGossipAlgorithm`" : "IFederatedAlgorithm`", StringComparison.Ordinal));

@@ -35,6 +35,7 @@ internal sealed class TwoLevels(IUpperLevel upper, double rate, double? penalty,
                 CreateNetwork = () => new PartNetwork(model.CreateNetwork(), offset, length),
                 WriteModule = model.WriteModule is { } write ? (path, z) => write(path, z[offset..(offset + length)]) : null,
                 Levels = this,
+                Layers = [],
             };
         }
     }

@@ -1,0 +1,82 @@
+namespace Starling.Algorithms.Federated;
+
+/// <summary>
+/// FedNTD: Lee, Jeong, Shin, Bae, Yun, "Preservation of the global knowledge by not-true distillation in federated learning", NeurIPS 2022:
+/// clients keep to what the model received says of the wrong classes of their samples.
+/// </summary>
+/// <param name="beta">Weight β of the distillation.</param>
+/// <param name="tau">Its temperature τ.</param>
+/// <param name="weighting">How p_i is formed.</param>
+internal sealed class FedNtd(double beta, double tau, Weighting weighting)
+    : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>
+{
+    public static AlgorithmEntry Entry { get; } = new(
+        "fedntd", "FedNTD", "Lee et al., NeurIPS 2022", AlgorithmKind.Federated, CompressionUse.Optional,
+        [
+            Option.NonNegative("beta", 1, "Weight β of the distillation."),
+            Option.Positive("temperature", 1, "Temperature τ, by which outputs are divided."),
+            Option.Weighting("samples"),
+        ],
+        (o, s) => FederatedRuntime.Of(new FedNtd(o.Number("beta"), o.Number("temperature"), o.Choice<Weighting>("weighting")), s))
+    {
+        NeedsLayer = Layer.Outputs,
+        Implementation = typeof(FedNtd),
+        Messages = "down 4d, up 4d",
+        Verified = "code of the authors; identity: FedAvg at beta 0",
+        Details =
+        [
+            "It needs `model.loss: cross_entropy`. Of two classes one is wrong, and there is nothing to keep: then it is FedAvg.",
+            "The model received sees a sample once in a round, with `data.augment` every picture of a step. Simulated time does not "
+                + "count that.",
+        ],
+    };
+
+    public ModelState Init(Problem problem) => new(problem.X0);
+
+    public None InitClient(Problem problem, int client) => None.Value;
+
+    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
+
+    public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
+    {
+        var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.Of(f));
+        var received = new FixedLayer(f, x, Layer.Outputs);
+        var sgd = ctx.Solver();
+        foreach (var batch in ctx.Batches(f))
+        {
+            var (zg, g) = (received.Of(batch), y.Empty());
+            layers.Gradient(y, batch, new(Layer.Outputs, (j, label, z, into) => Distil(z, zg[j], label, into)), g);
+            sgd.Step(y, g);                                             // y ← y − η ∇(cross entropy + β τ² KL(p‖q))
+        }
+
+        return (state, new(ctx.Pack(y - x)));
+    }
+
+    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
+
+    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
+        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
+
+    public Vector Model(ModelState server) => server.X;
+
+    // into ← β τ² ∂KL(p‖q)/∂z = βτ(q − p).
+    private void Distil(ReadOnlySpan<float> z, float[] zg, int label, Span<float> into)
+    {
+        var (p, q) = (NotTrue(zg, label), NotTrue(z, label));
+        for (var c = 0; c < z.Length; c++)
+            into[c] = c == label ? 0 : (float)(beta * tau * (q[c] - p[c]));
+    }
+
+    // The softmax of z/τ over all classes but the right one.
+    private double[] NotTrue(ReadOnlySpan<float> z, int label)
+    {
+        var (shares, largest, sum) = (new double[z.Length], double.NegativeInfinity, 0.0);
+        for (var c = 0; c < z.Length; c++)
+            largest = c == label ? largest : Math.Max(largest, z[c]);
+        for (var c = 0; c < z.Length; c++)
+            sum += shares[c] = c == label ? 0 : PortableMath.Exp((z[c] - largest) / tau);
+        for (var c = 0; c < z.Length; c++)
+            shares[c] /= sum;
+        return shares;
+    }
+}

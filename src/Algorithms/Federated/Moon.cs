@@ -1,0 +1,87 @@
+namespace Starling.Algorithms.Federated;
+
+/// <summary>
+/// MOON: Li, He, Song, "Model-contrastive federated learning", CVPR 2021: the representation z of a sample is drawn towards z_g, that by
+/// the model received, and away from z_o, that by the client's last one.
+/// </summary>
+/// <param name="mu">Weight μ of the contrastive loss.</param>
+/// <param name="tau">Its temperature τ.</param>
+/// <param name="weighting">How p_i is formed.</param>
+internal sealed class Moon(double mu, double tau, Weighting weighting)
+    : IFederatedAlgorithm<ModelState, Moon.Client, ModelMessage, DeltaMessage, WeightedSum>
+{
+    public static AlgorithmEntry Entry { get; } = new(
+        "moon", "MOON", "Li et al., CVPR 2021", AlgorithmKind.Federated, CompressionUse.Optional,
+        [
+            Option.NonNegative("mu", 1, "Weight μ of the contrastive loss."),
+            Option.Positive("temperature", 0.5, "Temperature τ, by which its cosines are divided."),
+            Option.Weighting("samples"),
+        ],
+        (o, s) => FederatedRuntime.Of(new Moon(o.Number("mu"), o.Number("temperature"), o.Choice<Weighting>("weighting")), s))
+    {
+        Passes = 2,
+        NeedsLayer = Layer.Representation,
+        Implementation = typeof(Moon),
+        Messages = "down 4d, up 4d",
+        Verified = "code of the authors; identities: FedAvg in round 1, and at mu 0",
+        Details =
+        [
+            "The representation is what the last layer takes in; `linear` has none. The authors' networks end in a projection of two "
+                + "layers without ReLU after it: for their numbers, give a module of TorchScript that returns `(outputs, representation)`.",
+            "Before its first round, a client's last model is the initial one.",
+            "The two other models see a sample once in a round, with `data.augment` every picture of a step. Together they count as a "
+                + "second gradient.",
+            "A narrow representation with a large μ makes it unstable.",
+        ],
+    };
+
+    public ModelState Init(Problem problem) => new(problem.X0);
+
+    public Client InitClient(Problem problem, int client) => new(problem.X0);
+
+    public ModelMessage Broadcast(ModelState server, RoundContext ctx) => new(ctx.Pack(server.X));
+
+    public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
+    {
+        var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.Of(f));
+        var (received, last) = (new FixedLayer(f, x, Layer.Representation), new FixedLayer(f, state.Last, Layer.Representation));
+        var sgd = ctx.Solver();
+        foreach (var batch in ctx.Batches(f))
+        {
+            var (zg, zo, g) = (received.Of(batch), last.Of(batch), y.Empty());
+            layers.Gradient(y, batch, new(Layer.Representation, (j, _, z, into) => Contrast(z, zg[j], zo[j], into)), g);
+            sgd.Step(y, g);                                             // y ← y − η ∇(ℓ_sup + μ ℓ_con)
+        }
+
+        return (new(y), new(ctx.Pack(y - x)));
+    }
+
+    public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => weighting.Part(upload, upload.Message.Delta.Value);
+
+    public ModelState Finish(ModelState server, WeightedSum sum, RoundContext ctx) =>
+        new(Vector.Combine(1, server.X, 1 / weighting.Divisor(sum, ctx), sum.Delta));   // x ← x + Σ p_i Δ_i
+
+    public Vector Model(ModelState server) => server.X;
+
+    // into ← μ ∂ℓ_con/∂z, with ℓ_con = −log(e^{cos(z, z_g)/τ}/(e^{cos(z, z_g)/τ} + e^{cos(z, z_o)/τ})).
+    private void Contrast(ReadOnlySpan<float> z, float[] zg, float[] zo, Span<float> into)
+    {
+        var (near, far) = (Cosine(z, zg), Cosine(z, zo));
+        var factor = mu / tau * PortableMath.Sigmoid((far.Value - near.Value) / tau);
+        for (var k = 0; k < z.Length; k++)
+            into[k] = (float)(factor * ((far.A * zo[k]) - (near.A * zg[k]) - ((far.B - near.B) * z[k])));
+    }
+
+    // cos(z, w), whose derivative by z is A w − B z.
+    private static (double Value, double A, double B) Cosine(ReadOnlySpan<float> z, ReadOnlySpan<float> w)
+    {
+        const double least = 1e-8;
+        var square = Reductions.Dot(z, z);
+        var norms = Math.Max(Math.Sqrt(square * Reductions.Dot(w, w)), least);
+        var cosine = Reductions.Dot(z, w) / norms;
+        return (cosine, 1 / norms, norms > least ? cosine / square : 0);
+    }
+
+    /// <summary>Client state: its model after its last round, shape (d); x₀ before the first.</summary>
+    public sealed record Client(Vector Last);
+}
