@@ -59,8 +59,13 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         return (state, new(results));
     }
 
-    public Gathered Contribute(Upload<Up> upload, RoundContext ctx) => upload.Staleness > 0 ? new([], [])
-        : new([.. upload.Message.Results.Select((_, slot) => (upload.Client * scheme.Slots) + slot)], upload.Message.Results);
+    public Gathered Contribute(Upload<Up> upload, RoundContext ctx)
+    {
+        var results = upload.Message.Results;
+        if (results.Length != scheme.Slots)
+            throw new CodecException($"A message of sequential_coding has {scheme.Slots} results, and not {results.Length}.");
+        return upload.Staleness > 0 ? new([], []) : new([.. Enumerable.Range(upload.Client * scheme.Slots, scheme.Slots)], results);
+    }
 
     public Server Finish(Server server, Gathered sum, RoundContext ctx)
     {

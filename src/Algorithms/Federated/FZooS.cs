@@ -28,7 +28,7 @@ internal sealed class FZooS(
         ],
         (o, s) => FederatedRuntime.Of(
             new FZooS(
-                new(o.Number("length_scale"), o.Number("noise"), o.Integer("history")),
+                new(o.Number("length_scale"), o.Number("noise"), HistoryOf(o, s)),
                 o.Number("correction") == 0 ? null
                     : new(() => new(new RandomKey(s.Seed), o.Integer("features"), s.Problem.X0.Length, o.Number("length_scale"))),
                 o.Integer("extra"), o.Number("radius"), o.Number("correction"), o.Choice<Weighting>("weighting")),
@@ -101,6 +101,15 @@ internal sealed class FZooS(
     }
 
     public Vector Model(Server server) => server.X;
+
+    // A client's state grows over its first rounds, and must be stored as a whole.
+    private static int HistoryOf(OptionValues o, RuntimeSettings s)
+    {
+        var (history, fit) = (o.Integer("history"), WireBuffer.MostBytes / (4 * (s.Problem.X0.Length + 2L)));
+        var asked = (1.0 + o.Integer("extra")) * s.Local.StepsFor(1) * s.Problem.Rounds;
+        return Math.Min(history, asked) <= fit ? history : throw new InputException(
+            $"algorithm.history: a client can store {fit} points of this model, and not {history}; use fewer, or a smaller model.");
+    }
 
     private static float[] Offset(int dim, RandomStream random)
     {

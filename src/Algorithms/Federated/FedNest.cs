@@ -81,8 +81,8 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
 
     private static IReadOnlyList<Option> Options =>
     [
-        Option.Count("inner_rounds", 3, "Rounds T of steps of the lower level in a cycle."),
-        Option.Count("adjoint_rounds", 5, "Rounds A of the adjoint in a cycle: terms of the series."),
+        Option.Count("inner_rounds", 3, "Rounds T of steps of the lower level in a cycle.") with { Max = 100_000_000 },
+        Option.Count("adjoint_rounds", 5, "Rounds A of the adjoint in a cycle: terms of the series.") with { Max = 100_000_000 },
         Option.Flag("warm_start", false, "Whether the adjoint goes on from the last cycle, and not from 0."),
         Option.Weighting("uniform"),
     ];

@@ -22,7 +22,7 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         ],
         (o, s) => FederatedRuntime.Of(
             new FedZo(
-                o.Integer("directions"), o.Number("mu"), o.Flag("orthonormal"), o.Choice<Weighting>("weighting"),
+                DirectionsOf(o, s.Problem.X0.Length), o.Number("mu"), o.Flag("orthonormal"), o.Choice<Weighting>("weighting"),
                 o.Number("server_learning_rate")),
             s))
     {
@@ -41,9 +41,7 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         ],
     };
 
-    public ModelState Init(Problem problem) => !orthonormal || directions <= problem.X0.Length ? new(problem.X0)
-        : throw new InputException(
-            $"algorithm.directions: {directions} orthonormal directions do not fit {problem.X0.Length} parameters; use fewer.");
+    public ModelState Init(Problem problem) => new(problem.X0);
 
     public None InitClient(Problem problem, int client) => None.Value;
 
@@ -66,6 +64,10 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         new(Vector.Combine(1, server.X, serverRate / weighting.Divisor(sum, ctx), sum.Delta));  // x ← x + η_g Σ p_i Δ_i
 
     public Vector Model(ModelState server) => server.X;
+
+    private static int DirectionsOf(OptionValues o, int dim) => o.Integer("directions") is var q && (q <= dim || !o.Flag("orthonormal"))
+        ? q
+        : throw new InputException($"algorithm.directions: {q} orthonormal directions do not fit {dim} parameters; use fewer.");
 
     // ĝ = (1/q) Σ_l (f(w + μ u_l) − f(w))/μ · u_l, shape (d).
     private float[] Estimate(IObjective f, Vector w, Batch batch, RandomStream random)

@@ -49,8 +49,8 @@ internal sealed class ProxSkipVip(double p, double? q)
     public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
         var (x, z, h) = (down.X.Value, down.X.Value.Clone(), state.H);
-        if (ctx.Round > 1)
-            h = Vector.Combine(1, h, p / ctx.Options.RateAt(ctx.Round - 1), x - state.Z);   // h_i ← h_i + (p/γ)(z − ẑ_i)
+        if (ctx.Round > 1 && ctx.Options.RateAt(ctx.Round - 1) is > 0 and var gamma)
+            h = Vector.Combine(1, h, p / gamma, x - state.Z);           // h_i ← h_i + (p/γ)(z − ẑ_i)
         var reference = q is null ? null : state.Reference?.Copy() ?? Reference.At(x, f);
         var (sgd, minusH, coins) = (ctx.Solver(), -h, ctx.Key.ForClient(-1).Stream(Purpose.Coin));
         foreach (var batch in ctx.Batches(f).Concat(ctx.MoreBatches(f, int.MaxValue)))

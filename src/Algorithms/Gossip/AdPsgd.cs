@@ -13,7 +13,7 @@ internal sealed class AdPsgd : IGossipAlgorithm<AdPsgd.Node, NodeMessage>
         [
             Option.Count("events_per_round", null, "Events that count as a round: an exchange and a step each.") with
             {
-                Required = false, DefaultText = "one per node",
+                Required = false, Max = 100_000_000, DefaultText = "one per node",
             },
         ],
         (_, s) => GossipRuntime.Of(new AdPsgd(), s))

@@ -23,7 +23,7 @@ internal sealed class Dadao(double mu, double gamma) : IGossipAlgorithm<Dadao.No
             },
             Option.Count("events_per_round", null, "Events that count as a round: steps and exchanges.") with
             {
-                Required = false, DefaultText = "one per node",
+                Required = false, Max = 100_000_000, DefaultText = "one per node",
             },
         ],
         (o, s) => GossipRuntime.Of(new Dadao(o.Number("mu"), RateOf(s.Local)), s))

@@ -107,7 +107,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
     {
         if (options.CountsSteps)
             Rate = options.Rates!.Rate(options.TimeOf(Context!.Round, Context.Steps));
-        Context!.ReportStep("local_rate", Rate);
+        Context?.ReportStep("local_rate", Rate);
     }
 
     private void Optimize(Vector y, Vector gradient, double mu, Vector? anchor, Vector? drift)

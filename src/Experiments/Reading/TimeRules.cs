@@ -60,7 +60,8 @@ internal sealed class TimeRules(SectionValues file, AlgorithmEntry algorithm, Fa
 
         foreach (var key in (string[])["network", "availability", "evaluation.stop_at_seconds"])
         {
-            if (file.HasValue(key))
+            // Nodes that do not wait have clocks without devices, too.
+            if (file.HasValue(key) && !(algorithm.IsAsynchronous && key == "evaluation.stop_at_seconds"))
                 Fault(key, "it needs section devices, which says how long clients compute");
         }
 

@@ -269,9 +269,12 @@ public static class ExperimentSetup
         var first = partition.Samples(0);
         if (Enumerable.Range(1, partition.Clients - 1).Any(client => !partition.Samples(client).Span.SequenceEqual(first.Span)))
         {
-            throw new InputException(
-                $"data.partition: {experiment.Algorithm.Name} needs every client to hold all samples; use {{ kind: pool, samples: "
-                + $"{data.Train.Count} }}.");
+            var needs = $"{experiment.Algorithm.Name} needs every client to hold all samples";
+            var key = experiment.Bilevel is not null ? "bilevel"
+                : experiment.Evaluation.ClientTestFraction > 0 ? "evaluation.client_test_fraction" : null;
+            throw new InputException(key is null
+                ? $"data.partition: {needs}; use {{ kind: pool, samples: {data.Train.Count} }}."
+                : $"{key}: it sets other samples aside at each client, and {needs}; remove it.");
         }
     }
 

@@ -38,6 +38,8 @@ internal static class KeyNotes
 
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability takes every external client to answer in time";
+        foreach (var note in OfSteps(experiment, AlgorithmSetup.EntryOf(experiment), setup.Clients))
+            yield return note;
     }
 
     /// <summary>The most updates that a round can have: how many clients toss a coin for it is not known beforehand.</summary>
@@ -46,4 +48,18 @@ internal static class KeyNotes
         ? setup.Participation.Participants(
             1, [.. Enumerable.Range(0, setup.Clients)], setup.Experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1).Length
         : setup.Clients;
+
+    private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
+    {
+        if (entry.NeedsSharedData && experiment.Data.Augment is not null)
+            yield return $"data.augment: the workers of {entry.Name} must all see the same samples, so that it has no effect";
+        if (experiment.Model is { Kind: "subspace", Init.Word: "zeros" })
+            yield return "model.init: the gradient of a subspace of zeros is 0, so that it never moves";
+        if (entry.IsAsynchronous && experiment.Local.Schedule?.Any(option => option is ("total", null)) == true
+            && experiment.Algorithm.Options.IntegerOrNull("events_per_round") is { } events && events != clients)
+        {
+            yield return $"local.schedule: it counts the steps of a node, so that it ends after {experiment.Rounds} of about "
+                + $"{(long)experiment.Rounds * events / clients}; total says how many there are";
+        }
+    }
 }

@@ -26,6 +26,12 @@ internal sealed class PartNetwork(INetwork network, int offset, int length) : IN
 
     public void Descend(Vector y, in Step step) => this.DescendByGradient(y, step, _loaded);
 
+    public ReadOnlySpan<float> Perturb(Vector x, Perturbation how, RandomStream? random)
+    {
+        using var scope = new VectorScope();
+        return network.Perturb(x.Slice(offset, length), how, random);
+    }
+
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
         using var scope = new VectorScope();

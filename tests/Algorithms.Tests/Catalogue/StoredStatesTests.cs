@@ -21,6 +21,6 @@ public sealed class StoredStatesTests
     }
 
     private static string LayoutOf(AlgorithmEntry entry) =>
-        entry.Create(Hosts.Values(entry), Hosts.Dense(Hosts.Steps(1, 0.1)) with { Problem = new(Vector.Zeros(3), new ParameterLayout().Add("w", 3), 2, Survey.None) })
+        entry.Create(Hosts.Values(entry), Hosts.Dense(Hosts.Steps(1, 0.1)) with { Problem = new(Vector.Zeros(20), new ParameterLayout().Add("w", 20), 2, Survey.None) })
             .Layout;
 }
