@@ -41,6 +41,9 @@ public sealed record Architecture(
     /// <summary>Names of the tensors that the model itself marks as not to be trained.</summary>
     internal IReadOnlyList<string> Frozen { get; init; } = [];
 
+    /// <summary>The layers that its networks show.</summary>
+    internal Layer[] Layers { get; init; } = [];
+
     /// <summary>A term of the training objective beside the loss of the samples; null: none.</summary>
     public Regulariser? Regulariser { get; init; }
 
@@ -161,6 +164,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
         new(layout, initial, "autograd", () => new TorchNetwork(layout, Input.Features, create, Loss, Target.Device))
         {
             HasInputGradients = true,
+            Layers = [Layer.Outputs],
         };
 
     /// <summary>Refuses <c>bias: false</c> for a model whose layers are as they are.</summary>

@@ -22,7 +22,8 @@ internal static class TorchScriptModel
         task.RequireBias("torchscript");
         var file = new TorchScriptFile(path);
         using var scope = NewDisposeScope();
-        new TorchScriptCheck(file, Samples(task.Input).to(task.Target.Device)).Run(task.Outputs, frozenBuffers);
+        var check = new TorchScriptCheck(file, Samples(task.Input).to(task.Target.Device));
+        check.Run(task.Outputs, frozenBuffers);
         var (layout, initial) = (new ParameterLayout(), new List<InitialValues>());
         using var module = file.Load(CPU);
         foreach (var (name, parameter) in module.named_parameters())
@@ -36,6 +37,7 @@ internal static class TorchScriptModel
         {
             WriteModule = file.Write,
             Frozen = [.. module.named_parameters().Where(pair => !pair.parameter.requires_grad).Select(pair => pair.name)],
+            Layers = check.HasRepresentation ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
         };
     }
 
@@ -45,7 +47,10 @@ internal static class TorchScriptModel
         // Networks give the gradient of the whole model, from which that of adapters follows.
         Tensor[] parameters = [.. module.parameters()];
         Array.ForEach(parameters, parameter => parameter.requires_grad = true);
-        return new(parameters, x => module.call(Shaped(x, input)));
+        return new(parameters, x => TorchScriptFile.Call(module, Shaped(x, input)).Outputs)
+        {
+            Both = x => TorchScriptFile.Call(module, Shaped(x, input))!,
+        };
     }
 
     // Zeros and ones are numbers of words, too.
