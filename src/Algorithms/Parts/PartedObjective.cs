@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Parts;
 /// A client's problem as a function of the shared part x: that of the whole model at (x, v_i). It lasts as long as the scope that it was
 /// made in.
 /// </summary>
-internal sealed class PartedObjective : IObjective
+internal sealed class PartedObjective : IObjective, ILayers
 {
     private readonly ModelParts _parts;
     private readonly IObjective _f;
@@ -28,6 +28,10 @@ internal sealed class PartedObjective : IObjective
     public int Dim => Layout.Shared.Dim;
 
     public int SampleCount => _f.SampleCount;
+
+    public bool IsAugmented => ILayers.Of(_f).IsAugmented;
+
+    ILayers? IObjective.Layers => _f.Layers is null ? null : this;
 
     private PartLayout Layout => _parts.Layout;
 
@@ -53,6 +57,16 @@ internal sealed class PartedObjective : IObjective
         _f.Gradient(Whole(x), batch, _wholeGradient);
         Layout.Shared.Take(Pulled(), into);
     }
+
+    public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
+    {
+        StepAloneAt(x);
+        ILayers.Of(_f).Gradient(Whole(x), batch, term, _wholeGradient);
+        Layout.Shared.Take(Pulled(), into);
+    }
+
+    // Models that are read do not move in a round, and so neither does their personal part.
+    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.Of(_f).Read(Whole(x, _personal?.First), batch, layer);
 
     public void Descend(Vector y, Batch batch, in Step step)
     {
@@ -88,14 +102,14 @@ internal sealed class PartedObjective : IObjective
     }
 
     // Valid until it is asked for again.
-    private Vector Whole(Vector x)
+    private Vector Whole(Vector x, Vector? v = null)
     {
         if (!_hasFrozen)
             Layout.Frozen.Restore(_parts.Start, _all);
         _hasFrozen = true;
         Layout.Shared.Put(x, _all);
         if (_personal is not null)
-            Layout.Personal.Put(_personal.V, _all);
+            Layout.Personal.Put(v ?? _personal.V, _all);
         if (_parts.HasAdapters)
             _parts.Merge(_all, _whole);
         return _whole;

@@ -21,7 +21,7 @@ internal sealed class PersonalPart
     public PersonalPart(ModelParts parts, float[] v, LocalContext ctx)
     {
         (_part, _ctx, V, _kept) = (parts.Layout.Personal, ctx, parts.Placed(v), parts.Room(v.Length));
-        _solver = ctx.Solver().WithMomentumFor(V);
+        (First, _solver) = (V.Clone(), ctx.Solver().WithMomentumFor(V));
     }
 
     private enum Kept
@@ -33,6 +33,9 @@ internal sealed class PersonalPart
 
     /// <summary>v_i, shape (p).</summary>
     public Vector V { get; }
+
+    /// <summary>v_i before the first step of the algorithm.</summary>
+    public Vector First { get; }
 
     /// <summary>Makes steps of v_i alone, on batches of their own, and then holds it.</summary>
     /// <param name="f">The problem, which hands its gradients to <see cref="KeepGradient"/>.</param>
@@ -47,6 +50,7 @@ internal sealed class PersonalPart
         };
         foreach (var batch in own.Batches(f))
             gradient(batch);
+        First.Set(V);
         _isHeld = true;
     }
 

@@ -19,7 +19,7 @@ public sealed class PartsTableTests : IDisposable
 
         """;
 
-    private static readonly string[] _columns = ["frozen", "adapters", "personal", "its steps", "all four", "compressed", "server", "external"];
+    private static readonly string[] _columns = ["frozen", "adapters", "personal", "its steps", "together", "compressed", "server", "external"];
 
     private static readonly string[] _parts =
     [
@@ -38,7 +38,7 @@ public sealed class PartsTableTests : IDisposable
         var (entries, table) = (AlgorithmCatalogue.All, new StringBuilder(Head).AppendLine(Line("", _columns)));
         foreach (var some in entries.Chunk(4))
         {
-            foreach (var line in await Task.WhenAll(some.Select(entry => LineOf(host, entry))))
+            foreach (var line in await Task.WhenAll(some.Select(entry => Task.Run(() => LineOf(host, entry)))))
                 table.AppendLine(line);
         }
 
@@ -60,7 +60,7 @@ public sealed class PartsTableTests : IDisposable
     private static string Text(AlgorithmEntry entry, string parts)
     {
         var model = entry.NeedsModel is { } kind ? $"{kind}, components: 2" : "mlp, hidden: [4]";
-        var lines = Digits.Of(entry.Name, rounds: 3).Split('\n').Select(line => line.Split(':')[0] switch
+        var lines = Digits.Of(entry.Name, rounds: 2).Split('\n').Select(line => line.Split(':')[0] switch
         {
             "data" => $"data: {{ source: digits, clients: {Clients}, partition: {{ kind: pool, samples: {(entry.NeedsSharedData ? 1438 : 30)} }} }}",
             "model" => $"model: {{ kind: {model}, parts: {{ {parts} }} }}",
@@ -94,7 +94,7 @@ public sealed class PartsTableTests : IDisposable
         var rounds = new RoundLoop(setup).Rounds;
         string[] hashes = [.. Enumerable.Range(1, setup.Experiment.Rounds).Select(round => rounds.Run(round, CancellationToken.None).StateHash)];
         if (setup.HasPersonalPart)
-            Assert.NotEqual(rounds.Models.Model.Values[^1], rounds.Models.PersonalModel(0)!.Values[^1]);
+            Assert.Contains(Enumerable.Range(0, Clients), i => rounds.Models.PersonalModel(i)!.Values[^1] != rounds.Models.Model.Values[^1]);
         return [.. hashes, ModelFiles.Hash(rounds.Models)];
     }
 

@@ -62,6 +62,7 @@ public sealed class PartsRunTests : IDisposable
     [InlineData("scaffold")]
     [InlineData("fedsam")]
     [InlineData("dfedavg")]
+    [InlineData("moon")]
     [InlineData("econtrol")]
     public void PersonalSteps_AreTheSameUnderAnyAlgorithm(string algorithm)
     {
@@ -97,6 +98,13 @@ public sealed class PartsRunTests : IDisposable
     public void BytesAreOfTheSharedPart_AndGradientsOfAllSteps(string parts, int shared, int steps) => Assert.All(
         new Recorder().Run(Of("fedavg", parts, "local.batch_size=full")),
         record => Assert.Equal((4L * shared * Digits.Clients, record.BytesUp, 300L * steps), (record.BytesUp, record.BytesDown, record.Gradients!.Value)));
+
+    // With one client, its personal part is what the mean of all would be.
+    [Theory]
+    [InlineData("fedntd")]
+    [InlineData("moon")]
+    public void TermsOnLayers_OfOneClient_AreThoseWithoutParts(string algorithm) => AssertNear(
+        Run(Of(algorithm, "", "model.parts=null", "data.clients=1")).Model, Run(Of(algorithm, "personal: 1", "data.clients=1")).PersonalModel(0)!);
 
     [Fact]
     public void TopK_TakesItsFractionOfTheSharedPart()

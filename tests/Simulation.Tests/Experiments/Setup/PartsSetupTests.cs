@@ -40,6 +40,7 @@ public sealed class PartsSetupTests
     [InlineData("fedavg", "personal: '*'", "data.external_clients: model.parts shares nothing", "data.external_clients=1")]
     [InlineData("scaffold", "personal: '*'", "every client trains alone; use fedavg")]
     [InlineData("ditto", "personal: 1", "model.parts.personal: ditto has personal models of its own; remove parts.personal")]
+    [InlineData("apfl", "personal: 1", "model.parts.personal: apfl has personal models of its own")]
     [InlineData("per_fedavg", "shared: 1", "model.parts.shared: per_fedavg has personal models of its own")]
     [InlineData("onebit_adam", "shared: 1", "zero_inputs needs 0.weight to be shared", "algorithm.frozen_mask=zero_inputs")]
     [InlineData("flexlora", "frozen: 1", "model.parts.adapters: missing; flexlora needs them")]
