@@ -77,7 +77,7 @@ internal static class AlgorithmPages
         if (entry.NeedsLevels)
             yield return "bilevel={ upper: { kind: weights, ridge: 0.01 }, upper_rate: 10 }";
         if (entry.NeedsAdapters)
-            yield return "model.parts={ adapters: { rank: 8, scale: 2 } }";
+            yield return "model.parts={ adapters: { rank: 8 } }";
         if (entry.NeedsSharedData)
             yield return "data.partition={ kind: pool, samples: 1438 }";
         if (entry.Compression == CompressionUse.Own)
