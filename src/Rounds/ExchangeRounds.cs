@@ -81,7 +81,8 @@ internal sealed class ExchangeRounds : IRounds
 
     private void Make(Exchange e, Dictionary<int, Visit> visits, ClientObjective objective, int round, CancellationToken cancellation)
     {
-        NodeTask Task(int phase, int node) => new(phase == Stepping ? e.Step : round, phase, node, cancellation) { Time = e.Time };
+        NodeTask Task(int phase, int node) =>
+            new(phase == Stepping ? e.Step : round, phase, node, cancellation) { Time = e.Time, IsEvent = true };
 
         if (e.Partner is { } partner)
         {
@@ -91,7 +92,7 @@ internal sealed class ExchangeRounds : IRounds
             for (var i = 0; i < pair.Length; i++)
             {
                 var mixed = _runtime.Mix(sent[i].Row, inbox, _setup.ObjectiveOf(objective, pair[i]), Task(Exchanging, pair[i]));
-                Put(visits[pair[i]], mixed.Row);
+                Replace(pair[i], visits[pair[i]], sent[i].Row, mixed.Row);
                 visits[pair[i]].Bytes += sent[i].Message.Length;
             }
 
@@ -99,25 +100,24 @@ internal sealed class ExchangeRounds : IRounds
         }
 
         if (e.Step > 0)
-        {
-            var stepped = Send(e.Node, Stepping);
-            Put(visits[e.Node], stepped.Row);
-            stepped.Message.Recycle();
-        }
+            Send(e.Node, Stepping).Message.Recycle();
 
         SendReply Send(int node, int phase)
         {
             var row = visits[node].Row is { } shelved ? _shelf.Get(shelved) : _rows.Get(node);
-            return _runtime.Send(row, _setup.ObjectiveOf(objective, node), Task(phase, node));
+            var reply = _runtime.Send(row, _setup.ObjectiveOf(objective, node), Task(phase, node));
+            Replace(node, visits[node], row, reply.Row);
+            return reply;
         }
     }
 
     // What a row held may be in the committed one, too, which must last until the round is over.
-    private void Put(Visit visit, object row)
+    private void Replace(int node, Visit visit, object row, object next)
     {
         if (visit.Row is { } old)
             _shelf.Drop(old, by: null);
-        visit.Row = _shelf.Put(row);
+        _runtime.Rows.Recycle(row, by: next, earlier: _rows.InMemory(node));
+        visit.Row = _shelf.Put(next);
     }
 
     /// <summary>What a node has done in this round.</summary>

@@ -63,24 +63,24 @@ internal sealed class FZooS(
     {
         var x = down.X.Value;
         var y = x.Clone();
-        var asked = new GaussianProcess(surrogate, state.Points.Select(point => point.ToArray()), state.Values);
+        using var asked = new GaussianProcess(surrogate, state.Points, state.Values);
         var drift = down.W.Length > 0 && state.W.Length > 0 ? down.W.Zip(state.W, (all, own) => (double)all - own).ToArray() : null;
-        var random = ctx.Key.Stream(Purpose.Queries);
+        var (random, offset) = (ctx.Key.Stream(Purpose.Queries), new float[y.Length]);
         var sgd = ctx.Solver();
         foreach (var batch in ctx.Batches(f))
         {
-            asked.Add(y.ToArray(), f.Loss(y, batch));
+            asked.Add(y, f.Loss(y, batch));
             for (var l = 0; l < extra; l++)
             {
-                var near = Vector.Combine(1, y, radius, y.Like(Offset(y.Length, random)));              // y + r o_l
-                asked.Add(near.ToArray(), f.Loss(near, batch));
+                var near = Vector.Combine(1, y, radius, y.Like(Drawn(offset, random)));                 // y + r o_l
+                asked.Add(near, f.Loss(near, batch));
             }
 
             sgd.Descend(new Learned(f, asked, drift, features, correction / ctx.Steps), y, batch);      // y ← y − η ĝ
         }
 
         var w = features is null ? [] : features.Value.Fit(asked);
-        return (new([.. asked.Points.Select(point => x.Like(point))], [.. asked.Values], w), new(w, ctx.Pack(y - x)));
+        return (new([.. asked.Points.Select(point => x.Like(point.Span))], [.. asked.Values], w), new(w, ctx.Pack(y - x)));
     }
 
     public Part Contribute(Upload<Up> upload, RoundContext ctx)
@@ -111,10 +111,9 @@ internal sealed class FZooS(
             $"algorithm.history: a client can store {fit} points of this model, and not {history}; use fewer, or a smaller model.");
     }
 
-    private static float[] Offset(int dim, RandomStream random)
+    private static float[] Drawn(float[] offset, RandomStream random)
     {
-        var offset = new float[dim];
-        for (var j = 0; j < dim; j++)
+        for (var j = 0; j < offset.Length; j++)
             offset[j] = (float)((2 * random.NextDouble()) - 1);
         return offset;
     }
@@ -151,7 +150,7 @@ internal sealed class FZooS(
             var g = asked.Gradient(y);
             if (drift is not null)
                 features!.Value.AddGradient(y, drift, correction, g);
-            into.Storage.CopyFromHost(Array.ConvertAll(g, value => (float)value));
+            into.Storage.CopyFromHost(WideSums.Round(g, into: y));
         }
 
         public double Loss(Vector x, Batch batch) => f.Loss(x, batch);

@@ -27,7 +27,7 @@ internal static class FedLesam
             _ => On(new FedAvg(Weighting.Uniform, serverRate: 1), down => down.X, o, s),
         })
     {
-        Implementation = typeof(FedLesam<,,,,>),
+        Implementation = typeof(FedLesam<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>),
         Messages = "down 4d, up 4d",
         Verified = "code of the authors; identities: FedAvg in round 1, received is last_round where everybody takes part",
         Details =

@@ -75,6 +75,10 @@ internal sealed class FedPca(bool euclidean, double rho)
 
     public Vector Model(ModelState server) => server.X;
 
+    public string? Remedy(int round) => euclidean
+        ? "FedPE needs columns of about length 1 in model.init, and drawn ones are far longer; geometry: grassmann starts anywhere."
+        : null;
+
     private Vector Start(Problem problem) => euclidean ? problem.X0 : Orthonormal(problem.X0, Columns(problem));
 
     // The model is a matrix of k columns, row by row. Any other vector counts as one column.
@@ -111,8 +115,8 @@ internal sealed class FedPca(bool euclidean, double rho)
         var (left, right, product) = (a.ToArray(), b.ToArray(), new double[k * k]);
         for (var row = 0; row < left.Length; row += k)
         {
-            for (var i = 0; i < k * k; i++)
-                product[i] += (double)left[row + (i / k)] * right[row + (i % k)];
+            for (var c = 0; c < k; c++)
+                WideSums.Add(product.AsSpan(c * k, k), left[row + c], right.AsSpan(row, k));
         }
 
         return product;
@@ -122,12 +126,15 @@ internal sealed class FedPca(bool euclidean, double rho)
     private static Vector Times(Vector u, double[] m, int k)
     {
         var (left, product) = (u.ToArray(), new float[u.Length]);
-        for (var i = 0; i < product.Length; i++)
+        for (var row = 0; row < left.Length; row += k)
         {
-            var sum = 0.0;
-            for (var c = 0; c < k; c++)
-                sum += left[i - (i % k) + c] * m[(c * k) + (i % k)];
-            product[i] = (float)sum;
+            for (var column = 0; column < k; column++)
+            {
+                var sum = 0.0;
+                for (var c = 0; c < k; c++)
+                    sum += left[row + c] * m[(c * k) + column];
+                product[row + column] = (float)sum;
+            }
         }
 
         return u.Like(product);
@@ -136,13 +143,22 @@ internal sealed class FedPca(bool euclidean, double rho)
     // qf(U): Q of the factorisation U = QR with a positive diagonal.
     private static Vector Orthonormal(Vector u, int k)
     {
-        var values = u.ToArray();
-        double[][] columns =
-        [
-            .. Enumerable.Range(0, k).Select(c => values.Where((_, i) => i % k == c).Select(value => (double)value).ToArray()),
-        ];
+        var (values, columns) = (u.ToArray(), new double[k][]);
+        for (var c = 0; c < k; c++)
+        {
+            var column = columns[c] = new double[values.Length / k];
+            for (var row = 0; row < column.Length; row++)
+                column[row] = values[(row * k) + c];
+        }
+
         _ = Qr.Orthonormalise(columns);
-        return u.Like([.. values.Select((_, i) => (float)columns[i % k][i / k])]);
+        foreach (var (c, column) in columns.Index())
+        {
+            for (var row = 0; row < column.Length; row++)
+                values[(row * k) + c] = (float)column[row];
+        }
+
+        return u.Like(values);
     }
 
     /// <summary>Client state: U_i and the multipliers Y_i, each of shape (d), and T_i of k × k numbers, none with FedPG.</summary>

@@ -53,8 +53,13 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         var w = x.Clone();
         var random = ctx.Key.Stream(Purpose.Directions);
         var sgd = ctx.Solver();
+        double[][] u = [.. Enumerable.Range(0, directions).Select(_ => GC.AllocateUninitializedArray<double>(w.Length))];
         foreach (var batch in ctx.Batches(f))
-            sgd.Step(w, w.Like(Estimate(f, w, batch, random)));         // w ← w − η ĝ
+        {
+            Draw(u, random);
+            sgd.Step(w, Estimate(f, w, batch, u));                      // w ← w − η ĝ
+        }
+
         return (state, new(ctx.Pack(w - x)));
     }
 
@@ -70,32 +75,30 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         : throw new InputException($"algorithm.directions: {q} orthonormal directions do not fit {dim} parameters; use fewer.");
 
     // ĝ = (1/q) Σ_l (f(w + μ u_l) − f(w))/μ · u_l, shape (d).
-    private float[] Estimate(IObjective f, Vector w, Batch batch, RandomStream random)
+    private Vector Estimate(IObjective f, Vector w, Batch batch, double[][] u)
     {
         var here = f.Loss(w, batch);
-        var estimate = new double[w.Length];
-        foreach (var u in Directions(w.Length, random))
+        var (estimate, room) = (new double[w.Length], new float[w.Length]);
+        foreach (var direction in u)
         {
-            var slope = (f.Loss(Vector.Combine(1, w, mu, w.Like(u)), batch) - here) / mu;
-            for (var j = 0; j < u.Length; j++)
-                estimate[j] += slope / directions * u[j];
+            using var scope = new VectorScope();
+            var ul = WideSums.Round(direction, room);
+            var slope = (f.Loss(Vector.Combine(1, w, mu, w.Like(ul)), batch) - here) / mu;
+            WideSums.Add(estimate, slope / directions, ul);
         }
 
-        return Array.ConvertAll(estimate, value => (float)value);
+        return w.Like(WideSums.Round(estimate, room));
     }
 
-    private IEnumerable<float[]> Directions(int dim, RandomStream random)
+    private void Draw(double[][] u, RandomStream random)
     {
-        var u = new double[directions][];
-        for (var l = 0; l < directions; l++)
+        foreach (var direction in u)
         {
-            u[l] = new double[dim];
-            for (var j = 0; j < dim; j++)
-                u[l][j] = random.NextNormal();
+            for (var j = 0; j < direction.Length; j++)
+                direction[j] = random.NextNormal();
         }
 
         if (orthonormal)
             _ = Qr.Orthonormalise(u);
-        return u.Select(direction => Array.ConvertAll(direction, value => (float)value));
     }
 }

@@ -4,10 +4,10 @@ namespace Starling.Algorithms.Federated;
 /// A Gaussian process through the last values of a function, with the kernel k(y, z) = exp(−‖y − z‖²/(2ℓ²)): it gives a gradient anywhere.
 /// Computed in double.
 /// </summary>
-internal sealed class GaussianProcess
+internal sealed class GaussianProcess : IDisposable
 {
     private readonly Options _options;
-    private readonly List<float[]> _points = [];
+    private readonly List<FloatBlock> _points = [];
     private readonly List<double> _values = [];
 
     // Row j up to its diagonal: what is asked for later changes nothing in it.
@@ -18,7 +18,7 @@ internal sealed class GaussianProcess
     /// <param name="options">Kernel, noise and size.</param>
     /// <param name="points">Points, each of shape (d).</param>
     /// <param name="values">The values at these points.</param>
-    public GaussianProcess(Options options, IEnumerable<float[]> points, IEnumerable<double> values)
+    public GaussianProcess(Options options, IEnumerable<Vector> points, IEnumerable<double> values)
     {
         _options = options;
         foreach (var (point, value) in points.Zip(values))
@@ -26,7 +26,7 @@ internal sealed class GaussianProcess
     }
 
     /// <summary>The points X_j, each of shape (d), oldest first.</summary>
-    public IReadOnlyList<float[]> Points => _points;
+    public IReadOnlyList<FloatBlock> Points => _points;
 
     /// <summary>The values v_j at these points.</summary>
     public IReadOnlyList<double> Values => _values;
@@ -35,17 +35,20 @@ internal sealed class GaussianProcess
     public double Noise => _options.Noise;
 
     /// <summary>Adds a value; of more than H the oldest goes.</summary>
-    public void Add(float[] point, double value)
+    public void Add(Vector at, double value)
     {
         if (_points.Count == _options.Most)
         {
+            FloatPool.Return(_points[0]);
             _points.RemoveAt(0);
             _values.RemoveAt(0);
             _kernel.RemoveAt(0);
             _kernel.ForEach(row => row.RemoveAt(0));
         }
 
-        _kernel.Add([.. _points.Select(other => Kernel(point, other)), 1]);
+        var point = FloatPool.Rent(at.Length);
+        at.Storage.CopyToHost(point.Span);
+        _kernel.Add([.. _points.Select(other => Kernel(point.Span, other.Span)), 1]);
         _points.Add(point);
         _values.Add(value);
         _alpha = null;
@@ -58,8 +61,8 @@ internal sealed class GaussianProcess
         var (gradient, sum) = (new double[y.Length], 0.0);
         for (var j = 0; j < _points.Count; j++)
         {
-            var factor = _alpha[j] * Kernel(y, _points[j]) / (_options.Length * _options.Length);
-            WideSums.Add(gradient, factor, _points[j]);
+            var factor = _alpha[j] * Kernel(y, _points[j].Span) / (_options.Length * _options.Length);
+            WideSums.Add(gradient, factor, _points[j].Span);
             sum += factor;
         }
 
@@ -78,7 +81,14 @@ internal sealed class GaussianProcess
         return Array.ConvertAll(new Cholesky(a).Solve([.. _values.Select(value => (value - least) / range)]), value => range * value);
     }
 
-    private double Kernel(float[] y, float[] z) =>
+    /// <summary>Gives the memory of the points back.</summary>
+    public void Dispose()
+    {
+        _points.ForEach(FloatPool.Return);
+        _points.Clear();
+    }
+
+    private double Kernel(ReadOnlySpan<float> y, ReadOnlySpan<float> z) =>
         PortableMath.Exp(-Reductions.SquaredDistance(y, z) / (2 * _options.Length * _options.Length));
 
     /// <summary>What a process is made of.</summary>

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Starling.Algorithms.Local;
 
 /// <summary>Writes ∂loss/∂inputs at the inputs as they are now, shape (rows, features).</summary>
@@ -52,48 +54,56 @@ internal sealed class Perturbation
     /// <param name="gradient">The model's gradient by its inputs.</param>
     public void Move(Span<float> inputs, int rows, RandomStream? random, InputGradient gradient)
     {
-        var (x, g, width) = (inputs.ToArray(), new float[inputs.Length], inputs.Length / Math.Max(rows, 1));
+        var (memory, width) = (ArrayPool<float>.Shared.Rent(2 * inputs.Length), inputs.Length / Math.Max(rows, 1));
+        var x = memory.AsSpan(0, inputs.Length);
+        var g = memory.AsSpan(inputs.Length, inputs.Length);
+        Range[] ranges = [.. Enumerable.Range(0, width).Select(feature => _ranges[feature / (width / _ranges.Length)])];
+        inputs.CopyTo(x);
+        g.Clear();
         if (_startsAtRandom && random is not null)
         {
             for (var i = 0; i < inputs.Length; i++)
-                inputs[i] += (float)(RangeOf(i % width, width).Radius * ((2 * random.NextDouble()) - 1));
-            Project(inputs, x, width);
+                inputs[i] += (float)(ranges[i % width].Radius * ((2 * random.NextDouble()) - 1));
+            Project(inputs, x, ranges);
         }
 
         for (var step = 0; step < Steps; step++)
         {
             gradient(g);
             for (var start = 0; start < inputs.Length; start += width)
-                Ascend(inputs.Slice(start, width), g.AsSpan(start, width));
-            Project(inputs, x, width);
+                Ascend(inputs.Slice(start, width), g.Slice(start, width), ranges);
+            Project(inputs, x, ranges);
         }
+
+        ArrayPool<float>.Shared.Return(memory);
     }
 
     // x̃ ← x̃ + step·sign(∇), or x̃ + step·∇/‖∇‖.
-    private void Ascend(Span<float> sample, ReadOnlySpan<float> g)
+    private void Ascend(Span<float> sample, ReadOnlySpan<float> g, Range[] ranges)
     {
         var norm = _isRound ? Math.Sqrt(Reductions.Dot(g, g)) : 0;
         for (var j = 0; j < g.Length; j++)
         {
-            var step = RangeOf(j, g.Length).Step;
+            var step = ranges[j].Step;
             if (_isRound)
                 sample[j] += norm > 0 ? (float)(step / norm) * g[j] : 0;
             else
-                sample[j] += g[j] > 0 ? step : g[j] < 0 ? -step : 0;
+                sample[j] += step * ((g[j] > 0 ? 1 : 0) - (g[j] < 0 ? 1 : 0));     // no branch: signs are as good as random
         }
     }
 
     // Π: back to within ρ of x, then into the bounds.
-    private void Project(Span<float> inputs, float[] x, int width)
+    private void Project(Span<float> inputs, ReadOnlySpan<float> x, Range[] ranges)
     {
+        var width = ranges.Length;
         for (var start = 0; start < inputs.Length; start += width)
         {
             var sample = inputs.Slice(start, width);
-            var centre = x.AsSpan(start, width);
+            var centre = x.Slice(start, width);
             var factor = _isRound ? _ranges[0].Radius / Math.Sqrt(Reductions.SquaredDistance(sample, centre)) : 1;
             for (var j = 0; j < width; j++)
             {
-                var range = RangeOf(j, width);
+                var range = ranges[j];
                 if (!_isRound)
                     sample[j] = Math.Clamp(sample[j], centre[j] - range.Radius, centre[j] + range.Radius);
                 else if (factor < 1)
@@ -102,8 +112,6 @@ internal sealed class Perturbation
             }
         }
     }
-
-    private Range RangeOf(int feature, int width) => _ranges[feature / (width / _ranges.Length)];
 
     private static Option KeyOf(string summary, params IReadOnlyList<Option> more) => new("adversarial", OptionKind.Section, summary)
     {

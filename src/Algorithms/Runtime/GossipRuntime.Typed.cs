@@ -74,7 +74,7 @@ internal sealed class GossipRuntime<TNode, TMessage>(
         if (ctx.Steps > 0)
             RequireFinite(algorithm.Model(state), "model", ctx);
         var next = _nodes.Keep(state, scope);
-        return new MixReply(next, task.Phase == Phases - 1 ? _nodes.Digest(next) : []);
+        return new MixReply(next, task.Phase == Phases - 1 && !task.IsEvent ? _nodes.Digest(next) : []);
     });
 
     private static object RequireFinite(object leaf, string what, LocalContext ctx)

@@ -63,6 +63,9 @@ public readonly record struct NodeTask(int Round, int Phase, int Node, Cancellat
 {
     /// <summary>Simulated time, nanoseconds since the start, where nodes do not wait for each other; else 0.</summary>
     public long Time { get; init; }
+
+    /// <summary>Whether the round may go on after this call, so that the row needs no fingerprint.</summary>
+    internal bool IsEvent { get; init; }
 }
 
 /// <summary>What a node's work before a mixing gave.</summary>

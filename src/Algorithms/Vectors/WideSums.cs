@@ -3,6 +3,14 @@ namespace Starling.Algorithms.Vectors;
 /// <summary>Sums of float32 vectors in double.</summary>
 internal static class WideSums
 {
+    /// <summary>into ← the numbers as float32; both are equally long.</summary>
+    public static ReadOnlySpan<float> Round(ReadOnlySpan<double> numbers, Span<float> into)
+    {
+        for (var j = 0; j < into.Length; j++)
+            into[j] = (float)numbers[j];
+        return into;
+    }
+
     /// <summary>sum ← sum + a·x, element by element.</summary>
     public static void Add(Span<double> sum, double a, ReadOnlySpan<float> x)
     {

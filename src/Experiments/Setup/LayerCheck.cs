@@ -12,6 +12,8 @@ internal static class LayerCheck
             throw new InputException($"bilevel: {name} adds a term to the loss, and bilevel has terms of its own; use another algorithm.");
         if (experiment.Local.Adversarial is not null)
             throw new InputException($"local.adversarial: {name} compares what several models make of the same inputs; remove it.");
+        if (experiment.Data.Source == "text")
+            throw new InputException($"data.source: {name} is for samples with one label each, and a text has many; use another.");
         // Of an external model only its clients know, who come here, too.
         if (!model.Layers.Contains(layer) && experiment.Model.Kind != "external")
         {

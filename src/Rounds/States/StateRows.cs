@@ -13,6 +13,9 @@ internal sealed class StateRows(AlgorithmRuntime runtime, StateShelf shelf) : IC
     /// <summary>An owner's committed state. May be called from several threads between commits.</summary>
     public object Get(int owner) => _rows.TryGetValue(owner, out var row) ? shelf.Get(row) : runtime.InitRow(owner);
 
+    /// <summary>The same where it lies in memory; null where <see cref="Get"/> makes a copy.</summary>
+    public object? InMemory(int owner) => _rows.GetValueOrDefault(owner)?.State;
+
     /// <summary>Replaces an owner's state.</summary>
     public void Commit(int owner, object state)
     {

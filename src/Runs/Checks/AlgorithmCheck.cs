@@ -30,21 +30,7 @@ internal sealed class AlgorithmCheck(Experiment experiment)
             throw new InputException("schedule: a check runs round after round; leave this section out");
         var first = new CheckedRounds(experiment, threads: 1);
         var expected = Enumerable.Range(1, _rounds).Select(first.Run).ToArray();
-        yield return entry.AsksForLosses
-            ? ("Clients ask for losses alone, as the algorithm's entry states.", first.Gradients == 0 ? null
-                : $"clients computed {first.Gradients} gradients of a sample; remove AsksForLosses from the algorithm's entry.")
-            : first.Gradients == 0 && first.CallsOf(Interrupted) > 0
-            ? ("Clients ask for losses alone, which simulated times do not count.", null)
-            : entry.HasUnevenWork || entry.IsAsynchronous
-            ? ("What clients compute does not follow from their samples and steps, as the algorithm's entry says.", null)
-            : entry.NeedsLayer is not null
-            ? ("Clients read layers of other models beside their gradients, which simulated times count roughly.", null)
-            : first.CallsOf(Interrupted) == 0
-            ? ("Clients compute in a process of their own, where gradients are not counted.", null)
-            : ("Clients compute as many gradients as the algorithm's entry states, so that simulated times are right.",
-                first.Gradients == first.ExpectedGradients ? null
-                : $"clients computed {first.Gradients} gradients of a sample where {first.ExpectedGradients} were expected; "
-                    + "set Passes of the algorithm's entry to the gradients per sample and local step.");
+        yield return Work(entry, first);
         yield return (
             $"{Threads} threads give the bits that one gives.",
             Difference(expected, new(experiment, Threads), "clients change something that they share: a field, or a static one"));
@@ -59,6 +45,24 @@ internal sealed class AlgorithmCheck(Experiment experiment)
             "A run that is stopped and taken up again gives the same.",
             Difference(expected, Restart(), "something lasts from round to round that is in no state", Interrupted + 1));
     }
+
+    private (string Rule, string? Fault) Work(AlgorithmEntry entry, CheckedRounds done) => entry switch
+    {
+        { AsksForLosses: true } => ("Clients ask for losses alone, as the algorithm's entry states.", done.Gradients == 0 ? null
+            : $"clients computed {done.Gradients} gradients of a sample; remove AsksForLosses from the algorithm's entry."),
+        _ when done.Gradients == 0 && done.CallsOf(Interrupted) > 0 =>
+            ("Clients ask for losses alone, which simulated times do not count.", null),
+        { HasUnevenWork: true } or { IsAsynchronous: true } =>
+            ("What clients compute does not follow from their samples and steps, as the algorithm's entry says.", null),
+        _ when experiment.Bilevel is not null =>
+            ("A direction of two levels takes gradients of the upper samples, too, which simulated times count roughly.", null),
+        { NeedsLayer: not null } => ("Clients read layers of other models, too, which simulated times count roughly.", null),
+        _ when done.CallsOf(Interrupted) == 0 => ("Clients compute in a process of their own, where gradients are not counted.", null),
+        _ => ("Clients compute as many gradients as the algorithm's entry states, so that simulated times are right.",
+            done.Gradients == done.ExpectedGradients ? null
+            : $"clients computed {done.Gradients} gradients of a sample where {done.ExpectedGradients} were expected; "
+                + "set Passes of the algorithm's entry to the gradients per sample and local step."),
+    };
 
     private static string? Difference(string[] expected, CheckedRounds rounds, string cause, int from = 1)
     {

@@ -31,8 +31,12 @@ internal sealed class SubspaceNetwork(int features, int components) : INetwork
             if (!double.IsFinite(Rest(u, sample, p, r)))
                 throw new NotFiniteNumberException("The loss is not finite.");
             Project(u, r, ru);
-            for (var j = 0; j < gradient.Length; j++)
-                gradient[j] -= 2 * ((sample[j / components] * ru[j % components]) + (r[j / components] * p[j % components]));
+            for (var f = 0; f < features; f++)
+            {
+                var row = gradient.AsSpan(f * components, components);
+                for (var c = 0; c < row.Length; c++)
+                    row[c] -= 2 * ((sample[f] * ru[c]) + (r[f] * p[c]));
+            }
         }
 
         var sum = x.Like(Array.ConvertAll(gradient, value => (float)(scale * value)));
@@ -61,8 +65,12 @@ internal sealed class SubspaceNetwork(int features, int components) : INetwork
     private void Project(double[] u, ReadOnlySpan<double> x, double[] p)
     {
         Array.Clear(p);
-        for (var j = 0; j < u.Length; j++)
-            p[j % components] += u[j] * x[j / components];
+        for (var f = 0; f < x.Length; f++)
+        {
+            var row = u.AsSpan(f * components, components);
+            for (var c = 0; c < row.Length; c++)
+                p[c] += row[c] * x[f];
+        }
     }
 
     // r ← x − Up, and ‖r‖².

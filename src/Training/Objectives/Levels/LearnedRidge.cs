@@ -32,22 +32,33 @@ internal sealed class LearnedRidge : IUpperLevel
 
     public void Complete(LevelBlocks blocks, Vector z, in MeanLoss batch, int client, Vector gradient)
     {
-        var (x, y) = (blocks.X(z).ToArray(), blocks.Y(z).ToArray());
-        var (ofX, ofY, k) = (new float[x.Length], new float[y.Length], 0);
-        for (var j = 0; j < x.Length; j++)
+        // Derivatives take the places of x and y.
+        var (both, memory) = (z.Slice(0, blocks.P + blocks.Q), FloatPool.Rent(blocks.P + blocks.Q));
+        both.Storage.CopyToHost(memory.Span);
+        var x = memory.Span[..blocks.P];
+        var y = memory.Span[blocks.P..];
+        for (var j = 0; j < x.Length; y = y[_lengths[j++]..])
         {
             var sigma = PortableMath.Sigmoid(x[j]);
-            var (r, squares) = (_largest * sigma, 0.0);
-            for (var end = k + _lengths[j]; k < end; k++)
-            {
-                ofY[k] = (float)(r * y[k]);
-                squares += (double)y[k] * y[k];
-            }
-
-            ofX[j] = (float)(r * (1 - sigma) / 2 * squares);            // r′ = r (1 − σ)
+            var r = _largest * sigma;
+            x[j] = (float)(r * (1 - sigma) / 2 * Scale(y[.._lengths[j]], r));   // r′ = r (1 − σ)
         }
 
-        blocks.X(gradient).Add(blocks.X(z).Like(ofX));
-        blocks.Y(gradient).Add(blocks.Y(z).Like(ofY));
+        gradient.Slice(0, both.Length).Add(both.Like(memory.Span));
+        FloatPool.Return(memory);
+    }
+
+    // y ← r y, and ‖y‖² before.
+    private static double Scale(Span<float> y, double r)
+    {
+        var squares = 0.0;
+        foreach (ref var number in y)
+        {
+            double value = number;
+            squares += value * value;
+            number = (float)(r * value);
+        }
+
+        return squares;
     }
 }
