@@ -7,6 +7,8 @@ namespace Starling.Client.Tests;
 public sealed class KillTests : IDisposable, IRunObserver
 {
     private const int Rounds = 40;
+    private const string Pool = "data={ source: digits, train_samples: 200, clients: 10, partition: { kind: pool, samples: 200 } }";
+    private const string Levels = "bilevel={ upper: { kind: weights, ridge: 0.01 } }", Nine = "participation={ kind: uniform, count: 9 }";
     private const string Small = "model: { kind: mlp, hidden: [64] }";
     private const string Large = "model: { kind: mlp, hidden: [512] }";
 
@@ -62,6 +64,29 @@ public sealed class KillTests : IDisposable, IRunObserver
         await KillAsync(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
 
         ResumedLike(whole.Trim(), Killed);
+    }
+
+    [Theory]
+    [InlineData("algorithm={ name: dadao, mu: 0.1 }", "topology={ kind: ring }")]
+    [InlineData("participation={ kind: walk, repulsion: 3 }", "topology={ kind: ring }")]
+    [InlineData("algorithm={ name: fedgda_gt }")]
+    [InlineData("algorithm={ name: fedzo, directions: 2 }")]
+    [InlineData("algorithm={ name: fedpca }", "model={ kind: subspace, components: 2 }", "evaluation={ per_client: true }")]
+    [InlineData("algorithm={ name: gradient_coding, tolerated: 1 }", Pool, Nine)]
+    [InlineData("algorithm={ name: sequential_coding, scheme: m, burst: 1, window: 2, distinct: 2 }", Pool, Nine)]
+    [InlineData("algorithm={ name: fednest }", Levels, Nine)]
+    [InlineData("algorithm={ name: fedmbo }", Levels, Nine)]
+    [InlineData("algorithm={ name: multiblock }", Levels, Nine)]
+    public async Task KilledRunOfAnotherMethod_IsResumedToTheSameBits(params string[] sets)
+    {
+        var file = _folder.Write("killed.yaml", Text("algorithm: { name: fedavg }\nlocal: { steps: 1, batch_size: 32, learning_rate: 0.01 }"));
+        string[] run = ["run", file, .. sets.Append("output={ checkpoint_seconds: 0.001 }").SelectMany(set => (string[])["--set", set])];
+        var (_, whole, _) = await Captured.RunAsync([.. run, "--out", In("whole"), "--quiet"]);
+        await KillAsync(rows: 7, TimeSpan.Zero, [.. run, "--out", In("killed")]);
+
+        Simulator.Resume(Killed, this, CancellationToken.None);
+
+        Assert.Equal(States(whole.Trim()), States(Killed));
     }
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 20)];

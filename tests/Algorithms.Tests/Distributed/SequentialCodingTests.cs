@@ -43,6 +43,11 @@ public sealed class SequentialCodingTests
     public void WhatNoCodeTolerates_IsRefused(string scheme, int burst, int window, int distinct, string message) =>
         Assert.Equal(message, Assert.Throws<InputException>(() => Run(scheme, burst, window, distinct)).Message);
 
+    [Fact]
+    public void AMessageWithResultsOfOtherWorkers_IsRefused() => Assert.Throws<CodecException>(() =>
+        new SequentialCoding(new RepeatingScheme(new CyclicCode(Workers, 1), burst: 1))
+            .Contribute(new(0, 1, 1, 1, new([Vector.Of(1), Vector.Of(2)])), null!));
+
     private static FederatedRun Run(string scheme, int burst, int window, int distinct)
     {
         var settings = Hosts.Dense(Hosts.Steps(1, 0.1) with { LearningRateDecay = 0.97 });

@@ -12,7 +12,7 @@ public sealed class CompressedRunTests
     private static readonly RuntimeSettings _settings = new(Hosts.Later, 1, _local, new Link(new TopK(4), true), new Link(new TopK(10), true));
 
     public static TheoryData<string> Names { get; } =
-        [.. AlgorithmCatalogue.All.Where(e => e is { Kind: AlgorithmKind.Federated, Compression: CompressionUse.Optional }).Select(e => e.Name)];
+        [.. AlgorithmCatalogue.All.Where(e => e is { Kind: AlgorithmKind.Federated, Compression: CompressionUse.Optional, NeedsLayer: null }).Select(e => e.Name)];
 
     private static Func<int, int[]> Who { get; } = new UniformParticipation(new RandomKey(3), 8, 5).Participants;
 
@@ -34,6 +34,9 @@ public sealed class CompressedRunTests
     [InlineData("mifa")]
     [InlineData("fedvarp")]
     [InlineData("scaffold")]
+    [InlineData("fedgamma")]
+    [InlineData("fedsmoo")]
+    [InlineData("fedwmsam")]
     public void TheServersMean_StaysTheMeanOfWhatTheClientsKeep(string name)
     {
         var run = new FederatedRun(name, _settings, _clients).Rounds(40, Who);

@@ -7,8 +7,9 @@ public sealed class EveryServerBasedAlgorithmTests
 
     private static readonly Quadratic[] _clients = Quadratics.Heterogeneous(d: 37);
 
+    // Least squares have no layers.
     public static TheoryData<string> Names { get; } =
-        [.. AlgorithmCatalogue.All.Where(entry => entry.Kind != AlgorithmKind.Gossip).Select(entry => entry.Name)];
+        [.. AlgorithmCatalogue.All.Where(entry => entry.Kind != AlgorithmKind.Gossip && entry.NeedsLayer is null).Select(entry => entry.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -10,11 +10,11 @@ public sealed class FZooSTests
     public void GradientThroughManyValues_IsNearlyThatOfTheLoss()
     {
         var (f, random) = (_clients[0], new RandomKey(3).Stream(Purpose.Queries));
-        var asked = new GaussianProcess(new(Length: 5, Noise: 1e-6, Most: 255), [], []);
+        using var asked = new GaussianProcess(new(Length: 5, Noise: 1e-6, Most: 255), [], []);
         for (var i = 0; i < 100; i++)
         {
             float[] point = [.. Enumerable.Range(0, Dim).Select(_ => (float)random.NextNormal())];
-            asked.Add(point, f.Loss(Vector.Of(point), Batch.Full(f.SampleCount)));
+            asked.Add(Vector.Of(point), f.Loss(Vector.Of(point), Batch.Full(f.SampleCount)));
         }
 
         var gradient = Vector.Zeros(Dim);

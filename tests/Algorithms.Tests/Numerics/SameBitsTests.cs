@@ -22,7 +22,7 @@ public sealed class SameBitsTests
         compressors e325c593ffd7bcb3
         participation eeb6d91067b5be10
         topologies 1686b61492d81452
-        algorithms 06fa9425781ee35f
+        algorithms 2bca82b14b428520
         gossip c93cc6253868a77d
         """;
 

@@ -29,6 +29,16 @@ public sealed class JoinTests : IDisposable
     public Task InputsThatExternalClientsMove_GiveTheHashesOfTheSimulator() => GiveTheHashesOfTheSimulator(Digits.Of("fedavg").Replace(
         "learning_rate: 0.05", "learning_rate: 0.05, adversarial: { radius: 0.1, steps: 2, random_start: true }", StringComparison.Ordinal));
 
+    [Theory(Timeout = 120_000)]
+    [InlineData("{ kind: uniform, count: 4 }", "{ kind: walk, repulsion: 3 }\ntopology: { kind: ring }")]
+    [InlineData("learning_rate: 0.05", "learning_rate: 0.05, optimizer: { kind: sgd, extragradient: { rate: 0.1 } }")]
+    [InlineData("{ name: fedavg }", "{ name: fedlesam, variant: scaffold, direction: last_round }")]
+    public Task MethodsThatAreSettings_GiveTheHashesOfTheSimulator(string plain, string setting)
+    {
+        Assert.Contains(plain, Digits.Of("fedavg"), StringComparison.Ordinal);
+        return GiveTheHashesOfTheSimulator(Digits.Of("fedavg").Replace(plain, setting, StringComparison.Ordinal));
+    }
+
     private async Task GiveTheHashesOfTheSimulator(string yaml)
     {
         var expected = Digits.InProcess(yaml);

@@ -5,6 +5,7 @@ namespace Starling.Simulation.Tests.Claims;
 public sealed class GameClaimTests : IDisposable
 {
     private readonly TempFolder _folder = new();
+    private double? _least;
 
     public void Dispose() => _folder.Dispose();
 
@@ -60,6 +61,39 @@ public sealed class GameClaimTests : IDisposable
 
         Assert.Equal(100.0, (double)run.Records[0].SimulatedSeconds!.Value, 10.0);
         Assert.All(farthest.Zip(farthest.Skip(1)), pair => Assert.True(pair.Second < pair.First / 5, $"{pair}"));
+    }
+
+    [Fact]
+    public void DualAveraging_ForgivesARadiusThatIsFarOff_WhereAsynchronousSgdDiverges()
+    {
+        string[] late =
+        [
+            "rounds=2000", "local.steps=1", "algorithm.weighting=inverse_probability", "schedule={ kind: asynchronous }",
+            "devices={ kind: durations, seconds: [20, 17, 15, 12, 10, 8, 5, 4] }",
+        ];
+        double[] gaps = [.. ((int[])[3, 10, 30, 100]).Select(r => Gap([.. late, "algorithm.name=dual_averaging", $"local.learning_rate={r}"]))];
+
+        Assert.All(gaps.Zip([2.7, 0.27, 0.066, 0.25]), gap => Assert.Equal(gap.Second, gap.First, 0.05 * gap.Second));
+        Assert.InRange(Gap([.. late, "local.learning_rate=0.003"]), 0, gaps.Min());
+        Assert.Throws<DivergedException>(() => Gap([.. late, "local.learning_rate=1"]));
+    }
+
+    [Fact]
+    public void FZooS_GetsFurtherThanFedZoWith4800Losses_AndFurtherStillWithItsCorrection()
+    {
+        var fedZo = Gap("rounds=20", "algorithm={ name: fedzo, directions: 5 }", "local.learning_rate=1");
+        var alone = Gap("rounds=20", "algorithm={ name: fzoos, length_scale: 20, correction: 0 }", "local.learning_rate=0.05");
+        var together = Gap("rounds=20", "algorithm={ name: fzoos, length_scale: 20, features: 200 }", "local.learning_rate=0.05");
+
+        Assert.True(together < alone / 2 && alone < fedZo / 2, $"{fedZo}, {alone}, {together}");
+    }
+
+    // How far the last loss of the least squares is above their minimum.
+    private double Gap(params string[] sets)
+    {
+        string[] squares = ["model={ kind: linear, bias: false, loss: half_squared_error, init: zeros }", "evaluation.every=2000"];
+        _least ??= Run("p3", [.. squares, "local.steps=1", "rounds=1000"]).Records[^1].TrainLoss;
+        return Run("p3", [.. squares, .. sets]).Records[^1].TrainLoss!.Value - _least!.Value;
     }
 
     private static string Extragradient(double rate, double first) =>

@@ -22,6 +22,37 @@ public sealed class LevelsByBlocksTests : IDisposable
         TwoLevelsExample.Optimum, Mbo("{ name: fedmbo, inner_rounds: 2, adjoint_rounds: 2, warm_start: true }"), 1e-5);
 
     [Fact]
+    public void FedMbo_VariesTheLess_TheMoreClientsTakePart()
+    {
+        const int cycle = 5 + 15 + 1, cycles = 400;
+        using var folder = new TempFolder();
+        using (var npz = new NpzWriter(folder["clients.npz"]))
+        {
+            // Targets of the upper level are half as large, so that a ridge helps.
+            var random = new RandomKey(1).Stream(Purpose.Synthetic);
+            foreach (var (name, slope) in Enumerable.Range(0, 32).SelectMany(i => ((string, float)[])[($"client{i}_", 2), ($"client{i}_upper_", 1)]))
+            {
+                float[] x = [.. Enumerable.Range(0, 8 * Q).Select(_ => (float)random.NextNormal())];
+                npz.Add<float>(name + "X", [8, Q], x);
+                npz.Add<float>(name + "y", [8], [.. x.Chunk(Q).Select(row => (slope * row.Sum()) + (float)random.NextNormal())]);
+            }
+
+            npz.Complete();
+        }
+
+        Assert.InRange(Variance(1) / Variance(4), 3, 6);
+
+        double Variance(int clients)
+        {
+            var z = Trajectory(
+                "{ name: fedmbo, inner_rounds: 5, adjoint_rounds: 15 }", $"rounds={cycle * cycles}", $"data.path={folder["clients.npz"]}",
+                $"participation={{ kind: uniform, count: {clients} }}", "bilevel.upper_rate=5");
+            double[] x = [.. z.Chunk(cycle).Skip(cycles / 10).Select(rounds => rounds[^1][0])];
+            return x.Average(value => value * value) - (x.Average() * x.Average());
+        }
+    }
+
+    [Fact]
     public void Adjoint_IsTheTruncatedSeries()
     {
         const double eta = 0.2;
@@ -112,9 +143,9 @@ public sealed class LevelsByBlocksTests : IDisposable
     private double Mbo(string algorithm) =>
         TwoLevelsExample.Model(_example.Run($"algorithm={algorithm}", "bilevel.upper_rate=5", "rounds=12000"))[0];
 
-    private float[][] Trajectory(string algorithm, string rounds)
+    private float[][] Trajectory(string algorithm, params string[] sets)
     {
-        var run = _example.Run($"algorithm={algorithm}", rounds, "output.trajectory=true");
+        var run = _example.Run([$"algorithm={algorithm}", .. sets, "output.trajectory=true"]);
         using var npz = NpzReader.Open(Path.Combine(run.Directory, "trajectory.npz"));
         return [.. npz.ReadAsSingle("params").Data.Chunk(D)];
     }

@@ -32,6 +32,24 @@ public sealed class ExchangeRoundsTests : IDisposable
         Assert.Equal(few.Records.Sum(record => record.BytesUp), many.Records.Sum(record => record.BytesUp));
     }
 
+    [Theory]
+    [MemberData(nameof(Algorithms))]
+    public void RowsThatWaitInAFile_ChangeNothing(string algorithm)
+    {
+        string[] sets = ["algorithm.events_per_round=30", "model={ kind: mlp, hidden: [512] }"];
+
+        Assert.Equal(Hashes(Run(algorithm, sets)), Hashes(Run(algorithm, [.. sets, "max_memory=1MB", "parallelism=3"])));
+    }
+
+    [Theory]
+    [MemberData(nameof(Algorithms))]
+    public void PoissonClocks_MayEndTheRun(string algorithm)
+    {
+        var records = Run(algorithm, "rounds=100", "evaluation.stop_at_seconds=5s").Records;
+
+        Assert.True(records[^2].SimulatedSeconds < 5 && records[^1].SimulatedSeconds >= 5);
+    }
+
     [Fact]
     public void ARound_IsOfTheNodesWithAnEvent()
     {

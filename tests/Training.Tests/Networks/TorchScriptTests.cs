@@ -83,6 +83,36 @@ public sealed class TorchScriptTests : IDisposable
     }
 
     [PyTorchFact]
+    public void AModuleThatReturnsItsRepresentation_ShowsIt()
+    {
+        Save("""
+            class Net(nn.Module):
+                def __init__(self):
+                    super().__init__()
+                    self.a, self.b = nn.Linear(64, 5), nn.Linear(5, 3)
+                def forward(self, x):
+                    z = torch.relu(self.a(x))
+                    return self.b(z), z
+            net = Net()
+            """);
+        var data = Samples(null);
+        var module = Create(data);
+        var mlp = new ModelTask(InputShape.Of(data), LossKind.CrossEntropy, ComputeTarget.Host)
+            .Create(DenseModel.Mlp, new(("hidden", new ValueList<int>([5]))));
+
+        Assert.Equal(mlp.Layers, module.Layers);
+        Assert.Equal(Gradient(mlp), Gradient(module), (a, b) => Math.Abs(a - b) < 1e-4 * (1 + Math.Abs(a)));
+
+        float[] Gradient(Architecture model)
+        {
+            var f = new ClientObjective(model, model.CreateNetwork(), data).Of(Enumerable.Range(0, data.Count).ToArray());
+            var g = Vector.Zeros(f.Dim);
+            ILayers.Of(f).Gradient(Start(module), Batch.Full(data.Count), new(Layer.Representation, (_, _, z, into) => z.CopyTo(into)), g);
+            return g.ToArray();
+        }
+    }
+
+    [PyTorchFact]
     public void Gradients_HaveTheSameBitsFromTheFirstPassOn()
     {
         Save(Fusible + "net = Net()");

@@ -20,6 +20,14 @@ public sealed class GameRulesTests
         "data.partition: gradient_coding needs every client to hold all samples; use { kind: pool, samples: 300 }",
         Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("gradient_coding", "data.partition={ kind: iid }"))).Message);
 
+    [Theory]
+    [InlineData("gradient_coding", "evaluation.client_test_fraction: it sets other samples aside", "evaluation={ personalised: true, client_test_fraction: 0.2 }")]
+    [InlineData("sequential_coding", "bilevel: it sets other samples aside", "bilevel={ upper: { kind: ridge } }")]
+    [InlineData("fedzo", "algorithm.directions: 700 orthonormal directions do not fit 650", "algorithm.directions=700")]
+    [InlineData("fzoos", "algorithm.history: a client can store 143 points", "model={ kind: mlp, hidden: [50000] }", "rounds=100")]
+    public void WhatCannotBeRun_IsRefusedBeforeRound1(string algorithm, string fault, params string[] sets) =>
+        Assert.StartsWith(fault, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of(algorithm, sets))).Message);
+
     [Fact]
     public void FedPca_IsForSubspacesAlone() =>
         Assert.EndsWith(": algorithm.name: fedpca needs model: { kind: subspace }", Sample.FaultOf("algorithm={ name: fedpca }"));

@@ -16,6 +16,14 @@ public sealed class KeyNotesTests
     [InlineData("federation: it is for external clients, and there are none, so that it has no effect", "federation.min_clients=2")]
     public void WithoutEffect(string note, params string[] sets) => Assert.Contains(note, NotesOf("fedavg", sets));
 
+    [Theory]
+    [InlineData("gradient_coding", "data.augment: the workers of gradient_coding must all see the same samples, so that it has no effect", "data.augment={ flip: true }")]
+    [InlineData("fedpca", "model.init: the gradient of a subspace of zeros is 0, so that it never moves", "model.init=zeros")]
+    [InlineData(
+        "ad_psgd", "local.schedule: it counts the steps of a node, so that it ends after 5 of about 50; total says how many there are",
+        "local.schedule={ kind: cosine }", "algorithm.events_per_round=60")]
+    public void StepsThatGoAnotherWay(string algorithm, string note, params string[] sets) => Assert.Contains(note, NotesOf(algorithm, sets));
+
     [Fact]
     public void MoreRepliesThanClients() => Assert.Contains(
         "federation.min_clients: 8 clients never send 9 replies, so that all are needed",
