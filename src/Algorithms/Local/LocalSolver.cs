@@ -102,12 +102,21 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             gradient.Scale(scale);
     }
 
+    /// <summary>Makes the buffer of the momentum in the present scope, for steps that are made in other ones.</summary>
+    /// <param name="y">The parameters.</param>
+    /// <returns>This solver.</returns>
+    internal LocalSolver WithMomentumFor(Vector y)
+    {
+        _momentum = options.Momentum == 0 ? null : y.ZerosLike();
+        return this;
+    }
+
     // The rate of this step, which state.npz shows.
     private void Begin()
     {
         if (options.CountsSteps)
             Rate = options.Rates!.Rate(options.TimeOf(Context!.Round, Context.Steps));
-        Context!.ReportStep("local_rate", Rate);
+        Context?.ReportStep("local_rate", Rate);
     }
 
     private void Optimize(Vector y, Vector gradient, double mu, Vector? anchor, Vector? drift)

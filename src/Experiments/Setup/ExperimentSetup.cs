@@ -42,8 +42,10 @@ public static class ExperimentSetup
         CheckMetrics(experiment, data);
         CheckAttack(experiment, data.Partition.Clients);
         CheckSharedData(experiment, data);
-        var architecture =
-            BilevelSetup.Extended(experiment, ModelOf(experiment, InputShape.Of(data.Train), target), data.Partition.Clients);
+        var model = ModelOf(experiment, InputShape.Of(data.Train), target);
+        experiment = PartsSetup.Resolved(experiment, model);
+        var parts = PartsSetup.LayoutOf(experiment, model);
+        var architecture = BilevelSetup.Extended(experiment, model, data.Partition.Clients);
         SamplePreparation.Check(data, architecture);
         Dataset?[] all = [data.Train, data.Test, data.ClientTests?.Samples, data.Upper?.Samples];
         foreach (var samples in all.OfType<Dataset>().Distinct())
@@ -52,7 +54,7 @@ public static class ExperimentSetup
         var clients = data.Partition.Clients + experiment.Data.ExternalClients;
         if (TrainedClasses.Check(experiment, data) is { } note)
             data = data with { Notes = [.. data.Notes, note] };
-        var x0 = InitialParameters(experiment, architecture);
+        var x0 = InitialParameters.Of(experiment, architecture, parts);
         var graph = GraphSetup.LinksOf(experiment, clients);
         var population = PopulationOf(experiment, data, clients) with { Graph = graph };
         var (kind, options) = experiment.Participation;
@@ -62,10 +64,10 @@ public static class ExperimentSetup
             Rounds = experiment.Rounds,
             SamplingRate = RateOf(kind, participation, clients),
             Graph = graph,
-        };
+        }.SharedPart(experiment, parts);
         var epsilon = PrivacyAccount.TargetOf(experiment);
         experiment = PrivacyAccount.WithNoise(experiment, problem.SamplingRate, data);
-        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(architecture.Layout, experiment.Rounds) with
+        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
         {
             Lessons = LessonsOf(experiment, data),
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, data.Normalisation?.Section),
@@ -155,6 +157,7 @@ public static class ExperimentSetup
         };
         var architecture = new ModelTask(input, loss, target, model.Bias)
             .Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
+        LayerCheck.Check(experiment, architecture);
         return model.Regulariser is not { } section ? architecture : architecture with
         {
             Regulariser = experiment.Catalogue.Regularisers.Named(section.Kind).Create(section.Options, architecture.Layout),
@@ -268,9 +271,12 @@ public static class ExperimentSetup
         var first = partition.Samples(0);
         if (Enumerable.Range(1, partition.Clients - 1).Any(client => !partition.Samples(client).Span.SequenceEqual(first.Span)))
         {
-            throw new InputException(
-                $"data.partition: {experiment.Algorithm.Name} needs every client to hold all samples; use {{ kind: pool, samples: "
-                + $"{data.Train.Count} }}.");
+            var needs = $"{experiment.Algorithm.Name} needs every client to hold all samples";
+            var key = experiment.Bilevel is not null ? "bilevel"
+                : experiment.Evaluation.ClientTestFraction > 0 ? "evaluation.client_test_fraction" : null;
+            throw new InputException(key is null
+                ? $"data.partition: {needs}; use {{ kind: pool, samples: {data.Train.Count} }}."
+                : $"{key}: it sets other samples aside at each client, and {needs}; remove it.");
         }
     }
 
@@ -287,17 +293,4 @@ public static class ExperimentSetup
 
         return zero;
     });
-
-    // x₀, shape (d).
-    private static float[] InitialParameters(Experiment experiment, Architecture architecture)
-    {
-        var model = architecture.Levels?.Model ?? architecture;
-        var own = experiment.Model.Init switch
-        {
-            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model.Layout),
-            { Word: "zeros" } => new float[model.Layout.Dim],
-            _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
-        };
-        return own.Length == architecture.Layout.Dim ? own : architecture.Levels!.Start(own);
-    }
 }

@@ -38,8 +38,18 @@ internal static class KeyNotes
 
         if (AlgorithmSetup.LateSteps(experiment) is > 0 and var late && experiment.Algorithm.Options.NumberOrNull("alpha") == 0)
             yield return $"algorithm.alpha: with 0, what the last {late} steps of a round do to the exchanged fragment is lost";
+        if (setup.HasPersonalPart && !experiment.Evaluation.Personalised)
+        {
+            yield return "model.parts: train_loss and the test columns are of a model whose personal part nobody has trained; "
+                + "evaluation.personalised: true measures those of the clients";
+        }
+
+        if (setup is { HasPersonalPart: true, IsGossip: true, HasExternalClients: true })
+            yield return "model.parts: no neighbour gets a node's personal part, but the server does, to evaluate it";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability takes every external client to answer in time";
+        foreach (var note in OfSteps(experiment, AlgorithmSetup.EntryOf(experiment), setup.Clients))
+            yield return note;
     }
 
     /// <summary>The most updates that a round can have: how many clients toss a coin for it is not known beforehand.</summary>
@@ -48,4 +58,18 @@ internal static class KeyNotes
         ? setup.Participation.Participants(
             1, [.. Enumerable.Range(0, setup.Clients)], setup.Experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1).Length
         : setup.Clients;
+
+    private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
+    {
+        if (entry.NeedsSharedData && experiment.Data.Augment is not null)
+            yield return $"data.augment: the workers of {entry.Name} must all see the same samples, so that it has no effect";
+        if (experiment.Model is { Kind: "subspace", Init.Word: "zeros" })
+            yield return "model.init: the gradient of a subspace of zeros is 0, so that it never moves";
+        if (entry.IsAsynchronous && experiment.Local.Schedule?.Any(option => option is ("total", null)) == true
+            && experiment.Algorithm.Options.IntegerOrNull("events_per_round") is { } events && events != clients)
+        {
+            yield return $"local.schedule: it counts the steps of a node, so that it ends after {experiment.Rounds} of about "
+                + $"{(long)experiment.Rounds * events / clients}; total says how many there are";
+        }
+    }
 }

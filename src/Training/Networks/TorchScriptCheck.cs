@@ -10,6 +10,9 @@ namespace Starling.Training.Networks;
 /// <param name="samples">The samples, shape (n, …) as the module gets them, on the device that will train it.</param>
 internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
 {
+    /// <summary>After the checks: whether the module returns a representation, too: float32, shape (n, width), with a gradient.</summary>
+    public bool HasRepresentation { get; private set; }
+
     /// <summary>Does all checks.</summary>
     /// <param name="outputs">Outputs that a sample must have.</param>
     /// <param name="frozenBuffers">Whether buffers that training would change stay as they are.</param>
@@ -34,8 +37,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         {
             if (parameter.dtype != float32)
                 throw Refused($"the elements of '{name}' are {parameter.dtype}", "call model.float() before it is saved");
-            if (!parameter.requires_grad)
-                throw Refused($"'{name}' takes no gradient, and all parameters are trained", "keep it with register_buffer instead");
+            parameter.requires_grad = true;
             var place = parameter.storage<float>().data_ptr();
             if (!places.TryAdd(place, name))
                 throw Refused($"'{name}' is also '{places[place]}'", "give each layer parameters of its own");
@@ -80,7 +82,9 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     {
         try
         {
-            return module.call(samples);
+            var (outputs, z) = TorchScriptFile.Call(module, samples);
+            HasRepresentation = z is { dtype: ScalarType.Float32, requires_grad: true, shape: [var rows, > 0] } && rows == samples.shape[0];
+            return outputs;
         }
         catch (Exception e) when (e is ExternalException or InvalidCastException)
         {
