@@ -8,6 +8,7 @@ namespace Starling.Training.Data.Sources;
 internal static class DigitsSource
 {
     private const string Resource = "Starling.Training.Data.Resources.digits.csv.gz";
+    private const int Images = 1797, Pixels = 64;
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "digits",
@@ -19,9 +20,24 @@ internal static class DigitsSource
     {
         using var file = typeof(DigitsSource).Assembly.GetManifestResourceStream(Resource)!;
         using var text = new StreamReader(new GZipStream(file, CompressionMode.Decompress));
-        var table = CsvTable.Read(Resource, text, "label");
-        var pixels = Array.ConvertAll(table.Features, pixel => (byte)pixel);
-        var labels = Array.ConvertAll(table.Labels, label => (int)label);
-        return new SourceData(Dataset.OfBytes(pixels, table.Columns.Count, divisor: 16, labels, classes: 10, new ImageShape(1, 8, 8)));
+        var (pixels, labels) = (new byte[Images * Pixels], new int[Images]);
+        text.ReadLine();
+        for (var image = 0; image < Images; image++)
+        {
+            for (var pixel = 0; pixel < Pixels; pixel++)
+                pixels[(image * Pixels) + pixel] = Next(text);
+            labels[image] = Next(text);
+        }
+
+        return new SourceData(Dataset.OfBytes(pixels, Pixels, divisor: 16, labels, classes: 10, new ImageShape(1, 8, 8)));
+    }
+
+    // The file is ours, whole numbers with one character between them: the reader of people's tables would take megabytes for it.
+    private static byte Next(StreamReader text)
+    {
+        var number = 0;
+        while (text.Read() is >= '0' and <= '9' and var digit)
+            number = (10 * number) + digit - '0';
+        return (byte)number;
     }
 }
