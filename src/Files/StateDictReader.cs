@@ -66,14 +66,14 @@ internal sealed class StateDictReader
             : throw new InputException($"{_path}: '{pair.Key}' is no tensor, and only {Remedy}."))];
     }
 
-    // A checkpoint of a training has it beside the epoch, the optimiser and so on.
+    // A checkpoint of a training has it beside the epoch, the optimiser, a loss that may be a tensor, and so on.
     private Dictionary<object, object?> StateDictOf(Dictionary<object, object?> content)
     {
         var parts = content.Where(part => part.Value is Dictionary<object, object?> { Count: > 0 } dictionary
             && dictionary.Values.All(value => value is SafeTensor)).ToArray();
         return parts switch
         {
-            _ when content.Values.Any(value => value is SafeTensor) => content,
+            _ when content.Values.Any(value => value is SafeTensor { Data.Length: > 1 }) => content,
             [] => content,
             [var only] => (Dictionary<object, object?>)only.Value!,
             _ => throw new InputException(

@@ -41,6 +41,9 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
     /// <summary>Samples client by client, as the benchmark LEAF writes them, for <c>data.source: leaf</c>.</summary>
     public static FileFormat Leaf { get; } = new("leaf");
 
+    /// <summary>Plain text, for <c>data.source: text</c>.</summary>
+    internal static FileFormat Text { get; } = new("text");
+
     /// <summary>The client of each training sample, for <c>data.partition.kind: file</c>.</summary>
     public static FileFormat Partition { get; } =
         new("partition", "client") { Example = "client=...", Remedy = "clients are in client; " + Others };

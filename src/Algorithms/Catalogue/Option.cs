@@ -120,6 +120,7 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
 
     /// <summary>
     /// The words allowed, of <see cref="OptionKind.Word"/>, <see cref="OptionKind.Words"/> and <see cref="OptionKind.WordOrFile"/>.
+    /// Of <see cref="OptionKind.File"/>: names of public files, which stay words where no file or folder is called so.
     /// </summary>
     public IReadOnlyList<string> Words { get; init; } = [];
 

@@ -14,18 +14,19 @@ namespace Starling.Algorithms.Numerics;
 /// </remarks>
 public static class PortableMath
 {
-    private const double Log2E = 1.4426950408889634, TwoOverPi = 0.6366197723675814;
+    internal const double Log2E = 1.4426950408889634;
+    private const double TwoOverPi = 0.6366197723675814;
 
     // Constants in parts. The first part of ln 2 is short enough that its product with an exponent is exact.
     private const double Ln2 = 0.6931471805598903, Ln2Low = 5.497923018708371e-14;
-    private const float Ln2Single = 0.693145752f, Ln2LowSingle = 1.42860677e-06f;
+    internal const float Ln2Single = 0.693145752f, Ln2LowSingle = 1.42860677e-06f;
     private const double HalfPi = 1.5707963267948966, HalfPiLow = 6.123233995736766e-17, HalfPiLowest = -1.4973849048591698e-33;
     private const double TwoThirds = 0.6666666666666666, TwoThirdsLow = 3.700743415417188e-17;
     private const double Log10E = 0.4342944819032518, Log10ELow = 1.098319650216765e-17;
 
     // Added and subtracted again, these leave the nearest integer: 1.5·2⁵² and 1.5·2²³.
     private const double Rounder = 6755399441055744;
-    private const float RounderSingle = 12582912;
+    internal const float RounderSingle = 12582912;
 
     private const long SqrtHalfBits = 0x3FE6A09E667F3BCD;
 
@@ -36,7 +37,7 @@ public static class PortableMath
         0.001388888894396303, 0.00833333333348908, 0.04166666666652899, 0.1666666666666642, 0.5000000000000011,
     ];
 
-    private static ReadOnlySpan<float> ExpTermsSingle => [0.001381758484f, 0.008368775249f, 0.04166835174f, 0.1666651964f, 0.4999999404f];
+    internal static ReadOnlySpan<float> ExpTermsSingle => [0.001381758484f, 0.008368775249f, 0.04166835174f, 0.1666651964f, 0.4999999404f];
 
     // (2 artanh s − 2s − ⅔s³) / s⁵ in powers of s², |s| ≤ (√2 − 1) / (√2 + 1); error 2⁻⁶⁶.
     private static ReadOnlySpan<double> LogTerms =>

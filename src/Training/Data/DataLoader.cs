@@ -20,10 +20,13 @@ public static class DataLoader
         var train = partition.Change(data.Samples);
         var (isRegression, test) = (task.Labels == LabelUse.Targets, data.Test);
         (train, test) = isRegression ? (train.AsTargets(), test?.AsTargets()) : (train, test);
+        var spacing = train.IsText ? SpacingOf(partition, train, options.Integer("loss_samples")) : 1;
         return new(train, test, partition)
         {
             ClassNames = isRegression ? null : data.ClassNames,
-            Notes = data.Notes,
+            Notes = spacing == 1 ? data.Notes
+                : [.. data.Notes, $"data.loss_samples: train_loss is estimated on one of every {spacing} samples of each client."],
+            LossSpacing = spacing,
             JoinsClients = data.JoinsClients,
             IsText = data.IsText,
             ClientTests = task.Partition is null && data.TestOwners is { } owners
@@ -40,6 +43,9 @@ public static class DataLoader
     /// <exception cref="InputException">A file is missing or damaged.</exception>
     public static Dataset LoadOwn(Kind<SourceData, DataTask> source, params IReadOnlyList<(string Name, object? Value)> options) =>
         source.Create(source.Values(options), new(default, new DataStore(DataFolders.Default)) { Labels = LabelUse.AsStored }).Samples;
+
+    private static int SpacingOf(ClientPartition partition, Dataset train, int most) =>
+        (int)Math.Max(1, (Math.Min(train.Count, partition.TotalSamples) + most - 1) / most);
 
     private static ClientPartition Deal(Kind<SourceData, DataTask> source, OptionValues options, DataTask task, SourceData data)
     {

@@ -33,6 +33,9 @@ public sealed record DataTask(RandomKey Key, DataStore Store)
     /// <summary>The options of <see cref="Partition"/>; a source may look there for a <c>column</c> that names clients.</summary>
     public OptionValues PartitionOptions { get; init; } = OptionValues.None;
 
+    /// <summary>Whether a part of the training samples takes the place of the tests; text is cut for that before it is dealt.</summary>
+    internal bool Validates { get; init; }
+
     /// <summary>What the experiment before this one has read; null: every experiment reads its own.</summary>
     internal RecentSource? Recent { get; init; }
 

@@ -47,6 +47,9 @@ public sealed class Dataset
     /// <summary>The target of each sample; where it has a class, the class as a number.</summary>
     public ReadOnlySpan<float> Targets => _targets.Value;
 
+    /// <summary>Whether samples are windows of a text: features are tokens, and the label is the token behind them.</summary>
+    internal bool IsText => _features is TextWindows;
+
     /// <summary>How images are changed in the steps of training; null: they are not.</summary>
     internal Augmentation? Augmentation { get; private init; }
 

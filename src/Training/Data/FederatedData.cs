@@ -24,6 +24,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// <summary>Whether features are numbers of characters, and so no measurements.</summary>
     internal bool IsText { get; init; }
 
+    /// <summary>The training loss is measured on one of so many samples of each client. The default is 1.</summary>
+    internal int LossSpacing { get; init; } = 1;
+
     /// <summary>By what <see cref="Normalised"/> has normalised the features; null: they are as the source has them.</summary>
     internal Normalisation? Normalisation { get; private init; }
 

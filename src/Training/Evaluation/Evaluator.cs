@@ -56,6 +56,11 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
 /// </param>
 public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predicted, double[] Scores)
 {
+    private double[]? _shares;
+
+    /// <summary>Of windows of text, in place of <see cref="Correct"/>: the share of right guesses. Made by who first asks.</summary>
+    internal double[] Shares => _shares ?? Interlocked.CompareExchange(ref _shares, new double[Losses.Length], null) ?? _shares;
+
     /// <summary>Room for so many samples.</summary>
     /// <param name="samples">Number of samples.</param>
     /// <param name="forMetrics">Whether metrics need <see cref="Predicted"/> and <see cref="Scores"/>.</param>
@@ -74,21 +79,27 @@ public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predic
     /// <summary>Loss and correctness of other samples, of which each is one of these.</summary>
     /// <param name="rows">Positions in <see cref="Losses"/>.</param>
     public SampleResults Pick(int[] rows) =>
-        new(Array.ConvertAll(rows, row => Losses[row]), Array.ConvertAll(rows, row => Correct[row]), [], []);
+        new(Array.ConvertAll(rows, row => Losses[row]), Array.ConvertAll(rows, row => Correct[row]), [], [])
+        {
+            _shares = _shares is null ? null : Array.ConvertAll(rows, row => _shares[row]),
+        };
 
     /// <summary>Mean loss of consecutive samples, added in order.</summary>
     /// <param name="start">First of them.</param>
     /// <param name="count">How many.</param>
-    public double MeanOf(int start, int count)
-    {
-        var sum = 0.0;
-        foreach (var loss in Losses.AsSpan(start, count))
-            sum += loss;
-        return sum / count;
-    }
+    public double MeanOf(int start, int count) => Mean(Losses.AsSpan(start, count));
 
     /// <summary>Share of consecutive samples that are correct, 0 to 1.</summary>
     /// <param name="start">First of them.</param>
     /// <param name="count">How many.</param>
-    public double AccuracyOf(int start, int count) => (double)Correct.AsSpan(start, count).Count(true) / count;
+    public double AccuracyOf(int start, int count) =>
+        _shares is null ? (double)Correct.AsSpan(start, count).Count(true) / count : Mean(_shares.AsSpan(start, count));
+
+    private static double Mean(ReadOnlySpan<double> values)
+    {
+        var sum = 0.0;
+        foreach (var value in values)
+            sum += value;
+        return sum / values.Length;
+    }
 }

@@ -36,6 +36,9 @@ public sealed class TestResults(Dataset data, SampleResults results)
     /// <summary>Of each sample z₁ − z₀ where there are two classes, and the output where labels are numbers.</summary>
     public ReadOnlySpan<double> Scores => results.Scores;
 
+    /// <summary>Mean loss of the samples.</summary>
+    internal double MeanLoss => results.MeanLoss;
+
     /// <summary>Samples by class and predicted class.</summary>
     public ConfusionMatrix Confusion => _confusion.Value;
 }

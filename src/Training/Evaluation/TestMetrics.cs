@@ -41,6 +41,12 @@ public static class TestMetrics
                 return variance == 0 ? 0 : 1 - (Mean(test, error => error * error) / variance);
             }));
 
+    /// <summary>exp(test loss); finite, so that JSON can hold it.</summary>
+    internal static Metric Perplexity { get; } = new(
+        "perplexity", "Exponential of the test loss.", OfClasses: true, new MetricColumn<TestResults>(
+            "perplexity", "Exponential of test_loss: among how many tokens the model hesitates",
+            t => Math.Min(PortableMath.Exp(t.MeanLoss), float.MaxValue), IsShare: false));
+
     private static Metric OfEachClass(string name, Func<ConfusionMatrix, double[]> values)
     {
         var title = char.ToUpperInvariant(name[0]) + name[1..];

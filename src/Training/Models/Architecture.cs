@@ -8,8 +8,11 @@ namespace Starling.Training.Models;
 /// <param name="Image">How the features form an image, or null.</param>
 public sealed record InputShape(int Features, int Classes, ImageShape? Image)
 {
+    /// <summary>Whether features are tokens, and the model scores the successor of each among the classes.</summary>
+    internal bool IsText { get; init; }
+
     /// <summary>The shape of a data set.</summary>
-    public static InputShape Of(Dataset data) => new(data.Features, data.Classes, data.Image);
+    public static InputShape Of(Dataset data) => new(data.Features, data.Classes, data.Image) { IsText = data.IsText };
 }
 
 /// <summary>A model for given inputs: the layout of its parameters, their initial values, and the network that computes with it.</summary>
@@ -37,6 +40,9 @@ public sealed record Architecture(
 
     /// <summary>Whether its networks tell the gradient by their inputs, where these are any numbers.</summary>
     internal bool HasInputGradients { get; init; }
+
+    /// <summary>Whether a tensor among all of a state dict adds nothing to the parameters; null: there are no such.</summary>
+    internal Func<SafeTensor, IReadOnlyList<SafeTensor>, bool>? IsRedundant { get; init; }
 
     /// <summary>A term of the training objective beside the loss of the samples; null: none.</summary>
     public Regulariser? Regulariser { get; init; }
@@ -94,6 +100,9 @@ public sealed record ModelKind(
 
     /// <summary>Whether a model brings its first parameters, as <c>model.init: stored</c> says. The default is false.</summary>
     public bool HasOwnStart { get; init; }
+
+    /// <summary>Whether it can be trained on <c>source: text</c>. The default is false.</summary>
+    internal bool ReadsText { get; init; }
 
     /// <summary>Whether vectors stay in host memory, whatever <c>device</c> says. The default is false.</summary>
     internal bool StaysOnHost { get; init; }
@@ -155,7 +164,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
     /// <param name="initial">How each tensor of the layout begins.</param>
     /// <param name="create">Makes the model on a device, for one thread.</param>
     internal Architecture ByTorch(ParameterLayout layout, IReadOnlyList<InitialValues> initial, Func<torch.Device, TorchModel> create) =>
-        new(layout, initial, "autograd", () => new TorchNetwork(layout, Input.Features, create, Loss, Target.Device))
+        new(layout, initial, "autograd", () => new TorchNetwork(layout, Input.Features, create, Loss, Target.Device, Input.IsText))
         {
             HasInputGradients = true,
         };

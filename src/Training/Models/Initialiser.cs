@@ -9,10 +9,13 @@ public delegate void InitialValues(RandomStream random, Span<float> tensor);
 public static class Initialiser
 {
     /// <summary>Standard normal numbers, for embeddings.</summary>
-    public static InitialValues Normal { get; } = (random, tensor) =>
+    public static InitialValues Normal { get; } = NormalOf(1);
+
+    /// <summary>Normal numbers around 0 with a standard deviation.</summary>
+    internal static InitialValues NormalOf(double deviation) => (random, tensor) =>
     {
         foreach (ref var value in tensor)
-            value = (float)random.NextNormal();
+            value = (float)(deviation * random.NextNormal());
     };
 
     /// <summary>

@@ -15,7 +15,7 @@ internal static class TorchScriptModel
             Option.Flag("frozen_buffers", false, "Whether buffers that training would change stay as they are in the file."),
         ],
         (o, task) => Create(o.Text("path"), o.Flag("frozen_buffers"), task))
-    { HasOwnStart = true };
+    { HasOwnStart = true, ReadsText = true };
 
     private static Architecture Create(string path, bool frozenBuffers, ModelTask task)
     {
@@ -49,5 +49,5 @@ internal static class TorchScriptModel
     }
 
     private static Tensor Shaped(Tensor x, InputShape input) =>
-        input.Image is { } image ? x.view(-1, image.Channels, image.Height, image.Width) : x;
+        input.IsText ? x.to_type(int64) : input.Image is { } image ? x.view(-1, image.Channels, image.Height, image.Width) : x;
 }

@@ -38,7 +38,7 @@ internal static class Loss
         }
     }
 
-    /// <summary>Evaluates every row: the one place that fills <see cref="SampleResults"/>.</summary>
+    /// <summary>Evaluates every row, for every network but those of text.</summary>
     public static void Evaluate(
         LossKind kind, ReadOnlySpan<double> z, int width, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
@@ -130,7 +130,8 @@ internal static class Loss
         rest[..(z.Length - i)].CopyTo(z[i..]);
     }
 
-    private static void RequireFinite(float value)
+    /// <summary>Ends a step whose loss is infinite or NaN.</summary>
+    public static void RequireFinite(float value)
     {
         if (!float.IsFinite(value))
             throw new NotFiniteNumberException("The loss is not finite.");

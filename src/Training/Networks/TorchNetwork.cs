@@ -12,6 +12,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     private readonly LossKind _loss;
     private readonly LoadedSamples _samples;
     private readonly int _features;
+    private readonly bool _isText;
     private readonly Device _device;
     private readonly float[] _host;
     private readonly Tensor _hostView;
@@ -23,10 +24,12 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     /// <param name="create">Makes the model, for this network alone.</param>
     /// <param name="loss">The loss.</param>
     /// <param name="device">Where it is computed.</param>
-    public TorchNetwork(ParameterLayout layout, int features, Func<Device, TorchModel> create, LossKind loss, string device)
+    /// <param name="isText">Whether features are tokens, and the model scores the successor of each.</param>
+    public TorchNetwork(
+        ParameterLayout layout, int features, Func<Device, TorchModel> create, LossKind loss, string device, bool isText = false)
     {
         TorchRuntime.Prepare();
-        (_features, _loss) = (features, loss);
+        (_features, _loss, _isText) = (features, loss, isText);
         (_samples, _device) = (new LoadedSamples(features), torch.device(device));
         _host = GC.AllocateArray<float>(layout.Dim, pinned: true);
         _hostView = frombuffer(_host, float32).DetachFromDisposeScope();
@@ -36,7 +39,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
 
     /// <inheritdoc/>
     /// <remarks>Fewer for large models: with 64 samples the activations of resnet18-gn take half a gigabyte.</remarks>
-    public int Capacity => _host.Length > LargeModel ? 64 : 256;
+    public int Capacity => _isText ? TokenLoss.CapacityFor(_features) : _host.Length > LargeModel ? 64 : 256;
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
@@ -86,6 +89,13 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         samples.Load(data, rows);
         using var scope = NewDisposeScope();
         // Not within no_grad: there libtorch 2.10 takes another LSTM on the CPU, which is wrong with 16 hidden units.
+        if (_isText)
+        {
+            var scores = MemoryMarshal.Cast<byte, float>(Outputs(samples).detach().to_type(float32).cpu().contiguous().bytes).ToArray();
+            TokenLoss.Evaluate(RowKernels.Here, scores, samples, into, start);
+            return;
+        }
+
         var z = new double[rows.Length * Loss.Outputs(_loss, data.Classes)];
         MemoryMarshal.Cast<byte, double>(Outputs(samples).detach().to_type(float64).cpu().contiguous().bytes).CopyTo(z);
         Loss.Evaluate(_loss, z, z.Length / rows.Length, data, rows, into, start);
@@ -125,6 +135,12 @@ internal sealed class TorchNetwork : INetwork, IDisposable
 
     private Tensor LossOf(Tensor outputs, LoadedSamples samples)
     {
+        if (_isText)
+        {
+            var successors = tensor(TokenLoss.Successors(samples)).to_type(int64).to(_device);
+            return nn.functional.cross_entropy(outputs.flatten(0, 1), successors, reduction: nn.Reduction.Sum).Times(1f / _features);
+        }
+
         if (_loss == LossKind.CrossEntropy)
         {
             var labels = tensor(samples.Batch.Labels.ToArray()).to_type(int64).to(_device);

@@ -10,6 +10,8 @@ namespace Starling.Training.Networks;
 /// <param name="samples">The samples, shape (n, …) as the module gets them, on the device that will train it.</param>
 internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
 {
+    private bool IsText => samples.dtype == int64;
+
     /// <summary>Does all checks.</summary>
     /// <param name="outputs">Outputs that a sample must have.</param>
     /// <param name="frozenBuffers">Whether buffers that training would change stay as they are.</param>
@@ -45,11 +47,12 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     private void CheckOutputs(jit.ScriptModule<Tensor, Tensor> module, int outputs)
     {
         var y = Compute(module);
-        if (!y.shape.SequenceEqual([samples.shape[0], outputs]))
+        long[] wanted = IsText ? [.. samples.shape, outputs] : [samples.shape[0], outputs];
+        if (!y.shape.SequenceEqual(wanted))
         {
             throw Refused(
                 $"{samples.shape[0]} samples give outputs of shape ({string.Join(", ", y.shape)})",
-                $"the data ask for ({samples.shape[0]}, {outputs}), one output per class or target");
+                $"the data ask for ({string.Join(", ", wanted)}), one output per {(IsText ? "place and token" : "class or target")}");
         }
 
         Differentiate(y);
@@ -86,6 +89,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         {
             throw Refused(
                 $"it cannot compute samples of shape ({string.Join(", ", samples.shape)}): {TorchScriptFile.FirstLine(e)}",
+                IsText ? "it must take one tensor of int64, tokens as (n, context), and return one" :
                 "it must take one tensor of float32, images as (n, channels, height, width) and others as (n, features), and return one");
         }
     }

@@ -86,6 +86,9 @@ public sealed class ClientPartition
         return (new(kept), left);
     }
 
+    /// <summary>One of every so many samples of each client.</summary>
+    internal ClientPartition Thinned(int every) => every == 1 ? this : new(new ThinnedHoldings(_holdings, every));
+
     /// <summary>How many samples a client holds.</summary>
     /// <param name="client">Client, 0-based.</param>
     public int Count(int client) => _holdings.Count(client);

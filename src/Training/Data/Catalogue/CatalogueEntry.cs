@@ -1,7 +1,7 @@
 namespace Starling.Training.Data.Catalogue;
 
 /// <summary>A public data set that Starling knows by name.</summary>
-/// <param name="Name">Its name, as in <c>data.source</c> of the experiment file.</param>
+/// <param name="Name">Its name, as in <c>data.source</c> of the experiment file; of a text, as in <c>data.path</c>.</param>
 /// <param name="Summary">One line about it.</param>
 /// <param name="TrainSamples">Training samples; of <c>digits</c>, which has no split of its own, all samples.</param>
 /// <param name="TestSamples">Test samples.</param>

@@ -7,7 +7,7 @@ public static class DataCatalogue
         ["train-images-idx3-ubyte", "train-labels-idx1-ubyte", "t10k-images-idx3-ubyte", "t10k-labels-idx1-ubyte"];
 
     /// <summary>All of them, the smallest first.</summary>
-    public static IReadOnlyList<CatalogueEntry> All { get; } = [Digits(), FashionMnist(), Mnist(), Cifar10(), Cifar100()];
+    public static IReadOnlyList<CatalogueEntry> All { get; } = [Digits(), Shakespeare(), FashionMnist(), Mnist(), Cifar10(), Cifar100()];
 
     /// <summary>The data set of a name.</summary>
     /// <exception cref="InputException">There is none.</exception>
@@ -20,6 +20,21 @@ public static class DataCatalogue
         "CC BY 4.0",
         "E. Alpaydin, C. Kaynak: Optical Recognition of Handwritten Digits. UCI Machine Learning Repository, 1998",
         "https://archive.ics.uci.edu/dataset/80");
+
+    // Samples are windows of 64 characters, as source text cuts them by default.
+    private static CatalogueEntry Shakespeare() => new(
+        TextSource.Shakespeare, "1.1 MB of Shakespeare's plays, a path of source text", 15_685, 1742, new(1, 1, 64), 65,
+        "public domain",
+        "A. Karpathy: char-rnn, 2015",
+        "https://github.com/karpathy/char-rnn")
+    {
+        Files =
+        [
+            new(
+                "input.txt", "https://raw.githubusercontent.com/karpathy/char-rnn/master/data/tinyshakespeare/input.txt", 1_115_394,
+                "86c4e6aa9db7c042ec79f339dcb96d42b0075e16b8fc2e86bf0ca57e2dc565ed"),
+        ],
+    };
 
     private static CatalogueEntry FashionMnist() => new(
         "fashion-mnist", "70,000 pictures of clothes, 28×28 grey pixels", 60_000, 10_000, new(1, 28, 28), 10,

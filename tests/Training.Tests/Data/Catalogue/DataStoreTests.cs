@@ -94,9 +94,9 @@ public sealed class DataStoreTests : IDisposable
     [Fact]
     public void Catalogue_NamesEverySetWithItsFiles()
     {
-        Assert.Equal(["digits", "fashion-mnist", "mnist", "cifar10", "cifar100"], DataCatalogue.All.Select(entry => entry.Name));
+        Assert.Equal(["digits", "shakespeare", "fashion-mnist", "mnist", "cifar10", "cifar100"], DataCatalogue.All.Select(entry => entry.Name));
         Assert.All(DataCatalogue.All.SelectMany(entry => entry.Files), file => Assert.Matches("^[0-9a-f]{64}$", file.Sha256));
-        Refusal.Says("digits, fashion-mnist", () => DataCatalogue.Find("nist"));
+        Refusal.Says("digits, shakespeare, fashion-mnist", () => DataCatalogue.Find("nist"));
     }
 
     private DataStore Store(FakeServer server) => new(new DataFolders(_folder.Path, []), () => new(server, disposeHandler: false));

@@ -1,0 +1,85 @@
+namespace Starling.Training.Data.Sources;
+
+/// <summary>
+/// Windows of plain text, in which a model is asked for the successor of every token. What is tested is the end of each file: windows drawn
+/// at random would overlap those that are trained on.
+/// </summary>
+internal static class TextSource
+{
+    /// <summary>The word of <c>data.source</c>.</summary>
+    public const string Name = "text";
+
+    /// <summary>The public text that <c>data.path</c> may name.</summary>
+    public const string Shakespeare = "shakespeare";
+
+    private const decimal ValidationShare = 0.1m;
+
+    public static Kind<SourceData, DataTask> Kind { get; } = new(
+        Name,
+        "Plain text, cut into windows for a language model.",
+        [
+            SourceOptions.Folder(FileFormat.Text, "A text file, relative to this file; a folder with one for each client; or shakespeare.")
+                with { Words = [Shakespeare] },
+            Option.Count("context", 64, "Tokens that the model sees of a sample.") with { Max = 1_000_000 },
+            Option.Choice("tokens", "character", "What a token is.", "character", "byte"),
+            Option.Count("stride", null, "Tokens from one training sample to the next.") with { Required = false, DefaultText = "context" },
+            Option.Decay("test_fraction", 0.1, "Share at the end of each file that is set aside for testing."),
+            Option.Count("loss_samples", 4096, "With more training samples, train_loss is estimated on about as many, evenly spaced."),
+            .. SourceOptions.PerhapsDealt,
+        ],
+        Load);
+
+    private static SourceData Load(OptionValues o, DataTask task)
+    {
+        var (path, context, share) = (PathOf(o.Text("path"), task.Store), o.Integer("context"), (decimal)o.Number("test_fraction"));
+        var text = TokenisedText.Read(path, o.Text("tokens") == "byte");
+        var (train, test) = Cut(text.Files, share);
+        if (task.Validates)
+            (train, test) = Cut(train, ValidationShare);
+        foreach (var (file, kept) in text.Files.Zip(train).Where(pair => pair.Second.Length <= context))
+        {
+            throw new InputException(file.Length <= context
+                ? $"data.path: {NameOf(file)} has {file.Length} {text.Unit}, a sample takes {context + 1}."
+                : $"data.path: {NameOf(file)} keeps {kept.Length} of its {file.Length} {text.Unit} for training, a sample takes "
+                    + $"{context + 1}; lower data.context or data.test_fraction.");
+        }
+
+        var (samples, owners) = Windows(text, train, context, o.IntegerOrNull("stride") ?? context);
+        var (tests, testOwners) = Windows(text, test, context, context);
+        if (tests.Count == 0 && (share > 0 || task.Validates))
+        {
+            var (key, remedy) = task.Validates ? ("evaluation.split", "use test") : ("data.test_fraction", "raise it, use 0");
+            throw new InputException(
+                $"{key}: it sets at most {test.Max(part => part.Length)} {text.Unit} of a file aside, a sample takes {context + 1}; "
+                + $"{remedy}, or lower data.context.");
+        }
+
+        var source = new SourceData(samples, tests.Count == 0 ? null : tests) { IsText = true, ClassNames = text.Characters };
+        if (tests.Count > 0 && test.Count(part => part.Length <= context) is > 0 and var untested)
+            source = source with { Notes = [$"{path}: the ends of {untested} of {test.Length} files are too short for a test sample."] };
+        return owners is null ? source : source.OwnedBy(owners, $"{path}, files", tests.Count == 0 ? null : testOwners);
+    }
+
+    private static string PathOf(string path, DataStore store) =>
+        path == Shakespeare && DataCatalogue.Find(path) is var entry ? Path.Combine(store.Fetch(entry), entry.Files[0].Name) : path;
+
+    private static string NameOf(TextPart file) => file.Client ?? Path.GetFileName(file.Path);
+
+    // In decimal, so that 0.3 of 90 tokens leave 63 and not 62.
+    private static (TextPart[] Fronts, TextPart[] Ends) Cut(IReadOnlyList<TextPart> parts, decimal share)
+    {
+        TextPart[] fronts = [.. parts.Select(part => part with { Length = (int)(part.Length * (1 - share)) })];
+        var ends = parts.Zip(fronts, (part, front) => part with { Start = part.Start + front.Length, Length = part.Length - front.Length });
+        return (fronts, [.. ends]);
+    }
+
+    private static (Dataset Samples, string[]? Owners) Windows(TokenisedText text, TextPart[] parts, int context, int stride)
+    {
+        int[] starts = [.. parts.SelectMany(part => Enumerable.Range(0, Count(part)).Select(window => part.Start + (window * stride)))];
+        return (
+            new TextWindows(text.Tokens, starts, context).AsSamples(text.Vocabulary),
+            parts[0].Client is null ? null : [.. parts.SelectMany(part => Enumerable.Repeat(part.Client!, Count(part)))]);
+
+        int Count(TextPart part) => part.Length <= context ? 0 : ((part.Length - context - 1) / stride) + 1;
+    }
+}

@@ -1,0 +1,58 @@
+namespace Starling.Training.Networks.Transformer;
+
+/// <summary>Numbers that are kept from pass to pass, in memory that grows with the batch.</summary>
+internal sealed class Room
+{
+    private FloatBlock _block;
+    private int _length;
+
+    /// <summary>What was last taken.</summary>
+    public Span<float> Span => _block.Span[.._length];
+
+    /// <summary>So many numbers, of undefined content.</summary>
+    public Span<float> Take(int length)
+    {
+        if (_block.Length < length)
+            _block = FloatBlock.Allocate(length);
+        _length = length;
+        return Span;
+    }
+}
+
+/// <summary>What the layers of one network share: kernels, and room for what is used up before the next layer needs it.</summary>
+internal sealed record Workspace(RowKernels Kernels)
+{
+    /// <summary>For several numbers per number of the residual stream.</summary>
+    public Room Wide { get; } = new();
+
+    /// <summary>For as many as the residual stream has.</summary>
+    public Room Narrow { get; } = new();
+
+    /// <summary>For what lives within one call.</summary>
+    public Room Scratch { get; } = new();
+
+    /// <summary>z ← a·Wᵀ + b, for a of shape (rows, inputs) and parameters x.</summary>
+    public static Span<float> Apply(Dense layer, ReadOnlySpan<float> x, ReadOnlySpan<float> a, Room into)
+    {
+        var rows = a.Length / layer.Inputs;
+        var z = into.Take(rows * layer.Outputs);
+        var beta = Activations.FillRows(z, layer.BiasOf(x)) ? 1 : 0;
+        MatrixProducts.Multiply(new(rows, layer.Outputs, layer.Inputs, TransposeB: true), 1, a, layer.WeightOf(x), beta, z);
+        return z;
+    }
+
+    /// <summary>Adds the derivatives by W and b of <see cref="Apply"/> to the gradient g, from δ by z, and returns δ by a.</summary>
+    public Span<float> Back(Dense layer, ReadOnlySpan<float> x, ReadOnlySpan<float> a, ReadOnlySpan<float> delta, Span<float> g, Room into)
+    {
+        var rows = a.Length / layer.Inputs;
+        var byInputs = into.Take(a.Length);
+        AddBiasGradient(layer, delta, g);
+        MatrixProducts.Multiply(new(layer.Outputs, layer.Inputs, rows, TransposeA: true), 1, delta, a, 1, layer.WeightOf(g));
+        MatrixProducts.Multiply(new(rows, layer.Inputs, layer.Outputs), 1, delta, layer.WeightOf(x), 0, byInputs);
+        return byInputs;
+    }
+
+    /// <summary>Adds the rows of δ to the gradient g of the layer's bias, if it has one.</summary>
+    public void AddBiasGradient(Dense layer, ReadOnlySpan<float> delta, Span<float> g) =>
+        Activations.AddColumnSums(layer.BiasOf(g), delta, 1, 1, Scratch.Take(layer.Outputs));
+}

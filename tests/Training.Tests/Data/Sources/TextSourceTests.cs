@@ -1,0 +1,100 @@
+namespace Starling.Training.Tests.Data.Sources;
+
+public sealed class TextSourceTests : IDisposable
+{
+    private const string Forty = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMN";
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void Windows_AreAStrideApart_AndThoseOfTheEndDoNotOverlap()
+    {
+        var data = Load(Given.Task, Forty, ("stride", 13), ("test_fraction", 0.25));
+
+        Assert.Equal(["abcd", "nopq", "ABCD"], Windows(data, data.Train));
+        Assert.Equal(["EFGH", "HIJK", "KLMN"], Windows(data, data.Test!));
+    }
+
+    [Fact]
+    public void Validation_IsTheLastTenthOfWhatIsLeft()
+    {
+        var data = Load(Given.Task with { Validates = true }, Forty + "0123456789", ("stride", 1), ("test_fraction", 0.2));
+
+        Assert.Equal("GHIJ", Windows(data, data.Train)[^1]);
+        Assert.Equal(["KLMN"], Windows(data, data.Test!));
+    }
+
+    [Fact]
+    public void Tokens_AreCodePointsInTheirOrder_OrBytes()
+    {
+        const string text = "\uFEFF😀\uFB01é\r\na";
+        var bytes = Load(Given.Task, text, ("tokens", "byte"), ("test_fraction", 0.0)).Train;
+
+        Assert.Equal(["\n", "\r", "a", "é", "\uFB01", "😀"], Load(Given.Task, text, ("test_fraction", 0.0)).ClassNames);
+        Assert.Equal((256, 3, 0x80), (bytes.Classes, bytes.Count, bytes.Labels[0]));
+    }
+
+    [Fact]
+    public void FilesOfAFolder_AreClientsWithTestsOfTheirOwn_AndNoWindowSpansTwo()
+    {
+        _folder.Write("b.txt", "0123456789");
+        _folder.Write("a.txt", Forty[..14]);
+        var data = Given.Task.Load(TextSource.Kind, ("path", _folder.Path), ("context", 3), ("test_fraction", 0.5));
+
+        Assert.Equal(["abcd", "defg", "0123"], Windows(data, data.Train));
+        Assert.Equal(["hijk", "klmn", "5678"], Windows(data, data.Test!));
+        Assert.All([data.Partition, data.ClientTests!.Partition], partition => Assert.Equal([2], partition.Samples(1).ToArray()));
+    }
+
+    [Fact]
+    public void Contiguous_CutsAtTheFloorOfEachShare()
+    {
+        var partition = Given.Partition(ContiguousPartition.Kind)(new(10, [], 0, 4, new(1)));
+
+        Assert.Equal([[0, 1], [2, 3, 4], [5, 6], [7, 8, 9]], Enumerable.Range(0, 4).Select(client => partition.Samples(client).ToArray()));
+    }
+
+    [Fact]
+    public void ManyWindows_AreThinnedForTheTrainingLoss_WithANote()
+    {
+        var data = Load(Given.Task, Forty, ("stride", 1), ("loss_samples", 4));
+
+        Assert.Equal([0, 9, 18, 27], data.Partition.Thinned(data.LossSpacing).Samples(0).ToArray());
+        Assert.Contains("one of every 9 samples", Assert.Single(data.Notes));
+    }
+
+    [Fact]
+    public void Shakespeare_IsLookedForAmongThePublicDataSets()
+    {
+        var task = Given.Task with { Store = new(new(_folder.Path, [])) };
+        Refusal.Says("starling data fetch shakespeare", Read);
+        Directory.CreateDirectory(_folder["shakespeare"]);
+        _folder.Write("shakespeare/input.txt", Forty);
+
+        Assert.Equal(40, Read().Train.Classes);
+
+        FederatedData Read() => task.Load(TextSource.Kind, ("path", "shakespeare"), ("context", 3), ("clients", 1));
+    }
+
+    [Theory]
+    [InlineData(64, "data.path: b.txt has 40 characters, a sample takes 65")]
+    [InlineData(36, "data.path: b.txt keeps 36 of its 40 characters for training, a sample takes 37")]
+    [InlineData(4, "data.test_fraction: it sets at most 4 characters of a file aside, a sample takes 5")]
+    public void TooShortAText_IsRefused(int context, string message) => Refusal.Says(
+        message, () => Given.Task.Load(TextSource.Kind, ("path", _folder.Write("b.txt", Forty)), ("context", context), ("clients", 1)));
+
+    [Fact]
+    public void WhatIsNotUtf8_IsRefusedWithItsLine() => Refusal.Says(
+        "b.txt, line 2: this is not UTF-8", () => Given.Task.Load(TextSource.Kind, ("path", _folder.Write("b.txt", [97, 10, 0xe9, 97]))));
+
+    private FederatedData Load(DataTask task, string text, params (string, object?)[] options) =>
+        task.Load(TextSource.Kind, [("path", _folder.Write("b.txt", text)), ("context", 3), ("clients", 1), .. options]);
+
+    private static string[] Windows(FederatedData data, Dataset samples) => [.. Enumerable.Range(0, samples.Count).Select(row =>
+    {
+        var tokens = new float[samples.Features];
+        samples.Gather([row], tokens);
+        return string.Concat(tokens.Append(samples.Labels[row]).Select(token => data.ClassNames![(int)token]));
+    })];
+}
