@@ -11,11 +11,12 @@ from torch.nn import functional as F
 
 Loss = Callable[[Tensor, Tensor], Tensor]
 
-# Summed over samples, by the names of `model.loss`.
+# Summed over samples, by the names of `model.loss`; a window of text has the mean over its places.
 LOSSES: Dict[str, Loss] = {
     "cross_entropy": lambda z, y: F.cross_entropy(z, y.long(), reduction="sum"),
     "logistic": lambda z, y: F.binary_cross_entropy_with_logits(z.view(-1), y, reduction="sum"),
     "half_squared_error": lambda z, y: (z.view(-1) - y).square().sum() / 2,
+    "next_token": lambda z, y: F.cross_entropy(z.flatten(0, 1), y.flatten(), reduction="sum") / y.shape[1],
 }
 
 
@@ -24,7 +25,7 @@ class Network:
 
     def __init__(self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int) -> None:
         self.module, self._parameters = module, list(module.parameters())
-        self.shape = list(shape)
+        self.shape, self._is_text = list(shape), loss == "next_token"
         self.has_own_loss = callable(getattr(module, "loss", None))
         self.loss: Loss = getattr(module, "loss") if self.has_own_loss else LOSSES[loss]
         self.dim = sum(p.numel() for p in self._parameters)
@@ -47,6 +48,10 @@ class Network:
             p.data = flat[at:at + p.numel()].view(p.shape)
             self._parts.append(gradient[at:at + p.numel()].view(p.shape))
             at += p.numel()
+
+    def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
+        """Samples as module and loss take them: of text, tokens and their successors, whole numbers of shape (rows, context)."""
+        return (inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()) if self._is_text else (inputs, labels)
 
     def gradient(self, inputs: Tensor, labels: Tensor, scale: float) -> float:
         """grad ← the gradient of the scaled sum of losses, which is returned."""
@@ -86,12 +91,15 @@ class Network:
         inputs = (torch.arange(2 * _product(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape)
         self.module.train()
         with torch.no_grad():
-            z = self.module(inputs)
+            z = self.module(inputs.long() if self._is_text else inputs)
         changed = [key for key, buffer in self.module.named_buffers() if not torch.equal(buffer, before[key])]
         if changed:
             raise TypeError(f"{name}: training changes {changed[0]}, which nobody aggregates; use GroupNorm in place of BatchNorm")
-        if z.numel() != 2 * outputs:
-            raise TypeError(f"{name}: two samples give outputs of shape {tuple(z.shape)}, and {(2, outputs)} is wanted")
+        wanted = (2, *self.shape, outputs) if self._is_text else (2, outputs)
+        if not isinstance(z, Tensor):
+            raise TypeError(f"{name}: two samples give a {type(z).__name__}, and one tensor of shape {wanted} is wanted")
+        if z.numel() != _product(wanted) or (self._is_text and tuple(z.shape) != wanted):
+            raise TypeError(f"{name}: two samples give outputs of shape {tuple(z.shape)}, and {wanted} is wanted")
 
 
 def _product(sizes: Sequence[int]) -> int:

@@ -220,7 +220,8 @@ class Worker:
         at, width = self._vectors * self._dim, rows
         for size in self.own.shape:
             width *= size
-        return self._part(at, width).view(rows, *self.own.shape), self._part(at + width, rows), at + width + rows
+        inputs, labels = self.own.batch(self._part(at, width).view(rows, *self.own.shape), self._part(at + width, rows))
+        return inputs, labels, at + width + rows
 
 
 def main() -> None:

@@ -48,7 +48,7 @@ public sealed record Catalogue
     [
         DigitsSource.Kind, IdxSource.FashionMnist, IdxSource.Mnist, CifarSource.Ten, CifarSource.Hundred, CsvSource.Kind, NpzSource.Kind,
         FederatedNpzSource.Kind, LibsvmSource.Kind, ParquetSource.Kind, ImagesSource.Kind, LeafSource.Kind,
-        SyntheticSource.Kind, ExternalSource.Kind,
+        TextSource.Kind, SyntheticSource.Kind, ExternalSource.Kind,
     ];
 
     /// <summary>Section <c>data.partition</c>.</summary>
@@ -56,14 +56,14 @@ public sealed record Catalogue
     [
         IidPartition.Kind, DirichletPartition.Kind, DirichletPerClientPartition.Kind, PathologicalPartition.Kind, ShardPartition.Kind,
         QuantityDirichletPartition.Kind, QuantitySkewPartition.Kind, FeatureNoisePartition.Kind, DrawnPartition.Kind, FilePartition.Kind,
-        ColumnPartition.Kind,
+        ColumnPartition.Kind, ContiguousPartition.Kind,
     ];
 
     /// <summary>Section <c>model</c>.</summary>
     public IReadOnlyList<ModelKind> Models { get; init; } =
     [
-        DenseModel.Linear, DenseModel.Mlp, CnnModel.Kind, CnnModel.LeNet5, ResNetModel.Kind, CharLstmModel.Kind, TorchScriptModel.Kind,
-        GameModel.Kind, SubspaceModel.Kind, ExternalModel.Kind,
+        DenseModel.Linear, DenseModel.Mlp, CnnModel.Kind, CnnModel.LeNet5, ResNetModel.Kind, CharLstmModel.Kind, GptModel.Kind,
+        TorchScriptModel.Kind, GameModel.Kind, SubspaceModel.Kind, ExternalModel.Kind,
     ];
 
     /// <summary>Key <c>model.regulariser</c>.</summary>
@@ -88,6 +88,7 @@ public sealed record Catalogue
     public IReadOnlyList<Metric> Metrics { get; init; } =
     [
         TestMetrics.Precision, TestMetrics.Recall, TestMetrics.F1, TestMetrics.Auc, TestMetrics.Rmse, TestMetrics.Mae, TestMetrics.R2,
+        TestMetrics.Perplexity,
     ];
 }
 

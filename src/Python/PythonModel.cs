@@ -17,7 +17,10 @@ internal sealed class PythonModel(string kind, OptionValues options, ModelTask t
     public int Features => task.Input.Features;
 
     /// <summary>Outputs per sample.</summary>
-    public int Outputs => task.Outputs;
+    public int Outputs => IsText ? Features * task.Outputs : task.Outputs;
+
+    /// <summary>Whether features are tokens, and the module scores the successor of each.</summary>
+    public bool IsText => task.Input.IsText;
 
     /// <summary>The loss, where it has none of its own.</summary>
     public LossKind Loss => task.Loss;
@@ -44,6 +47,7 @@ internal sealed class PythonModel(string kind, OptionValues options, ModelTask t
         },
         task.Loss switch
         {
+            _ when task.Input.IsText => "next_token",
             LossKind.Logistic => "logistic",
             LossKind.HalfSquaredError => "half_squared_error",
             _ => "cross_entropy",

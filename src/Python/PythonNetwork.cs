@@ -1,3 +1,5 @@
+using Starling.Training.Products;
+
 namespace Starling.Python;
 
 /// <summary>A module of the user's file as one thread sees it, so that every algorithm can train it.</summary>
@@ -11,7 +13,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private readonly LoadedSamples _samples = new(model.Features);
 
     /// <inheritdoc/>
-    public int Capacity => dim > LargeModel ? 64 : 256;
+    public int Capacity => model.IsText ? TokenLoss.CapacityFor(model.Features) : dim > LargeModel ? 64 : 256;
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
@@ -60,7 +62,10 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             process.Read(end + z.Length, losses);
             return (z, losses);
         });
-        Loss.Evaluate(model.Loss, Array.ConvertAll(z, value => (double)value), model.Outputs, data, rows, into, start);
+        if (model.IsText)
+            TokenLoss.Evaluate(RowKernels.Here, z, samples, into, start);
+        else
+            Loss.Evaluate(model.Loss, Array.ConvertAll(z, value => (double)value), model.Outputs, data, rows, into, start);
         for (var i = 0; i < losses.Length; i++)
             into.Losses[start + i] = losses[i];
     }

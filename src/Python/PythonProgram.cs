@@ -118,6 +118,7 @@ internal sealed class PythonProgram : IDisposable
         {
             HasOwnStart = true,
             StaysOnHost = true,
+            ReadsText = true,
         };
 
     private Kind<SourceData, DataTask> SourceOf(JsonElement kind) =>

@@ -124,7 +124,7 @@ internal sealed class ModelEvaluation
         // Where the problem has two levels, the loss is that of the upper one.
         (_samples, _partition) = setup is { Architecture.Levels: not null, Data.Upper: { } upper }
             ? (upper.Samples, upper.Partition)
-            : (setup.Data.Train, setup.Data.Partition);
+            : (setup.Data.Train, setup.Data.Partition.Thinned(setup.Data.LossSpacing));
         _clients = ClientsOf(setup);
         _trainRows = SamplesOf(_clients);
         _testRows = [.. Enumerable.Range(0, setup.Data.Test?.Count ?? 0)];
@@ -162,7 +162,7 @@ internal sealed class ModelEvaluation
             test?.MeanLoss,
             CountsClasses ? test?.Accuracy : null,
             _requested.Values(metrics, clients, personal, robust),
-            CountsClasses ? metrics?.Confusion : null,
+            CountsClasses && !_samples.IsText ? metrics?.Confusion : null,
             clients,
             personal);
     }

@@ -18,6 +18,7 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
         CheckMetrics(catalogue.Metrics);
         var model = catalogue.Models.FirstOrDefault(kind => kind.Name == file.Get<string>("model.kind"));
         CheckModel(model, algorithm);
+        new LanguageRules(file, model, faults).Check();
         CheckExternalClients(algorithm);
         CheckPersonalised(algorithm);
         if (algorithm is null)
@@ -52,7 +53,8 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
         var (source, kind) = (file.Get<string>("data.source"), file.Get<string>("data.partition.kind"));
         if (kind == "column" && source is not (null or "csv" or "parquet"))
             Fault("data.partition.kind", $"column is for source csv or parquet; with {source} use another, such as file");
-        var isByFile = source is "csv" or "npz" or "libsvm" && file.Get<string>("data.path") is { } path && InputFolder.IsAt(path);
+        var isByFile = source is "csv" or "npz" or "libsvm" or "text" && file.Get<string>("data.path") is { } path
+            && Path.IsPathRooted(path) && InputFolder.IsAt(path);
         var isSaid = (kind == "column" && source is "csv" or "parquet") || kind == "file" || (kind is null && isByFile);
         var mayBeSaid = sources.FirstOrDefault(kind => kind.Name == source)?.Options.Any(o => o is { Name: "clients", Required: false });
         if (mayBeSaid == true && !isSaid && !file.Has("data.clients"))

@@ -47,6 +47,8 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
 
     private object? FullPath(Option key, ScalarNode scalar, string path)
     {
+        if (key.Words.Contains(scalar.Text) && (TakesInputsOnly || !Path.Exists(Path.Combine(folder, scalar.Text))))
+            return scalar.Text;
         if (key.Kind == OptionKind.File && TakesInputsOnly && !Input().IsMatch(scalar.Text))
             return Fault(scalar, path, Travels);
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(folder, scalar.Text)));

@@ -40,6 +40,7 @@ internal static class ExperimentData
             NeedsImages = catalogue.Models.Named(experiment.Model.Kind).NeedsImages,
             Partition = partition is null ? null : catalogue.Partitions.Named(partition.Kind),
             PartitionOptions = partition?.Options ?? OptionValues.None,
+            Validates = experiment.Evaluation.Split == EvaluationSection.Validation,
             LaterRules = laterRules,
             Recent = experiment.Recent,
         };

@@ -217,7 +217,7 @@ public static class ExperimentSetup
                 + "evaluation.client_test_fraction: 0.2, or give data that have them, such as client0_test_X.");
         }
 
-        return experiment.Evaluation.Split == EvaluationSection.Validation ? WithValidation(experiment, data) : data;
+        return experiment.Evaluation.Split == EvaluationSection.Validation && !data.Train.IsText ? WithValidation(experiment, data) : data;
     }
 
     // A part of the training samples takes the place of all tests, so that hyperparameters can be chosen without these.
@@ -294,7 +294,7 @@ public static class ExperimentSetup
         var model = architecture.Levels?.Model ?? architecture;
         var own = experiment.Model.Init switch
         {
-            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model.Layout),
+            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model),
             { Word: "zeros" } => new float[model.Layout.Dim],
             _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
         };

@@ -2,7 +2,7 @@ namespace Starling.Experiments.Setup;
 
 /// <summary>
 /// Parameters from the file of <c>model.init</c>: an NPZ archive with all of them in one array, or named tensors, which
-/// <c>torch.save(model.state_dict(), path)</c> and safetensors write.
+/// <c>torch.save(model.state_dict(), path)</c>, safetensors and <c>numpy.savez</c> write.
 /// </summary>
 internal static class StoredParameters
 {
@@ -13,16 +13,19 @@ internal static class StoredParameters
     /// <summary>Reads a file.</summary>
     /// <param name="path">The file.</param>
     /// <param name="layout">The tensors of all parameters.</param>
-    /// <param name="model">Those of the model alone, which a problem with two levels extends; else the same.</param>
+    /// <param name="model">The model alone, whose tensors a problem with two levels extends.</param>
     /// <returns>Flat parameters, all of them or those of the model, as the file has them.</returns>
     /// <exception cref="InputException">It is damaged, or has parameters of another model.</exception>
-    public static float[] Read(string path, ParameterLayout layout, ParameterLayout model) =>
+    public static float[] Read(string path, ParameterLayout layout, Architecture model) =>
         SafeTensorsReader.IsOne(path) ? Arrange(path, SafeTensorsReader.Read(path), layout, model)
         : StateDictReader.IsOne(path) ? Arrange(path, StateDictReader.Read(path), layout, model)
-        : ReadArray(path, layout.Dim, model.Dim);
+        : NamedArrays(path, layout) is { } tensors ? Arrange(path, tensors, layout, model)
+        : ReadArray(path, layout.Dim, model.Layout.Dim);
 
-    private static float[] Arrange(string path, IReadOnlyList<SafeTensor> tensors, ParameterLayout layout, ParameterLayout model) =>
-        Arrange(path, tensors, tensors.Any(tensor => tensor.Name == layout.Slots[^1].Name) ? layout : model);
+    private static float[] Arrange(string path, IReadOnlyList<SafeTensor> tensors, ParameterLayout layout, Architecture model) => Arrange(
+        path,
+        [.. tensors.Where(tensor => model.IsRedundant?.Invoke(tensor, tensors) != true)],
+        tensors.Any(tensor => tensor.Name == layout.Slots[^1].Name) ? layout : model.Layout);
 
     private static float[] Arrange(string path, IReadOnlyList<SafeTensor> tensors, ParameterLayout layout)
     {
@@ -63,6 +66,17 @@ internal static class StoredParameters
     }
 
     private static string WithoutWrappers(string name) => string.Join('.', name.Split('.').Where(part => !_wrappers.Contains(part)));
+
+    // Null where the archive has no array that is called as a tensor of the model, or has them all in one.
+    private static SafeTensor[]? NamedArrays(string path, ParameterLayout layout)
+    {
+        using var npz = NpzReader.Open(path, FileFormat.Parameters);
+        return npz.Contains("params") || !npz.Names.Any(name => layout.Slots.Any(slot => slot.Name == WithoutWrappers(name)))
+            ? null
+            : [.. from name in npz.Names
+                  let array = npz.ReadAsSingle(name)
+                  select new SafeTensor(name, [.. array.Shape], array.Data)];
+    }
 
     private static float[] ReadArray(string path, int dim, int model)
     {

@@ -11,7 +11,7 @@ public static class ExperimentFiles
         RecordBinder.Walk(spec, record).SelectMany(pair => (pair.Key.Kind, pair.Value) switch
         {
             (OptionKind.Section, { } section) => In(pair.Key.Section!, section, $"{prefix}{pair.Key.Name}."),
-            (OptionKind.File, string path) => [($"{prefix}{pair.Key.Name}", path)],
+            (OptionKind.File, string path) when !pair.Key.Words.Contains(path) => [($"{prefix}{pair.Key.Name}", path)],
             (_, WordOrFile { Path: { } path }) => [($"{prefix}{pair.Key.Name}.path", path)],
             _ => Enumerable.Empty<(string, string)>(),
         });

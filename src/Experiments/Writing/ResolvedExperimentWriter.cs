@@ -61,7 +61,7 @@ public sealed class ResolvedExperimentWriter(Func<string, string> path)
         ValueList<OptionValues> sections => $"[{string.Join(", ", sections.Select(section => Mapping(key.Section!, section)))}]",
         WordOrFile { Path: { } file } => $"{{ path: {YamlText.Quote(path(file))} }}",
         WordOrFile { Word: var word } => word!,
-        string file when key.Kind is OptionKind.File or OptionKind.NewFolder => YamlText.Quote(path(file)),
+        string file when key.Kind is OptionKind.File or OptionKind.NewFolder && !key.Words.Contains(file) => YamlText.Quote(path(file)),
         string text => YamlText.Quote(text),
         Duration or BitRate => $"{value}",
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,

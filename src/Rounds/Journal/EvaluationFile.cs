@@ -145,6 +145,8 @@ internal sealed class EvaluationFile : IGrowingFile
     private static (int Classes, int Clients) Sizes(RunSetup setup)
     {
         var (section, classes) = (setup.Experiment.Evaluation, setup.Data.Train.Classes);
-        return (section.Metrics is null ? 0 : classes, section.PerClient ? ModelEvaluation.ClientsOf(setup).Length : 0);
+        return (
+            section.Metrics is null || setup.Data.Train.IsText ? 0 : classes,
+            section.PerClient ? ModelEvaluation.ClientsOf(setup).Length : 0);
     }
 }

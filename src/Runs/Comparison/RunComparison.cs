@@ -11,16 +11,19 @@ public sealed class RunComparison
     {
         var labels = RunLabels.Of(runs);
         Runs = runs;
-        Target = target ?? CommonAccuracy(runs);
-        Rows = [.. runs.Select((run, i) => ComparisonRow.Of(labels[i], run, Target))];
+        (Target, TargetLoss) = AreOfText(runs) ? (null, target ?? CommonLoss(runs)) : (target ?? CommonAccuracy(runs), (double?)null);
+        Rows = [.. runs.Select((run, i) => ComparisonRow.Of(labels[i], run, Target, TargetLoss))];
         _charts = new ComparisonCharts([.. runs.Select((run, i) => (labels[i], run))]).All();
     }
 
     /// <summary>The runs, in the order given.</summary>
     public IReadOnlyList<ComparedRun> Runs { get; }
 
-    /// <summary>The test accuracy that rounds and bytes are counted to, 0 to 1; null where no accuracy was measured.</summary>
+    /// <summary>The test accuracy that rounds and bytes are counted to, 0 to 1; null where none was measured, and for text.</summary>
     public double? Target { get; }
+
+    /// <summary>The test loss that stands in its place where all runs are of language models; else null.</summary>
+    internal double? TargetLoss { get; }
 
     /// <summary>One row per run.</summary>
     public IReadOnlyList<ComparisonRow> Rows { get; }
@@ -30,7 +33,9 @@ public sealed class RunComparison
     {
         get
         {
-            var target = Target is { } accuracy ? $"{SignificantDigits.Of(100 * accuracy, 12)} %" : "target";
+            var target = Target is { } accuracy ? $"{SignificantDigits.Of(100 * accuracy, 12)} %"
+                : TargetLoss is { } loss ? $"test loss {SignificantDigits.Of(loss, 12)}"
+                : "target";
             return
             [
                 "run", "rounds", "final accuracy", "best accuracy", "final training loss", "bytes",
@@ -61,6 +66,7 @@ public sealed class RunComparison
     /// <param name="directories">Run directories, at least one.</param>
     /// <param name="target">
     /// Test accuracy that rounds and bytes are counted to, above 0 and at most 1; null: the highest per cent that every run reached.
+    /// Where all runs are on text, a test loss above 0.
     /// </param>
     /// <param name="catalogue">What their experiment files may name; null: what comes with Starling.</param>
     /// <exception cref="InputException">Directories hold no run; one message for each.</exception>
@@ -91,7 +97,9 @@ public sealed class RunComparison
 
         faults.AddRange(runs.GroupBy(run => run.Directory).Where(same => same.Count() > 1)
             .Select(same => $"{same.Key}: this run is named twice; name each run once."));
-        if (target is <= 0 or > 1 or double.NaN)
+        if (AreOfText(runs) && target is <= 0 or double.PositiveInfinity or double.NaN)
+            faults.Add($"target: {target} is no test loss; use a number above 0.");
+        if (!AreOfText(runs) && target is <= 0 or > 1 or double.NaN)
             faults.Add($"target: {target} is not an accuracy; use a number above 0 and at most 1.");
         return faults.Count == 0 ? new(runs, target) : throw new InputException([.. faults]);
     }
@@ -111,6 +119,13 @@ public sealed class RunComparison
 
     /// <summary>Writes the curves as one SVG file.</summary>
     public void WriteSvg(string path) => Figure.Write(path, _charts);
+
+    private static bool AreOfText(IReadOnlyList<ComparedRun> runs) =>
+        runs.Count > 0 && runs.All(run => run.Experiment.Data.Source == Training.Data.Sources.TextSource.Name);
+
+    // The lowest hundredth that every run reached.
+    private static double? CommonLoss(IReadOnlyList<ComparedRun> runs) =>
+        runs.Max(run => run.Records.Min(record => record.TestLoss)) is { } loss ? Math.Ceiling(100 * loss) / 100 : null;
 
     // Null where no run is over, or the runs have nothing in common that says how good they are.
     private ComparedArms? CompareArms()
@@ -279,10 +294,11 @@ public sealed record ComparisonRow(
     /// <param name="label">Its label.</param>
     /// <param name="run">The run.</param>
     /// <param name="target">Test accuracy to reach, or null for none.</param>
-    internal static ComparisonRow Of(string label, ComparedRun run, double? target)
+    /// <param name="loss">Test loss to reach, or null for none.</param>
+    internal static ComparisonRow Of(string label, ComparedRun run, double? target, double? loss = null)
     {
         var records = run.Records;
-        var reached = records.FirstOrDefault(r => r.TestAccuracy >= target);
+        var reached = records.FirstOrDefault(r => r.TestAccuracy >= target || r.TestLoss <= loss);
         return new(
             label,
             records[^1].Round,

@@ -46,7 +46,9 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
                 && setup is { TargetEpsilon: null } and not { NeedsProbabilities: true, Time.IsInRounds: false },
             Privacy = setup.Privacy,
             TestSamples = setup.Data.Test?.Count ?? 0,
-            LargestClass = setup.Data.Test is { Classes: > 0, Count: > 0 } test ? ShareOfLargestClass(test.Labels, test.Classes) : null,
+            LargestClass = setup.Data.Test is { Classes: > 0, Count: > 0, IsText: false } test
+                ? ShareOfLargestClass(test.Labels, test.Classes)
+                : null,
             Mixing = setup.Mixing,
         };
 

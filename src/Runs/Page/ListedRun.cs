@@ -64,8 +64,8 @@ internal sealed record ListedRun(
     {
         var all = Configuration.Of(experiment).ToArray();
         var keys = all.ToLookup(key => key.Name, key => key.Value);
-        var measure = Studies.Measure.All.FirstOrDefault(measure =>
-            Array.Exists(curves.ValuesOf(measure.Column), value => value is not null));
+        var measure = Studies.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
+            && Array.Exists(curves.ValuesOf(measure.Column), value => value is not null));
         var measured = measure is null ? [] : curves.Round.Zip(curves.ValuesOf(measure.Column)).Where(point => point.Second is not null)
             .Select(point => (Round: point.First!.Value, Value: point.Second!.Value)).ToArray();
         var late = measured.Where(point => point.Round > (1 - StudyRun.Late) * (Last(curves.Round) ?? 0)).ToArray();

@@ -15,6 +15,9 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
         new("train_loss", "training loss", IsShare: false),
     ];
 
+    /// <summary>Whether it judges runs on a source of data: language models are compared by their loss.</summary>
+    public bool Judges(string? source) => !IsShare || source != Training.Data.Sources.TextSource.Name;
+
     /// <summary>Whether a value is as good as a target.</summary>
     public bool Reaches(double value, double target) => IsShare ? value >= target : value <= target;
 

@@ -79,8 +79,9 @@ internal sealed class StudyRun
     private static StudyRun Of(string folder, Manifest manifest, string experiment, double?[][] numbers) => new(
         folder, manifest, experiment, _columns.Zip(numbers).ToDictionary());
 
-    /// <summary>Whether something was evaluated.</summary>
-    public bool Has(Measure measure) => _values[measure.Column].Any(value => value is not null);
+    /// <summary>Whether something was evaluated, and says how good this run is.</summary>
+    public bool Has(Measure measure) =>
+        measure.Judges(Keys.GetValueOrDefault("data.source")) && _values[measure.Column].Any(value => value is not null);
 
     /// <summary>What the whole run took; null where nobody knows.</summary>
     public double? Total(Budget budget) => _spent[budget].LastOrDefault();

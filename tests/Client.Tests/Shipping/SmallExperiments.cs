@@ -11,14 +11,14 @@ internal static class SmallExperiments
     private const string OnePixel =
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 
-    /// <summary>Writes one for each kind of model but <c>torchscript</c> and <c>external</c>, which need a file.</summary>
+    /// <summary>Writes one for each kind of model but <c>torchscript</c> and <c>external</c>, which need a file, and <c>gpt</c>, which goes with its source.</summary>
     /// <returns>The names of the files.</returns>
     public static string[] OfModels(TempFolder folder)
     {
         WriteSamples(folder["sequences.npz"], 80);
         WriteSamples(folder["pictures.npz"], 1, 16, 16);
         WriteSamples(folder["games.npz"], 6);
-        return [.. Catalogue.BuiltIn.Models.Select(model => model.Name).Where(name => name is not ("torchscript" or "external")).Select(name => Write(
+        return [.. Catalogue.BuiltIn.Models.Select(model => model.Name).Where(name => name is not ("torchscript" or "external" or "gpt")).Select(name => Write(
             folder, name, $"{{ source: npz, path: {name switch { "char-lstm" => "sequences", "game" => "games", _ => "pictures" }}.npz, clients: 2 }}",
             name switch { "mlp" => "{ kind: mlp, hidden: [4] }", "subspace" => "{ kind: subspace, components: 2 }", _ => $"{{ kind: {name} }}" }))];
     }
@@ -28,7 +28,7 @@ internal static class SmallExperiments
     /// </summary>
     /// <returns>The names of the files.</returns>
     public static string[] OfSources(TempFolder folder) => [.. Catalogue.BuiltIn.Sources.Select(source => source.Name).Where(name => name != "external")
-        .Select(name => Write(folder, $"from-{name}", $"{{ source: {name}{DataOf(folder, name)} }}", "{ kind: linear }"))];
+        .Select(name => Write(folder, $"from-{name}", $"{{ source: {name}{DataOf(folder, name)} }}", name == "text" ? "{ kind: gpt }" : "{ kind: linear }"))];
 
     /// <summary>Writes one.</summary>
     /// <returns>The name of the file.</returns>
@@ -55,6 +55,9 @@ internal static class SmallExperiments
             case "csv":
                 folder.Write("data.csv", $"a,b,label\n{string.Concat(rows.Select(i => $"{i},{i % 3},{i % 2}\n"))}");
                 return ", path: data.csv, clients: 2";
+            case "text":
+                folder.Write("data.txt", string.Join(" and ", rows));
+                return ", path: data.txt, context: 8, clients: 2";
             case "libsvm":
                 folder.Write("data.svm", string.Concat(rows.Select(i => $"{i % 2} 1:{i} 2:{i % 3}\n")));
                 return ", path: data.svm, clients: 2";

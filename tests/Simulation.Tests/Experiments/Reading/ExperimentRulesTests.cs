@@ -30,9 +30,9 @@ public sealed class ExperimentRulesTests
     [InlineData("compression.down={ kind: rand_k, k: 4, unbiased: true }", "compression.down.unbiased: broadcasts make up for what the last ones lost, which d/k lets grow; use false")]
     [InlineData("compression.up={ kind: top_k, k: 4, unbiased: true }", "compression.up.unbiased: not a key of top_k, but of rand_k; keys of top_k: kind, k, fraction, tensors, error_feedback")]
     [InlineData("model.loss=half_squared_error", "model.loss: half_squared_error needs numbers as labels, and digits has classes; use cross_entropy")]
-    [InlineData("evaluation.metrics=[f1, recal]", "evaluation.metrics[1]: 'recal' is unknown; allowed: precision, recall, f1, auc, rmse, mae, r2; did you mean recall?")]
-    [InlineData("evaluation.metrics=f1", "evaluation.metrics: 'f1' is not allowed; allowed: a list of precision, recall, f1, auc, rmse, mae, r2")]
-    [InlineData("evaluation.metrics=[mae, f1]", "evaluation.metrics: mae is for numbers as labels, and cross_entropy has classes; allowed: precision, recall, f1, auc")]
+    [InlineData("evaluation.metrics=[f1, recal]", "evaluation.metrics[1]: 'recal' is unknown; allowed: precision, recall, f1, auc, rmse, mae, r2, perplexity; did you mean recall?")]
+    [InlineData("evaluation.metrics=f1", "evaluation.metrics: 'f1' is not allowed; allowed: a list of precision, recall, f1, auc, rmse, mae, r2, perplexity")]
+    [InlineData("evaluation.metrics=[mae, f1]", "evaluation.metrics: mae is for numbers as labels, and cross_entropy has classes; allowed: precision, recall, f1, auc, perplexity")]
     public void RulesBetweenKeys_NameTheKeyAndTheRemedy(string set, string fault) =>
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf(set)));
 
