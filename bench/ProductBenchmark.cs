@@ -34,7 +34,7 @@ internal static unsafe partial class ProductBenchmark
     /// <summary>Times all products on one thread, in turn with OpenBLAS, and describes the result.</summary>
     public static Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
-        var (yardstick, best) = (OpenBlas(), Flops(_best) / Measure(_best, 0, runs).Own);
+        var (yardstick, best) = (OpenBlas(), Peak(runs));
         var rows = new List<IReadOnlyList<string>>();
         foreach (var workload in _products.GroupBy(product => product.Workload))
         {
@@ -60,6 +60,9 @@ internal static unsafe partial class ProductBenchmark
             {Cells.Table(["", "times", "m, n, k", "GFLOP/s", "of the best", "as fast as OpenBLAS"], rows)}
             """);
     }
+
+    /// <summary>Operations per second of a product that lies in the first cache.</summary>
+    public static double Peak(int runs) => Flops(_best) / Measure(_best, 0, runs).Own;
 
     private static (double Own, double Other) Measure(in ProductShape s, float beta, int runs)
     {

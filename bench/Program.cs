@@ -26,6 +26,7 @@ benchmarks.Add(ScaleBenchmark.Name, ScaleBenchmark.RunAsync);
 benchmarks.Add(AlgorithmBenchmark.Name, AlgorithmBenchmark.RunAsync);
 benchmarks.Add(ProductBenchmark.Name, ProductBenchmark.RunAsync);
 benchmarks.Add(TorchBenchmark.Name, TorchBenchmark.RunAsync);
+benchmarks.Add(GptBenchmark.Name, GptBenchmark.RunAsync);
 benchmarks.Add(PythonBenchmark.Name, PythonBenchmark.RunAsync);
 benchmarks.Add(PageBenchmark.Name, PageBenchmark.RunAsync);
 

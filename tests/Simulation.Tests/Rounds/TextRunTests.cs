@@ -1,5 +1,4 @@
 using System.Globalization;
-using Starling.Reports.Studies;
 
 namespace Starling.Simulation.Tests.Rounds;
 

@@ -37,7 +37,7 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
             numbers[character.Value] = 1;
         int[] found = [.. Enumerable.Range(0, CodePoints).Where(point => numbers[point] > 0)];
         if (found.Length > ushort.MaxValue)
-            throw new InputException($"data.tokens: {path} has {found.Length} different characters, more than {ushort.MaxValue}; use byte.");
+            throw new InputException($"data.tokens: {path} has {found.Length} different characters, above {ushort.MaxValue}; use byte.");
         for (var token = 0; token < found.Length; token++)
             numbers[found[token]] = (ushort)token;
         var tokens = Array.ConvertAll(texts, text => text.EnumerateRunes().Select(character => numbers[character.Value]).ToArray());

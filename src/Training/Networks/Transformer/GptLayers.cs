@@ -11,7 +11,7 @@ internal sealed record GptShape(int Vocabulary, int Context, int Width, int Head
 /// <summary>Where a block's tensors lie. A normalisation has a weight and a bias for each output, as a layer of one input has.</summary>
 internal sealed record BlockLayers(Dense FirstNorm, Dense Queries, Dense Merge, Dense SecondNorm, Dense Widen, Dense Narrow);
 
-/// <summary>Where the tensors of a GPT lie inside the flat parameters. An embedding is a layer with a row for each token or place.</summary>
+/// <summary>Where the tensors of a GPT lie in the flat parameters. An embedding is a layer with a row for each token or place.</summary>
 internal sealed record GptLayers(GptShape Shape, Dense Tokens, Dense Places, IReadOnlyList<BlockLayers> Blocks, Dense LastNorm, Dense Head)
 {
     /// <summary>Appends the tensors to a layout, with the names and in the order of nanoGPT's state dict.</summary>

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Starling.Training.Networks.Transformer;
 using Starling.Training.Tests.Products;
 
 namespace Starling.Training.Tests.Networks.Transformer;
