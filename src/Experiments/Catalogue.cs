@@ -48,7 +48,7 @@ public sealed record Catalogue
     [
         DigitsSource.Kind, IdxSource.FashionMnist, IdxSource.Mnist, CifarSource.Ten, CifarSource.Hundred, CsvSource.Kind, NpzSource.Kind,
         FederatedNpzSource.Kind, LibsvmSource.Kind, ParquetSource.Kind, ImagesSource.Kind, LeafSource.Kind,
-        TextSource.Kind, SyntheticSource.Kind, ExternalSource.Kind,
+        TextSource.Kind, SvhnSource.Kind, EmnistSource.Kind, SyntheticSource.Kind, ExternalSource.Kind,
     ];
 
     /// <summary>Section <c>data.partition</c>.</summary>

@@ -9,7 +9,10 @@ internal static class IdxFile
     /// <param name="path">The file.</param>
     /// <param name="dimensions">Number of dimensions that the array must have, for example 3 for images.</param>
     /// <exception cref="InputException">The file is missing, damaged, or holds another kind of array.</exception>
-    public static NpyArray<byte> Read(string path, int dimensions) => InputFile.Read(path, file =>
+    public static NpyArray<byte> Read(string path, int dimensions) => InputFile.Read(path, file => Read(path, file, dimensions));
+
+    /// <summary>The same for a file that is open.</summary>
+    public static NpyArray<byte> Read(string path, Stream file, int dimensions) => InputFile.Guard(path, () =>
     {
         var (content, mostBytes) = GzipFile.Plain(file);
         using (content)

@@ -53,6 +53,9 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
         var (source, kind) = (file.Get<string>("data.source"), file.Get<string>("data.partition.kind"));
         if (kind == "column" && source is not (null or "csv" or "parquet"))
             Fault("data.partition.kind", $"column is for source csv or parquet; with {source} use another, such as file");
+        var setsAside = file.Get<double>("evaluation.client_test_fraction") > 0 || file.HasValue("bilevel");
+        if (setsAside && file.Get<bool>("data.partition.refill"))
+            Fault("data.partition.refill", "a client may hold a sample twice, and would train on what it sets aside; use false");
         var isByFile = source is "csv" or "npz" or "libsvm" or "text" && file.Get<string>("data.path") is { } path
             && Path.IsPathRooted(path) && InputFolder.IsAt(path);
         var isSaid = (kind == "column" && source is "csv" or "parquet") || kind == "file" || (kind is null && isByFile);

@@ -11,6 +11,7 @@ internal sealed class RecentSource
     [
         DigitsSource.Kind, IdxSource.FashionMnist, IdxSource.Mnist, CifarSource.Ten, CifarSource.Hundred, CsvSource.Kind, NpzSource.Kind,
         FederatedNpzSource.Kind, LibsvmSource.Kind, ParquetSource.Kind, ImagesSource.Kind, LeafSource.Kind,
+        SvhnSource.Kind, EmnistSource.Kind,
     ];
 
     private static readonly string[] _dealing = [SourceOptions.TestFraction.Name, .. SourceOptions.Dealt.Select(option => option.Name)];

@@ -4,7 +4,7 @@ using F = TorchSharp.torch.nn.functional;
 namespace Starling.Training.Models;
 
 /// <summary>
-/// ResNet-18 (He et al. 2016) for small images: a 3×3 convolution at the start in place of 7×7 with pooling, and group normalisation (Wu
+/// ResNet-18 (He et al. 2016) with a 3×3 convolution at the start for small images, or 7×7 with pooling, and group normalisation (Wu
 /// and He 2018), whose result for a sample does not depend on the rest of its batch. Parameters have the names of torchvision's resnet18.
 /// </summary>
 internal static class ResNetModel
@@ -13,16 +13,25 @@ internal static class ResNetModel
 
     private static readonly int[] _widths = [64, 128, 256, 512];
 
-    public static ModelKind Kind { get; } =
-        new("resnet18-gn", "ResNet-18 for small images, with group normalisation.", [], (_, task) => Create(task)) { NeedsImages = true };
+    public static ModelKind Kind { get; } = new(
+        "resnet18-gn",
+        "ResNet-18 for small images, with group normalisation.",
+        [
+            Option.Choice("stem", "small", "The first layer: 3x3; or torchvision's, 7x7 with stride 2 and max pooling.", "small", "pooled")
+                with { IsLater = true },
+        ],
+        (o, task) => Create(task, isPooled: o["stem"] is "pooled"))
+    {
+        NeedsImages = true,
+    };
 
-    private static Architecture Create(ModelTask task)
+    private static Architecture Create(ModelTask task, bool isPooled)
     {
         task.RequireBias("resnet18-gn");
         if (task.Input.Image is not { } image)
             throw new InputException("model.kind: resnet18-gn needs images; use linear or mlp for this data set.");
         var layers = new Layers();
-        layers.Add("conv1", "bn1", image.Channels, _widths[0], side: 3);
+        layers.Add("conv1", "bn1", image.Channels, _widths[0], side: isPooled ? 7 : 3);
         var inputs = _widths[0];
         foreach (var (stage, width) in _widths.Index())
         {
@@ -34,7 +43,7 @@ internal static class ResNetModel
         layers.Layout.Add("fc.weight", task.Outputs, inputs).Add("fc.bias", task.Outputs);
         layers.Initial.AddRange(Initialiser.Uniform([inputs, inputs]));
         return task.ByTorch(
-            layers.Layout, layers.Initial, (x, p) => new Pass(p).Outputs(x.view(-1, image.Channels, image.Height, image.Width)));
+            layers.Layout, layers.Initial, (x, p) => new Pass(p, isPooled).Outputs(x.view(-1, image.Channels, image.Height, image.Width)));
     }
 
     private sealed class Layers
@@ -61,13 +70,13 @@ internal static class ResNetModel
     }
 
     // Takes the parameters in the order in which the layers were added.
-    private sealed class Pass(IReadOnlyList<Tensor> parameters)
+    private sealed class Pass(IReadOnlyList<Tensor> parameters, bool isPooled)
     {
         private int _next;
 
         public Tensor Outputs(Tensor x)
         {
-            x = F.relu(Layer(x, stride: 1));
+            x = isPooled ? F.max_pool2d(F.relu(Layer(x, stride: 2)), 3, stride: 2, padding: 1) : F.relu(Layer(x, stride: 1));
             for (var stage = 0; stage < _widths.Length; stage++)
                 x = Block(Block(x, stride: stage == 0 ? 1 : 2), stride: 1);
             return F.linear(x.mean([2, 3]), parameters[_next], parameters[_next + 1]);

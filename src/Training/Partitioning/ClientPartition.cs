@@ -34,6 +34,10 @@ public sealed class ClientPartition
     /// <param name="clients">Number of clients.</param>
     public static ClientPartition FromOwners(ReadOnlySpan<int> owners, int clients) => new(new DealtHoldings(owners, clients));
 
+    /// <summary>The partition in which a sample may be held several times, or never; the pairs are ascending by sample.</summary>
+    internal static ClientPartition FromPairs((int Sample, int Client)[] pairs, int clients) =>
+        new(new DealtHoldings(Array.ConvertAll(pairs, pair => pair.Client), clients, Array.ConvertAll(pairs, pair => pair.Sample)));
+
     /// <summary>As <see cref="FromOwners"/>, where every client must hold a sample.</summary>
     /// <param name="owners">The client of each sample.</param>
     /// <param name="clients">Number of clients.</param>
@@ -114,9 +118,10 @@ internal sealed class DealtHoldings : IHoldings
     private readonly int[] _order;
     private readonly int[] _offsets;
 
-    /// <summary>Sample s belongs to client <c>owners[s]</c>.</summary>
-    public DealtHoldings(ReadOnlySpan<int> owners, int clients)
+    /// <summary>Sample s, or <c>samples[s]</c> where these are given, belongs to client <c>owners[s]</c>.</summary>
+    public DealtHoldings(ReadOnlySpan<int> owners, int clients, int[]? samples = null)
     {
+        IsShared = samples is not null;
         _offsets = new int[clients + 1];
         foreach (var owner in owners)
             _offsets[owner + 1]++;
@@ -125,14 +130,14 @@ internal sealed class DealtHoldings : IHoldings
         var next = _offsets.AsSpan(0, clients).ToArray();
         _order = new int[owners.Length];
         for (var sample = 0; sample < owners.Length; sample++)
-            _order[next[owners[sample]]++] = sample;
+            _order[next[owners[sample]]++] = samples?[sample] ?? sample;
     }
 
     public int Clients => _offsets.Length - 1;
 
     public long TotalSamples => _order.Length;
 
-    public bool IsShared => false;
+    public bool IsShared { get; }
 
     public int Count(int client) => _offsets[client + 1] - _offsets[client];
 

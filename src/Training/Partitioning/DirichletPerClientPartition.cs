@@ -7,18 +7,32 @@ namespace Starling.Training.Partitioning;
 /// from that class at random.
 /// </summary>
 /// <remarks>
-/// The equal-size scheme that FedSpeed's and related code uses, but without replacement: there an exhausted class is refilled, so that some
+/// The equal-size scheme that FedSpeed's and related code uses is that of <c>refill</c>: an exhausted class is dealt again, so that some
 /// samples are held twice and others by nobody.
 /// </remarks>
 internal static class DirichletPerClientPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "dirichlet-per-client",
-        "Equal sizes, each client its own Dir(alpha) class mix, without replacement.",
-        [DirichletPartition.Alpha],
-        (o, pool) => pool.Deal(Owners(pool, o.Number("alpha"))));
+        "Equal sizes, each client its own Dir(alpha) class mix.",
+        [
+            DirichletPartition.Alpha,
+            Option.Flag("refill", false, "Whether a used-up class is dealt again: some samples are held twice then, others by nobody.")
+                with { IsLater = true },
+        ],
+        (o, pool) => Deal(pool, o.Number("alpha"), o["refill"] is true));
 
-    private static int[] Owners(Pool pool, double alpha)
+    private static ClientPartition Deal(Pool pool, double alpha, bool refills)
+    {
+        if (refills)
+            return ClientPartition.FromPairs([.. Draws(pool, alpha, refills).Order()], pool.Clients);
+        var owners = new int[pool.Samples];
+        foreach (var (sample, client) in Draws(pool, alpha, refills))
+            owners[sample] = client;
+        return pool.Deal(owners);
+    }
+
+    private static IEnumerable<(int Sample, int Client)> Draws(Pool pool, double alpha, bool refills)
     {
         var (groups, random) = (pool.ByClass("dirichlet-per-client"), pool.Key.Stream(Purpose.Partition));
         var left = Array.ConvertAll(groups, group => group.Length);
@@ -28,18 +42,18 @@ internal static class DirichletPerClientPartition
         for (var i = 0; i < pool.Clients; i++)
             (mixes[i], room[i], open[i]) = (random.NextDirichlet(alpha, pool.Classes), pool.EqualShare(i), i);
 
-        var (owners, weights) = (new int[pool.Samples], new double[pool.Classes]);
+        var weights = new double[pool.Classes];
         for (var (dealt, last) = (0, pool.Clients - 1); dealt < pool.Samples; dealt++)
         {
             var pick = random.NextInt(last + 1);
             var client = open[pick];
             var c = DrawClass(mixes[client], left, weights, random);
-            owners[groups[c][--left[c]]] = client;
+            yield return (groups[c][--left[c]], client);
+            if (refills && left[c] == 0)
+                left[c] = groups[c].Length;
             if (--room[client] == 0)
                 open[pick] = open[last--];
         }
-
-        return owners;
     }
 
     private static int DrawClass(double[] mix, int[] left, double[] weights, RandomStream random)

@@ -43,7 +43,7 @@ public sealed class JsonLinesTests : IDisposable
     {
         var sets = await PrintAsync("data", "list");
 
-        Assert.Equal(["digits", "shakespeare", "fashion-mnist", "mnist", "cifar10", "cifar100"], sets.Select(set => (string)set["name"]!));
+        Assert.Equal(["digits", "shakespeare", "fashion-mnist", "mnist", "cifar10", "cifar100", "svhn", "emnist"], sets.Select(set => (string)set["name"]!));
         Assert.Equal("digits", (string)Assert.Single(await PrintAsync("data", "fetch", "digits"))["name"]!);
     }
 

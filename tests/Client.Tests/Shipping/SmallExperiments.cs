@@ -98,6 +98,12 @@ internal static class SmallExperiments
                 WriteZeros(folder, "cifar100/cifar-100-binary/train.bin", [], 50_000 * 3074);
                 WriteZeros(folder, "cifar100/cifar-100-binary/test.bin", [], 10_000 * 3074);
                 return ", clients: 2";
+            case "svhn":
+                PublishedFiles.WriteSvhn(folder.Path, 1, 2, 3, 10);
+                return ", clients: 2";
+            case "emnist":
+                PublishedFiles.WriteEmnist(folder.Path, "balanced", 0, 1, 2, 46);
+                return ", clients: 2";
             default:
                 throw new InvalidOperationException($"Write a small file for source {source} here.");
         }

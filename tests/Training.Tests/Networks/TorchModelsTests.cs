@@ -10,9 +10,11 @@ namespace Starling.Training.Tests.Networks;
 [Slow]
 public sealed class TorchModelsTests
 {
-    [Fact]
-    public void ResNet18_HasPyTorchsParametersLossAndGradient() => Check(
-        "resnet18-gn", 11_173_962, [.. Hashes(4 * 3 * 32 * 32, 1009).Select(hash => (float)((hash / 1009.0) - 0.5))], [0, 1, 2, 3], 10,
+    [Theory]
+    [InlineData("resnet18-gn", 11_173_962)]
+    [InlineData("resnet18-gn-pooled", 11_181_642)]
+    public void ResNet18_HasPyTorchsParametersLossAndGradient(string kind, int dim) => Check(
+        kind, dim, [.. Hashes(4 * 3 * 32 * 32, 1009).Select(hash => (float)((hash / 1009.0) - 0.5))], [0, 1, 2, 3], 10,
         new ImageShape(3, 32, 32));
 
     [Fact]
@@ -120,7 +122,7 @@ public sealed class TorchModelsTests
 
     private static Architecture Create(string kind, InputShape input) =>
         new ModelTask(input, LossKind.CrossEntropy, ComputeTarget.Host)
-            .Create(((ModelKind[])[ResNetModel.Kind, CharLstmModel.Kind]).First(model => model.Name == kind), OptionValues.None);
+            .Create(kind == "char-lstm" ? CharLstmModel.Kind : ResNetModel.Kind, kind == "resnet18-gn-pooled" ? new(("stem", "pooled")) : OptionValues.None);
 
     private static IEnumerable<long> Hashes(int count, int modulus) => Enumerable.Range(0, count).Select(i => 7919L * i % modulus);
 

@@ -3,16 +3,22 @@ namespace Starling.Training.Data.Catalogue;
 /// <summary>The public data sets that Starling knows by name.</summary>
 public static class DataCatalogue
 {
+    private const string Femnist =
+        "data: femnist is not fetched, since its checksum is not known. Download the Parquet files of flwrlabs/femnist from Hugging Face "
+        + "into a folder, and write data: { source: parquet, path: FOLDER, columns: [image], label: character, partition: { kind: column, "
+        + "column: writer_id } }.";
+
     private static readonly string[] IdxNames =
         ["train-images-idx3-ubyte", "train-labels-idx1-ubyte", "t10k-images-idx3-ubyte", "t10k-labels-idx1-ubyte"];
 
     /// <summary>All of them, the smallest first.</summary>
-    public static IReadOnlyList<CatalogueEntry> All { get; } = [Digits(), Shakespeare(), FashionMnist(), Mnist(), Cifar10(), Cifar100()];
+    public static IReadOnlyList<CatalogueEntry> All { get; } =
+        [Digits(), Shakespeare(), FashionMnist(), Mnist(), Cifar10(), Cifar100(), Svhn(), Emnist()];
 
     /// <summary>The data set of a name.</summary>
     /// <exception cref="InputException">There is none.</exception>
     public static CatalogueEntry Find(string name) => All.FirstOrDefault(entry => entry.Name == name)
-        ?? throw new InputException(
+        ?? throw new InputException(name == "femnist" ? Femnist :
             $"data: there is no public data set '{name}'; the known ones are {string.Join(", ", All.Select(entry => entry.Name))}.");
 
     private static CatalogueEntry Digits() => new(
@@ -83,6 +89,38 @@ public static class DataCatalogue
     {
         Files = [new(archive.Name, "https://www.cs.toronto.edu/~kriz/" + archive.Name, bytes, sha256)],
         Unpacked = [.. archive.Files.Select(file => file.Name)],
+    };
+
+    private static CatalogueEntry Svhn() => new(
+        "svhn", "99,289 colour pictures of digits of house numbers, 32×32 pixels", 73_257, 26_032, new(3, 32, 32), 10,
+        "for non-commercial use",
+        "Y. Netzer et al.: Reading Digits in Natural Images with Unsupervised Feature Learning. NIPS Workshop, 2011",
+        "http://ufldl.stanford.edu/housenumbers/")
+    {
+        Files =
+        [
+            new(
+                "train_32x32.mat", "http://ufldl.stanford.edu/housenumbers/train_32x32.mat", 182_040_794,
+                "435e94d69a87fde4fd4d7f3dd208dfc32cb6ae8af2240d066de1df7508d083b8"),
+            new(
+                "test_32x32.mat", "http://ufldl.stanford.edu/housenumbers/test_32x32.mat", 64_275_384,
+                "cdce80dfb2a2c4c6160906d0bd7c68ec5a99d7ca4831afa54f09182025b6a75b"),
+        ],
+    };
+
+    // Samples and classes are those of split balanced.
+    private static CatalogueEntry Emnist() => new(
+        "emnist", "handwritten digits and letters, 28×28 grey pixels", 112_800, 18_800, new(1, 28, 28), 47,
+        "none stated; the authors ask for the citation",
+        "G. Cohen, S. Afshar, J. Tapson, A. van Schaik: EMNIST: an extension of MNIST to handwritten letters. arXiv:1702.05373",
+        "https://www.nist.gov/itl/products-and-services/emnist-dataset")
+    {
+        Files =
+        [
+            new(
+                "gzip.zip", "https://biometrics.nist.gov/cs_links/EMNIST/gzip.zip", 561_753_746,
+                "fb9bb67e33772a9cc0b895e4ecf36d2cf35be8b709693c3564cea2a019fcda8e"),
+        ],
     };
 
     private static RemoteFile[] IdxFiles(string url, params ReadOnlySpan<(long Bytes, string Sha256)> files)

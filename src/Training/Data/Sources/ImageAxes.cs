@@ -7,6 +7,19 @@ internal static class ImageAxes
     private const string Axes = "images are (samples, channels, height, width)";
     private const string Transpose = "save X.transpose(0, 3, 1, 2)";
 
+    /// <summary>Exchanges rows and columns of square pictures of one channel that lie one after the other.</summary>
+    public static void TurnUpright(Span<byte> pixels, int side)
+    {
+        for (; !pixels.IsEmpty; pixels = pixels[(side * side)..])
+        {
+            for (var row = 1; row < side; row++)
+            {
+                for (int below = row * side, above = row; above < below; below++, above += side)
+                    (pixels[below], pixels[above]) = (pixels[above], pixels[below]);
+            }
+        }
+    }
+
     /// <summary>The shape of an image, or null where samples are none.</summary>
     /// <param name="rules">Key <c>data.image</c>, and whether images are needed.</param>
     /// <param name="where">File and array, for messages.</param>

@@ -94,7 +94,7 @@ public sealed class DataStoreTests : IDisposable
     [Fact]
     public void Catalogue_NamesEverySetWithItsFiles()
     {
-        Assert.Equal(["digits", "shakespeare", "fashion-mnist", "mnist", "cifar10", "cifar100"], DataCatalogue.All.Select(entry => entry.Name));
+        Assert.Equal(["digits", "shakespeare", "fashion-mnist", "mnist", "cifar10", "cifar100", "svhn", "emnist"], DataCatalogue.All.Select(entry => entry.Name));
         Assert.All(DataCatalogue.All.SelectMany(entry => entry.Files), file => Assert.Matches("^[0-9a-f]{64}$", file.Sha256));
         Refusal.Says("digits, shakespeare, fashion-mnist", () => DataCatalogue.Find("nist"));
     }

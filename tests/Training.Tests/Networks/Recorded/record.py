@@ -1,6 +1,6 @@
 """Records gradients of PyTorch for TorchModelsTests: a line with the loss, then a line per parameter.
 
-python3 record.py writes resnet18-gn.csv and char-lstm.csv beside itself. All is computed in float64. Parameter i of the model is
+python3 record.py writes a CSV file for each model beside itself. All is computed in float64. Parameter i of the model is
 u = (7919 i mod 10007) / 10007 - 1/2, as 1/2 + u/2 in vectors and u sqrt(24 / fan_in) in the others. A gradient g is recorded by its norm and
 by the sum of +g_i or -g_i, as 7919 i mod 10007 is even or odd, i counted within the tensor.
 """
@@ -30,11 +30,12 @@ class Block(nn.Module):
 
 
 class ResNet18(nn.Module):
-    """torchvision's resnet18 with GroupNorm, and a stem for small images."""
+    """torchvision's resnet18 with GroupNorm, and a stem for small images or its own."""
 
-    def __init__(self, classes):
+    def __init__(self, classes, pooled=False):
         super().__init__()
-        self.conv1 = nn.Conv2d(3, 64, 3, 1, 1, bias=False)
+        self.conv1 = nn.Conv2d(3, 64, 7, 2, 3, bias=False) if pooled else nn.Conv2d(3, 64, 3, 1, 1, bias=False)
+        self.pool = nn.MaxPool2d(3, 2, 1) if pooled else nn.Identity()
         self.bn1 = nn.GroupNorm(2, 64)
         inputs = 64
         for i, outputs in enumerate([64, 128, 256, 512]):
@@ -43,7 +44,7 @@ class ResNet18(nn.Module):
         self.fc = nn.Linear(512, classes)
 
     def forward(self, x):
-        x = F.relu(self.bn1(self.conv1(x)))
+        x = self.pool(F.relu(self.bn1(self.conv1(x))))
         x = self.layer4(self.layer3(self.layer2(self.layer1(x))))
         return self.fc(F.adaptive_avg_pool2d(x, 1).flatten(1))
 
@@ -83,4 +84,5 @@ def record(name, model, x, labels):
 
 images = (hashes(4 * 3 * 32 * 32, 1009).double() / 1009 - 0.5).float().double().view(4, 3, 32, 32)
 record("resnet18-gn", ResNet18(10), images, torch.arange(4))
+record("resnet18-gn-pooled", ResNet18(10, pooled=True), images, torch.arange(4))
 record("char-lstm", CharLstm(), (hashes(4 * 80, 1009) % 80).view(4, 80), torch.arange(4) * 7)
