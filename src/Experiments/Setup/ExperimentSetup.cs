@@ -220,7 +220,7 @@ public static class ExperimentSetup
                 + "evaluation.client_test_fraction: 0.2, or give data that have them, such as client0_test_X.");
         }
 
-        return experiment.Evaluation.Split == EvaluationSection.Validation ? WithValidation(experiment, data) : data;
+        return experiment.Evaluation.Split == EvaluationSection.Validation && !data.Train.IsText ? WithValidation(experiment, data) : data;
     }
 
     // A part of the training samples takes the place of all tests, so that hyperparameters can be chosen without these.

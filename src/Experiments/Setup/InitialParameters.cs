@@ -10,7 +10,7 @@ internal static class InitialParameters
         var model = architecture.Levels?.Model ?? architecture;
         var own = experiment.Model.Init switch
         {
-            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model.Layout),
+            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model),
             { Word: "zeros" } => new float[model.Layout.Dim],
             _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
         };

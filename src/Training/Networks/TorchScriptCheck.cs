@@ -13,6 +13,8 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     /// <summary>After the checks: whether the module returns a representation, too: float32, shape (n, width), with a gradient.</summary>
     public bool HasRepresentation { get; private set; }
 
+    private bool IsText => samples.dtype == int64;
+
     /// <summary>Does all checks.</summary>
     /// <param name="outputs">Outputs that a sample must have.</param>
     /// <param name="frozenBuffers">Whether buffers that training would change stay as they are.</param>
@@ -47,11 +49,12 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     private void CheckOutputs(jit.ScriptModule<Tensor, Tensor> module, int outputs)
     {
         var y = Compute(module);
-        if (!y.shape.SequenceEqual([samples.shape[0], outputs]))
+        long[] wanted = IsText ? [.. samples.shape, outputs] : [samples.shape[0], outputs];
+        if (!y.shape.SequenceEqual(wanted))
         {
             throw Refused(
                 $"{samples.shape[0]} samples give outputs of shape ({string.Join(", ", y.shape)})",
-                $"the data ask for ({samples.shape[0]}, {outputs}), one output per class or target");
+                $"the data ask for ({string.Join(", ", wanted)}), one output per {(IsText ? "place and token" : "class or target")}");
         }
 
         Differentiate(y);
@@ -90,6 +93,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         {
             throw Refused(
                 $"it cannot compute samples of shape ({string.Join(", ", samples.shape)}): {TorchScriptFile.FirstLine(e)}",
+                IsText ? "it must take one tensor of int64, tokens as (n, context), and return one" :
                 "it must take one tensor of float32, images as (n, channels, height, width) and others as (n, features), and return one");
         }
     }
