@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import zlib
-from typing import Any, Callable, Dict, List, Sequence, Tuple
+from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
 
 import torch
 from torch import Tensor, nn
@@ -31,6 +31,7 @@ class Network:
         self.dim = sum(p.numel() for p in self._parameters)
         self._is_random = any("dropout" in type(part).__name__.lower() for part in module.modules())
         self._parts: List[Tensor] = []
+        self.width = 0      # of the representation, where the module returns one beside its outputs
         before = torch.get_rng_state()
         self._check(outputs)
         self._is_random |= not torch.equal(before, torch.get_rng_state())       # F.dropout, attention, noise
@@ -53,25 +54,46 @@ class Network:
         """Samples as module and loss take them: of text, tokens and their successors, whole numbers of shape (rows, context)."""
         return (inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()) if self._is_text else (inputs, labels)
 
-    def gradient(self, inputs: Tensor, labels: Tensor, scale: float) -> float:
-        """grad ← the gradient of the scaled sum of losses, which is returned."""
+    def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None) -> float:
+        """grad ← the gradient of the scaled sum of losses, which is returned, and of a term on outputs and representation."""
         self.module.train()
         self._seed(inputs)
         for p, part in zip(self._parameters, self._parts):
             p.grad = part
         self.grad.zero_()
-        loss = self.loss(self.module(inputs), labels) * scale
-        loss.backward()  # type: ignore[no-untyped-call]
+        z, representation = self._forward(inputs)
+        loss = self.loss(z, labels) * scale
+        (loss + term(z, representation) * scale if term else loss).backward()  # type: ignore[no-untyped-call]
         return float(loss.item())
 
-    def evaluate(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
-        """Outputs, shape (rows, outputs), and the losses of a loss of its own, shape (rows) or (0)."""
+    def by_inputs(self, inputs: Tensor, labels: Tensor, into: Tensor) -> float:
+        """into ← the gradient by the inputs, flat, of the sum of losses without dropout, which is returned."""
+        self.module.eval()
+        self._seed(inputs)
+        loss = self.loss(self._forward(inputs.requires_grad_().clone())[0], labels)
+        slopes = torch.autograd.grad(loss, inputs, allow_unused=True)[0]
+        if slopes is None:
+            raise TypeError("adversarial: the model has no gradients by its inputs; remove it, or use another model")
+        into.copy_(slopes.reshape(-1))
+        return float(loss.item())
+
+    def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
+        """Outputs, shape (rows, outputs), and representation, shape (rows, width), without dropout."""
         self.module.eval()
         self._seed(inputs)
         with torch.no_grad():
-            z = self.module(inputs)
+            return self._forward(inputs)
+
+    def evaluate(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
+        """Outputs, shape (rows, outputs), and the losses of a loss of its own, shape (rows) or (0)."""
+        z, _ = self.layers(inputs)
+        with torch.no_grad():
             own = [self.loss(z[i:i + 1], labels[i:i + 1]) for i in range(len(z))] if self.has_own_loss else []
         return z.reshape(-1), torch.stack(own).reshape(-1) if own else torch.empty(0)
+
+    def _forward(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
+        z = self.module(inputs)
+        return (z[0], z[1]) if self.width else (z, z)
 
     # What a module draws is a pure function of parameters and samples, too.
     def _seed(self, inputs: Tensor) -> None:
@@ -96,6 +118,8 @@ class Network:
         if changed:
             raise TypeError(f"{name}: training changes {changed[0]}, which nobody aggregates; use GroupNorm in place of BatchNorm")
         wanted = (2, *self.shape, outputs) if self._is_text else (2, outputs)
+        if isinstance(z, tuple) and len(z) == 2 and isinstance(z[1], Tensor) and z[1].shape[:-1] == (2,):
+            z, self.width = z[0], z[1].shape[1]
         if not isinstance(z, Tensor):
             raise TypeError(f"{name}: two samples give a {type(z).__name__}, and one tensor of shape {wanted} is wanted")
         if z.numel() != _product(wanted) or (self._is_text and tuple(z.shape) != wanted):

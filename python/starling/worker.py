@@ -6,6 +6,7 @@ in memory that both ends share. Nothing is kept between calls that could change 
 from __future__ import annotations
 
 import json
+import math
 import mmap
 import os
 import signal
@@ -95,11 +96,11 @@ class Worker:
         instructions = build.split("CPU capability usage: ")[-1].split()[0].lower()
         return f"python {sys.version.split()[0]}; torch {torch.__version__}; {instructions}"
 
-    def model(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int) -> List[Tuple[str, List[int]]]:
+    def model(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int) -> Tuple[List[Tuple[str, List[int]]], int]:
         self._network = self._made(kind, options, told, loss, outputs, seed=0)
         self._dim = self._network.dim
         self._place()
-        return self._network.layout
+        return self._network.layout, self._network.width
 
     def start(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int, seed: int) -> None:
         """The parameters with which a module begins. Its buffers are those of every seed."""
@@ -144,9 +145,26 @@ class Worker:
 
     # Work.
 
-    def gradient(self, rows: int, scale: float) -> bool:
-        inputs, labels, _ = self._samples(rows)
-        return abs(self.own.gradient(inputs, labels, scale)) < float("inf")
+    def gradient(self, rows: int, scale: float, of_representation: Optional[bool] = None) -> bool:
+        """With a layer, the engine is asked for the slopes of a term on it."""
+        inputs, labels, end = self._samples(rows)
+
+        def term(z: Tensor, representation: Tensor) -> Tensor:
+            values = (representation if of_representation else z).reshape(-1)
+            shared = self._part(end, len(values)).copy_(values.detach())
+            self._ask("slopes")
+            return values.dot(shared)
+
+        return math.isfinite(self.own.gradient(inputs, labels, scale, None if of_representation is None else term))
+
+    def layer(self, rows: int, of_representation: bool) -> None:
+        inputs, _, end = self._samples(rows)
+        values = self.own.layers(inputs)[of_representation].reshape(-1)
+        self._part(end, len(values)).copy_(values)
+
+    def by_inputs(self, rows: int) -> bool:
+        inputs, labels, end = self._samples(rows)
+        return math.isfinite(self.own.by_inputs(inputs, labels, self._part(end, inputs.numel())))
 
     def outputs(self, rows: int) -> List[int]:
         inputs, labels, end = self._samples(rows)
@@ -174,10 +192,13 @@ class Worker:
     def request(self, v: Tensor, *call: Any) -> Tensor:
         """Asks the engine for something, while it waits for an answer itself."""
         self._vector(0).copy_(v)
+        self._ask(*call)
+        return self._vector(1).clone()
+
+    def _ask(self, *call: Any) -> None:
         self._say(call)
         if not sys.stdin.readline():
             raise SystemExit
-        return self._vector(1).clone()
 
     def run(self) -> None:
         for line in iter(sys.stdin.readline, ""):

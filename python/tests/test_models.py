@@ -71,6 +71,44 @@ def test_chance_without_a_module_of_dropout_repeats_too(folder):
     assert list(one["test_loss"]) == list(two["test_loss"])
 
 
+TWO = """
+from torch import nn
+
+class Net(nn.Sequential):
+    def __init__(self, width: int = 24):
+        super().__init__(nn.Linear(64, width), nn.ReLU(), nn.Linear(width, 10))
+
+    def forward(self, x):
+        z = self[1](self[0](x.flatten(1)))
+        return self[2](z), z
+"""
+
+
+def test_layers_and_moved_inputs_are_those_of_the_built_in_model(folder, starling):
+    write(folder, TWO)
+    np.savez("start.npz", params=np.random.default_rng(1).normal(0, 0.2, 65 * 24 + 250).astype("f"))
+    moved = "0.1, adversarial: { norm: l2, radius: 0.5, steps: 1 } }"
+    changes = {"plain": ("", ""), "moon": ("fedavg", "moon"), "ntd": ("fedavg", "fedntd"), "moved": ("0.1 }", moved)}
+    for name, change in changes.items():
+        for own, model in enumerate(["mlp, hidden: [24]", "Net"]):
+            text = (folder / "digits.yaml").read_text().replace(*change).replace("Net", model + ", init: { path: start.npz }")
+            (folder / f"arm-{name}{own}.yaml").write_text(text)
+    code, text = starling("run", "net.py", *folder.glob("arm-*"), "--quiet")
+    assert code == 0, text
+    losses = np.array([[package.load(next(folder.glob(f"runs/arm-{name}{own}/*")))["train_loss"][-1] for name in changes] for own in (0, 1)])
+    assert np.allclose(*losses, rtol=1e-4)
+    assert np.abs(losses[1, 1:] - losses[1, 0]).min() > 1e-3
+
+
+def test_modules_of_two_sizes_share_the_processes_of_a_study(folder, starling):
+    write(folder, TWO)
+    (folder / "wide.yaml").write_text((folder / "digits.yaml").read_text().replace("Net", "Net, width: 40"))
+    code, text = starling("run", "net.py", "digits.yaml", "wide.yaml", "--seeds", 3, "--out", "study")
+    assert code == 0, text
+    code, text = starling("verify", "net.py", "study")
+    assert code == 0, text
+
+
 def test_a_killed_run_is_taken_up(folder, starling):
     net = write(folder, NET)
     whole = package.run("digits.yaml", rounds=20, model={"kind": net.Net})

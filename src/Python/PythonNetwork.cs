@@ -1,3 +1,4 @@
+using Starling.Algorithms.Local;
 using Starling.Training.Products;
 
 namespace Starling.Python;
@@ -6,7 +7,8 @@ namespace Starling.Python;
 /// <param name="program">Lends the processes.</param>
 /// <param name="model">The module.</param>
 /// <param name="dim">Number of parameters d.</param>
-internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim) : INetwork
+/// <param name="width">Numbers of a sample's representation; 0: the module returns none.</param>
+internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim, int width) : INetwork
 {
     private const int LargeModel = 1_000_000;
 
@@ -19,29 +21,58 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
 
     /// <inheritdoc/>
-    public void Gradient(Vector x, float scale, bool accumulate, Vector into)
-    {
-        var isFinite = program.With(model, process =>
-        {
-            Send(process, x, _samples, outputs: 0);
-            if (!process.Ask("gradient", _samples.Count, scale).GetBoolean())
-                return false;
-            if (accumulate)
-            {
-                using var scope = new VectorScope();
-                var g = into.Empty();
-                process.Read(dim, g.Writable);
-                into.Add(g);
-            }
-            else
-            {
-                process.Read(dim, into.Writable);
-            }
+    public void Gradient(Vector x, float scale, bool accumulate, Vector into) => Gradient(x, scale, accumulate, null, into);
 
-            return true;
+    /// <inheritdoc/>
+    public void Gradient(Vector x, float scale, bool accumulate, LayerTerm? term, Vector into) => RequireFinite(process =>
+    {
+        var values = term is null ? [] : RoomFor(term.Layer);
+        var end = Send(process, x, _samples, values.Length);
+        var answer = term is null
+            ? process.Ask("gradient", _samples.Count, scale)
+            : process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, term.Layer == Layer.Representation);
+        if (!answer.GetBoolean())
+            return false;
+        using var scope = new VectorScope();
+        var g = accumulate ? into.Empty() : into;
+        process.Read(dim, g.Writable);
+        if (accumulate)
+            into.Add(g);
+        return true;
+
+        void Slopes()
+        {
+            process.Read(end, values);
+            process.Write<float>(end, term!.Slopes(values, _samples.Batch.Labels));
+        }
+    });
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<float> Read(Vector x, Layer layer) => program.With(model, process =>
+    {
+        var values = RoomFor(layer);
+        var end = Send(process, x, _samples, values.Length);
+        process.Ask("layer", _samples.Count, layer == Layer.Representation);
+        process.Read(end, values);
+        return values;
+    });
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<float> Perturb(Vector x, Perturbation how, RandomStream? random)
+    {
+        var slopes = new float[_samples.Inputs.Length];
+        how.Move(_samples.Writable, _samples.Count, random, into =>
+        {
+            RequireFinite(process =>
+            {
+                var end = Send(process, x, _samples, slopes.Length);
+                var isFinite = process.Ask("by_inputs", _samples.Count).GetBoolean();
+                process.Read(end, slopes);
+                return isFinite;
+            });
+            slopes.CopyTo(into);
         });
-        if (!isFinite)
-            throw new NotFiniteNumberException("The loss is not finite.");
+        return _samples.Inputs;
     }
 
     /// <inheritdoc/>
@@ -54,10 +85,9 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         samples.Load(data, rows);
         var (z, losses) = program.With(model, process =>
         {
-            Send(process, x, samples, outputs: (model.Outputs + 1) * samples.Count);
+            var end = Send(process, x, samples, outputs: (model.Outputs + 1) * samples.Count);
             var sizes = process.Ask("outputs", samples.Count);
             var (z, losses) = (new float[sizes[0].GetInt32()], new float[sizes[1].GetInt32()]);
-            var end = process.Samples + (samples.Count * (model.Features + 1L));
             process.Read(end, z);
             process.Read(end + z.Length, losses);
             return (z, losses);
@@ -70,11 +100,21 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             into.Losses[start + i] = losses[i];
     }
 
-    private void Send(PythonProcess process, Vector x, LoadedSamples samples, int outputs)
+    private float[] RoomFor(Layer layer) => new float[_samples.Count * (layer == Layer.Outputs ? model.Outputs : width)];
+
+    private void RequireFinite(Func<PythonProcess, bool> work)
+    {
+        if (!program.With(model, work))
+            throw new NotFiniteNumberException("The loss is not finite.");
+    }
+
+    // Returns the place behind the samples, where there is room for the outputs.
+    private long Send(PythonProcess process, Vector x, LoadedSamples samples, int outputs)
     {
         process.Prepare(model, dim, vectors: 2, (samples.Count * (model.Features + 1L)) + outputs);
         process.Write(0, x.Values);
         process.Write(process.Samples, samples.Inputs);
         process.Write(process.Samples + samples.Inputs.Length, samples.Batch.Targets);
+        return process.Samples + samples.Inputs.Length + samples.Count;
     }
 }

@@ -90,6 +90,15 @@ internal sealed class PythonProcess : IDisposable
         }
     }
 
+    /// <summary>Gives it a model in place of the one that it has.</summary>
+    /// <returns>Names and shapes of the parameters, and the width of the representation.</returns>
+    public JsonElement Make(PythonModel model)
+    {
+        var made = Ask("model", model.Arguments);
+        (Model, _algorithm) = (model, null);
+        return made;
+    }
+
     /// <summary>Ends it within a call, which fails then.</summary>
     public void Kill() => _process.Kill();
 
@@ -124,11 +133,7 @@ internal sealed class PythonProcess : IDisposable
     public void Prepare(PythonModel? model, int dim, int vectors, long others)
     {
         if (model is not null && Model != model)
-        {
-            Ask("model", model.Arguments);
-            Model = model;
-        }
-
+            Make(model);
         if (vectors <= Vectors && dim == _dim && Samples + others <= _size)
             return;
         (Vectors, _dim) = (dim == _dim ? Math.Max(vectors, Vectors) : vectors, dim);

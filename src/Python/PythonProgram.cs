@@ -107,11 +107,15 @@ internal sealed class PythonProgram : IDisposable
             task.RequireBias(kind[0].GetString()!);
             var model = new PythonModel(kind[0].GetString()!, options, task);
             var layout = new ParameterLayout();
-            foreach (var parameter in Checked(process => process.Ask("model", model.Arguments)).EnumerateArray())
+            var made = Checked(process => process.Make(model));
+            var width = made[1].GetInt32();
+            foreach (var parameter in made[0].EnumerateArray())
                 layout.Add(parameter[0].GetString()!, [.. parameter[1].EnumerateArray().Select(size => size.GetInt32())]);
             _models.Add(layout, model);
-            return new(layout, Start(model, layout), "python", () => new PythonNetwork(this, model, layout.Dim))
+            return new(layout, Start(model, layout), "python", () => new PythonNetwork(this, model, layout.Dim, width))
             {
+                HasInputGradients = !model.IsText,
+                Layers = width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
                 Dependencies = _signature,
             };
         })

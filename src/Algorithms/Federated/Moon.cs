@@ -27,7 +27,7 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
         Details =
         [
             "The representation is what the last layer takes in; `linear` has none. The authors' networks end in a projection of two "
-                + "layers without ReLU after it: for their numbers, give a module of TorchScript that returns `(outputs, representation)`.",
+                + "layers without ReLU after it: for their numbers, give a module of your own that returns `(outputs, representation)`.",
             "Before its first round, a client's last model is the initial one.",
             "The two other models see a sample once in a round, with `data.augment` every picture of a step. Together they count as a "
                 + "second gradient.",

@@ -21,7 +21,7 @@ internal static class LayerCheck
                 ? $"model.kind: {name} needs an output for each class of a sample, which {experiment.Model.Kind} does not show; "
                     + "use another model."
                 : $"model.kind: {name} needs a representation of each sample, which {experiment.Model.Kind} does not show; use mlp, cnn, "
-                    + "or a module of TorchScript that returns (outputs, representation), both of shape (samples, numbers).");
+                    + "or a module of your own that returns (outputs, representation), both of shape (samples, numbers).");
         }
 
         if (layer == Layer.Outputs && experiment.Model.Loss != "cross_entropy")

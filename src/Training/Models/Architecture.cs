@@ -173,7 +173,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
         new(layout, initial, "autograd", () => new TorchNetwork(layout, Input.Features, create, Loss, Target.Device, Input.IsText))
         {
             HasInputGradients = true,
-            Layers = Input.IsText ? [] : [Layer.Outputs],
+            Layers = [Layer.Outputs],
         };
 
     /// <summary>Refuses <c>bias: false</c> for a model whose layers are as they are.</summary>
