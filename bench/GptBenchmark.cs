@@ -25,20 +25,23 @@ internal static partial class GptBenchmark
         mask[core / 8] = (byte)(1 << (core % 8));
         if (SetAffinity(0, mask.Length, mask) != 0)
             throw new StarlingException($"The benchmark cannot be kept to core {core}.");
-        var peak = ProductBenchmark.Peak(runs);
+        var measured = Array.ConvertAll(_sizes, size => Measure(size, runs, cancellation));
+
+        // On a shared machine a core may have half its speed for seconds.
+        var peak = measured.SelectMany(found => found.Pairs).Max(pair => pair.Peak);
         string[] header = ["width, layers, context, batch", "parameters", "Starling", "PyTorch", "Starling's time to its", "GFLOP/s", "of the peak"];
         return $"""
             ## GPT
 
             A local step with AdamW on {Vocabulary} characters, in turn with the same model in a bare loop of the system's PyTorch (`bench/gpt.py`) on
             the same core; medians over {runs} pairs. GFLOP/s are the operations of all products over the time of the whole step. The peak is that of a
-            product which lies in the first cache, {peak / 1e9:f0} GFLOP/s here.
+            product which lies in the first cache, the best of one measurement after each pair: {peak / 1e9:f0} GFLOP/s here.
 
-            {Cells.Table(header, [.. _sizes.Select(size => Row(size, runs, peak, cancellation))])}
+            {Cells.Table(header, [.. _sizes.Zip(measured, (size, found) => Row(size, found.Dim, found.Pairs, peak))])}
             """;
     }
 
-    private static string[] Row(Size size, int runs, double peak, CancellationToken cancellation)
+    private static (int Dim, Pair[] Pairs) Measure(Size size, int runs, CancellationToken cancellation)
     {
         var setup = SetupOf(size);
         var f = setup.ObjectiveOf(new(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train), 0);
@@ -46,14 +49,7 @@ internal static partial class GptBenchmark
 
         // The first round compiles.
         Own();
-        (double Own, double Bare)[] times = [.. Enumerable.Range(0, runs).Select(_ => (Own(), Bare(size, cancellation)))];
-        var own = Score.Median(times.Select(time => time.Own));
-        return
-        [
-            $"{size.Width}, {size.Layers}, {size.Context}, {size.Batch}", $"{f.Dim:N0}", Cells.Seconds(own),
-            Cells.Seconds(Score.Median(times.Select(time => time.Bare))), Cells.Ratio(Score.Median(times.Select(time => time.Own / time.Bare))),
-            $"{size.Operations / own / 1e9:f0}", Cells.Percent(size.Operations / own / peak),
-        ];
+        return (f.Dim, [.. Enumerable.Range(0, runs).Select(_ => new Pair(Own(), Bare(size, cancellation), ProductBenchmark.Peak(runs)))]);
 
         double Own()
         {
@@ -61,6 +57,17 @@ internal static partial class GptBenchmark
             setup.Federated.Local(null, broadcast, 0, f, cancellation).Message.Recycle();
             return Stopwatch.GetElapsedTime(start).TotalSeconds / size.Steps;
         }
+    }
+
+    private static string[] Row(Size size, int dim, Pair[] times, double peak)
+    {
+        var own = Score.Median(times.Select(time => time.Own));
+        return
+        [
+            $"{size.Width}, {size.Layers}, {size.Context}, {size.Batch}", $"{dim:N0}", Cells.Seconds(own),
+            Cells.Seconds(Score.Median(times.Select(time => time.Bare))), Cells.Ratio(Score.Median(times.Select(time => time.Own / time.Bare))),
+            $"{size.Operations / own / 1e9:f0}", Cells.Percent(size.Operations / own / peak),
+        ];
     }
 
     private static RunSetup SetupOf(Size size)
@@ -89,6 +96,8 @@ internal static partial class GptBenchmark
 
     [LibraryImport("libc", EntryPoint = "sched_setaffinity")]
     private static partial int SetAffinity(int thread, nint bytes, ReadOnlySpan<byte> mask);
+
+    private sealed record Pair(double Own, double Bare, double Peak);
 
     private sealed record Size(int Context, int Width, int Heads, int Layers, int Batch, int Steps)
     {

@@ -62,7 +62,12 @@ internal static unsafe partial class ProductBenchmark
     }
 
     /// <summary>Operations per second of a product that lies in the first cache.</summary>
-    public static double Peak(int runs) => Flops(_best) / Measure(_best, 0, runs).Own;
+    public static double Peak(int runs)
+    {
+        // Its threads would take the core.
+        _ = OpenBlas();
+        return Flops(_best) / Measure(_best, 0, runs).Own;
+    }
 
     private static (double Own, double Other) Measure(in ProductShape s, float beta, int runs)
     {

@@ -1,4 +1,4 @@
-# time: about 120 s
+# time: about 170 s
 # One worker trains a GPT of 809,856 parameters as nanoGPT's example for a CPU does; see README.md in this folder.
 #   ./starling data fetch shakespeare
 #   ./starling run examples/language-model/shakespeare.yaml

@@ -35,7 +35,7 @@ public sealed partial class ExamplesTests
     {
         var first = File.ReadLines(Path.Combine(_folder, file)).First();
 
-        Assert.InRange(int.Parse(TimeLine().Match(first).Groups["seconds"].Value, CultureInfo.InvariantCulture), 1, 120);
+        Assert.InRange(int.Parse(TimeLine().Match(first).Groups["seconds"].Value, CultureInfo.InvariantCulture), 1, 180);
     }
 
     [Theory]

@@ -24,11 +24,11 @@ public sealed class ExperimentHashesTests
         Assert.True(found.Count == known.Count, "Files are not in the list: run this test with UPDATE_SNAPSHOTS=1.");
     }
 
-    // Without the one whose data must be downloaded.
+    // Without those whose data must be downloaded.
     private static IEnumerable<string> Files() => new[] { "examples", "tests/golden" }
         .SelectMany(folder => Directory.GetFiles(SourceTree.Path(folder), "*.yaml", SearchOption.AllDirectories))
         .Select(path => Path.GetRelativePath(SourceTree.Root, path).Replace('\\', '/'))
-        .Where(file => file != "examples/fashion-mnist.yaml")
+        .Where(file => file is not ("examples/fashion-mnist.yaml" or "examples/language-model/shakespeare.yaml"))
         .Order(StringComparer.Ordinal);
 
     private static string Resolved(string file)
