@@ -52,6 +52,24 @@ internal static class AlgorithmSetup
         return npz.ReadAsSingle("z").Data;
     }
 
+    /// <exception cref="InputException">The algorithm needs the same samples at all clients, and they have others.</exception>
+    public static void CheckSharedData(Experiment experiment, FederatedData data)
+    {
+        var partition = data.Partition;
+        if (!EntryOf(experiment).NeedsSharedData || partition.Clients == 0)
+            return;
+        var first = partition.Samples(0);
+        if (Enumerable.Range(1, partition.Clients - 1).Any(client => !partition.Samples(client).Span.SequenceEqual(first.Span)))
+        {
+            var needs = $"{experiment.Algorithm.Name} needs every client to hold all samples";
+            var key = experiment.Bilevel is not null ? "bilevel"
+                : experiment.Evaluation.ClientTestFraction > 0 ? "evaluation.client_test_fraction" : null;
+            throw new InputException(key is null
+                ? $"data.partition: {needs}; use {{ kind: pool, samples: {data.Train.Count} }}."
+                : $"{key}: it sets other samples aside at each client, and {needs}; remove it.");
+        }
+    }
+
     private static object? ValueOf((string Name, object? Value) option, int dim) => option switch
     {
         (_, WordOrFile { Path: { } path }) => Mask(path, dim),

@@ -41,7 +41,7 @@ public static class ExperimentSetup
         var data = Prepared(experiment, read);
         CheckMetrics(experiment, data);
         CheckAttack(experiment, data.Partition.Clients);
-        CheckSharedData(experiment, data);
+        AlgorithmSetup.CheckSharedData(experiment, data);
         var architecture =
             BilevelSetup.Extended(experiment, ModelOf(experiment, InputShape.Of(data.Train), target), data.Partition.Clients);
         SamplePreparation.Check(data, architecture);
@@ -259,23 +259,6 @@ public static class ExperimentSetup
     {
         if (experiment.Attack is { } attack && AttackSection.FaultOf(attack.Clients, attack.Count, simulated) is var (key, problem))
             experiment.LaterRules.Refuse($"{key}: {problem}.");
-    }
-
-    private static void CheckSharedData(Experiment experiment, FederatedData data)
-    {
-        var partition = data.Partition;
-        if (!AlgorithmSetup.EntryOf(experiment).NeedsSharedData || partition.Clients == 0)
-            return;
-        var first = partition.Samples(0);
-        if (Enumerable.Range(1, partition.Clients - 1).Any(client => !partition.Samples(client).Span.SequenceEqual(first.Span)))
-        {
-            var needs = $"{experiment.Algorithm.Name} needs every client to hold all samples";
-            var key = experiment.Bilevel is not null ? "bilevel"
-                : experiment.Evaluation.ClientTestFraction > 0 ? "evaluation.client_test_fraction" : null;
-            throw new InputException(key is null
-                ? $"data.partition: {needs}; use {{ kind: pool, samples: {data.Train.Count} }}."
-                : $"{key}: it sets other samples aside at each client, and {needs}; remove it.");
-        }
     }
 
     private static Survey SurveyOf(Dataset train) => new(() =>

@@ -40,7 +40,7 @@ internal static class TorchScriptModel
         };
     }
 
-    private static TorchModel Model(jit.ScriptModule<Tensor, Tensor> module, InputShape input)
+    private static TorchModel Model(jit.ScriptModule<Tensor, object> module, InputShape input)
     {
         module.eval();
         return new([.. module.parameters()], x => TorchScriptFile.Call(module, Shaped(x, input)).Outputs)

@@ -45,7 +45,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         }
     }
 
-    private void CheckOutputs(jit.ScriptModule<Tensor, Tensor> module, int outputs)
+    private void CheckOutputs(jit.ScriptModule<Tensor, object> module, int outputs)
     {
         var y = Compute(module);
         if (!y.shape.SequenceEqual([samples.shape[0], outputs]))
@@ -60,7 +60,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
             throw Refused($"'{unused}' takes no part in the outputs", "remove that layer");
     }
 
-    private void CheckTraining(jit.ScriptModule<Tensor, Tensor> module, bool frozenBuffers)
+    private void CheckTraining(jit.ScriptModule<Tensor, object> module, bool frozenBuffers)
     {
         var buffers = module.named_buffers().Select(pair => (pair.name, pair.buffer, Before: pair.buffer.clone())).ToArray();
         if (!AreSame(Compute(module), Compute(module)))
@@ -79,7 +79,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         }
     }
 
-    private Tensor Compute(jit.ScriptModule<Tensor, Tensor> module)
+    private Tensor Compute(jit.ScriptModule<Tensor, object> module)
     {
         try
         {

@@ -33,11 +33,11 @@ internal sealed class TorchScriptFile
     public string Path { get; }
 
     /// <summary>A new copy of the module.</summary>
-    public jit.ScriptModule<Tensor, Tensor> Load(Device device) => jit.load<Tensor, Tensor>(_content, device);
+    public jit.ScriptModule<Tensor, object> Load(Device device) => jit.load<Tensor, object>(_content, device);
 
     /// <summary>What a module returns: its outputs, or <c>(outputs, representation)</c>.</summary>
     /// <exception cref="InvalidCastException">It returns something else.</exception>
-    public static (Tensor Outputs, Tensor? Representation) Call(jit.ScriptModule module, Tensor inputs) => module.forward(inputs) switch
+    public static (Tensor Outputs, Tensor? Representation) Call(jit.ScriptModule<Tensor, object> module, Tensor x) => module.call(x) switch
     {
         Tensor outputs => (outputs, null),
         (Tensor outputs, Tensor representation) => (outputs, representation),

@@ -28,11 +28,16 @@ public sealed class LayerRunTests
     [Theory]
     [InlineData("moon", "model={ kind: linear }", "model.kind: moon needs a representation of each sample, which linear does not show")]
     [InlineData("fedntd", "model={ kind: subspace, components: 2 }", "model.kind: fedntd needs an output for each class of a sample")]
-    [InlineData("fedntd", "model.loss=half_squared_error", "model.loss: fedntd needs an output for each class; use cross_entropy.")]
     [InlineData("moon", "bilevel={ upper: { kind: ridge } }", "bilevel: moon adds a term to the loss")]
     [InlineData("fedntd", "local.adversarial={ radius: 0.1 }", "local.adversarial: fedntd compares")]
     public void WhereTheLayerIsNotShown_ItIsRefused(string algorithm, string set, string fault) =>
-        Assert.StartsWith(fault, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of(algorithm, set, "data.partition={ kind: iid }"))).Message);
+        Assert.StartsWith(fault, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of(algorithm, set))).Message);
+
+    [Fact]
+    public void FedNtd_NeedsClasses() => Assert.Equal(
+        "model.loss: fedntd needs an output for each class; use cross_entropy.",
+        Assert.Throws<InputException>(() => Model(
+            "{ name: fedntd }", "model.loss=half_squared_error", $"data={{ source: federated-npz, path: {Claims.LeastSquares.Path} }}")).Message);
 
     private static float[] Model(string algorithm, params string[] sets)
     {
