@@ -21,15 +21,14 @@ internal static class AlgorithmBenchmark
     {
         var files = Directory.GetFiles(Checkout.Source(Name), "*.yaml").Order(StringComparer.Ordinal);
         var costs = files.Select(file => new AlgorithmCost(file)).ToArray();
-        var units = costs.DistinctBy(cost => cost.Setup.Experiment.Model)
-            .ToDictionary(cost => cost.Setup.Experiment.Model, cost => new UnitCosts(cost.Setup));
+        var units = costs.DistinctBy(ModelOf).ToDictionary(ModelOf, cost => new UnitCosts(cost.Setup));
         var measured = costs.Select(_ => new List<(double Explained, double Taken)>()).ToArray();
         for (var run = 1; run <= runs; run++)
         {
             for (var i = 0; i < costs.Length; i++)
             {
                 cancellation.ThrowIfCancellationRequested();
-                measured[i].Add((costs[i].Explain(units[costs[i].Setup.Experiment.Model]), costs[i].Measure()));
+                measured[i].Add((costs[i].Explain(units[ModelOf(costs[i])]), costs[i].Measure()));
                 var ratio = Cells.Ratio(measured[i][^1].Taken / measured[i][^1].Explained);
                 Console.Error.WriteLine($"run {run} of {runs}, {costs[i].Title}: {ratio} of what is explained");
             }
@@ -47,6 +46,8 @@ internal static class AlgorithmBenchmark
             {Cells.Table(_heading, costs.Zip(measured, Row))}
             """);
     }
+
+    private static object ModelOf(AlgorithmCost cost) => (cost.Setup.Experiment.Model, cost.Setup.Architecture.Layout.Dim);
 
     private static IReadOnlyList<string> Row(AlgorithmCost cost, List<(double Explained, double Taken)> runs)
     {

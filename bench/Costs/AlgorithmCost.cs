@@ -17,7 +17,13 @@ internal sealed class AlgorithmCost
     {
         _setup = ExperimentSetup.Load(ExperimentFile.Load(file));
         Name = _setup.Experiment.Algorithm.Name;
-        Title = _setup.Experiment.Local.Adversarial is null ? Name : $"{Name}, adversarial";
+        Title = _setup.Experiment switch
+        {
+            { Local.Adversarial: not null } => $"{Name}, adversarial",
+            { Participation.Kind: "walk" } => $"{Name}, walk",
+            { Bilevel: { } levels } => $"{Name}, {levels.Upper.Kind}, {levels.Direction.Kind}",
+            _ => Name,
+        };
         var (runtime, x0) = (_setup.Runtime, new Vector(new CountingStorage(_setup.Problem.X0.Storage, Count)));
         var counted = _setup with
         {
@@ -59,7 +65,7 @@ internal sealed class AlgorithmCost
     public double Explain(UnitCosts units)
     {
         var (write, read) = _encoding is { } encoding ? units.Encoding(encoding) : default;
-        return units.Explain(Count) + DoubleWork.Seconds(this) + (Rounds * _setup.Clients * ((_encodings * write) + (_decodings * read)));
+        return units.Explain(Count, _setup.Local.Perturbation) + DoubleWork.Seconds(this) + (Rounds * _setup.Clients * ((_encodings * write) + (_decodings * read)));
     }
 
     private CountingNetwork Counting(INetwork network) => new(network.Capacity, _setup.Architecture.Layout.Dim, Count);

@@ -15,6 +15,7 @@ internal static class DoubleWork
             "fedzo" => OfFedZo(options.Integer("directions"), dim) * losses / (options.Integer("directions") + 1),
             "fzoos" => OfFZooS(cost, losses / (options.Integer("extra") + 1), dim),
             "fedpca" => OfFedPca(cost, dim),
+            _ when cost.Setup.Experiment.Bilevel is { Upper.Kind: "ridge" } levels => OfRidge(cost, levels.Direction.Kind),
             _ => 0,
         };
     }
@@ -29,21 +30,30 @@ internal static class DoubleWork
             WideSums.Add(sum, 0.5, Array.ConvertAll(direction, value => (float)value));
     });
 
-    // Distances to all points in every step and anew in every round, two systems, and M features of each point.
+    // Drawn points, distances to all points in every step and anew in every round, two systems, and M features of each point.
     private static double OfFZooS(AlgorithmCost cost, long steps, int dim)
     {
         var options = cost.Setup.Experiment.Algorithm.Options;
         var (points, features, extra) = (options.Integer("history"), options.Integer("features"), options.Integer("extra"));
         var rounds = (double)cost.Rounds * cost.Setup.Clients;
-        var vectors = Draw(2, dim, 0).Select(row => Array.ConvertAll(row, value => (float)value)).ToArray();
+        var y = Array.ConvertAll(Draw(1, dim, 0)[0], value => (float)value);
+        // In turn from as many as a client works with, which no core's own cache holds.
+        var (ring, next) = (Enumerable.Range(0, points + features).Select(_ => y.ToArray()).ToArray(), 0);
+        var random = new RandomKey(0).Stream(Purpose.Queries);
+        var offset = UnitCosts.Seconds(_ =>
+        {
+            for (var j = 0; j < dim; j++)
+                random.NextDouble();
+        });
         var (sum, rows) = (new double[dim], Draw(2, features, 0));
         var identity = Enumerable.Range(0, points).Select(i => Enumerable.Range(0, points).Select(j => i == j ? 1.0 : 0).ToArray()).ToArray();
-        var distance = Many(() => Reductions.SquaredDistance(vectors[0], vectors[1]));
-        var dot = Many(() => Reductions.Dot(vectors[0], vectors[1]));
-        var add = Many(() => WideSums.Add(sum, 1e-9, vectors[0]));
+        var distance = Many(() => Reductions.SquaredDistance(ring[next++ % ring.Length], y));
+        var dot = Many(() => Reductions.Dot(ring[next++ % ring.Length], y));
+        var add = Many(() => WideSums.Add(sum, 1e-9, ring[next++ % ring.Length]));
         var square = points * (points + 1) / 2.0;
         return (distance * ((rounds * square) + (steps * (extra + 2.0) * points)))
             + (dot * ((rounds * points * features) + (steps * features)))
+            + (offset * steps * extra)
             + (add * steps * (points + features + 1.0))
             + (Many(() => Qr.Dot(rows[0], rows[1])) * rounds * square)
             + (Many(() => new Cholesky(identity).Solve(identity[0])) * (rounds + steps));
@@ -61,6 +71,13 @@ internal static class DoubleWork
             for (var pair = 0; pair < 2 * k * k; pair++)
                 _ = Qr.Dot(u[pair % k], g[pair / k % k]);
         });
+    }
+
+    // All gradients of a direction but that of the upper samples add up the squares of y.
+    private static double OfRidge(AlgorithmCost cost, string direction)
+    {
+        var y = Draw(1, LevelBlocks.Of(cost.Setup.Architecture.Layout).Q, 0)[0];
+        return cost.Count.Gradients.Values.Sum() * (direction == "penalty" ? 2 / 3.0 : 3 / 4.0) * Many(() => Qr.Dot(y, y));
     }
 
     private static double Many(Action work)

@@ -55,18 +55,19 @@ internal sealed class UnitCosts
         _ring = [.. Enumerable.Range(0, Ring).Select(_ => (FlatStorage)setup.Problem.X0.Clone().Storage)];
         var samples = setup.Data.Train.Count;
         _order = new RandomKey(setup.Seed).Stream(Purpose.EvaluationSample).NextPermutation(samples)[..Math.Min(MaxSamples, samples)];
-        _objective = new ClientObjective(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train)
+        // A direction of two levels is counted as the gradients that it is made of.
+        _objective = new ClientObjective(setup.Architecture with { Levels = null }, setup.Architecture.CreateNetwork(), setup.Data.Train)
             .Of(Enumerable.Range(0, setup.Data.Train.Count).ToArray());
         (_x, _g) = (setup.Problem.X0.Clone(), setup.Problem.X0.Clone());
     }
 
-    /// <summary>Seconds that the counted work takes.</summary>
-    public double Explain(WorkCount count) =>
+    /// <summary>Seconds that the counted work takes, where inputs are moved in a given way or not at all.</summary>
+    public double Explain(WorkCount count, Perturbation? how) =>
         count.Kernels.Sum(kernel => kernel.Value * Kernel(kernel.Key))
         + count.Gradients.Sum(gradient => gradient.Value * Gradient(gradient.Key))
         + count.Descents.Sum(descent => descent.Value * Descent(descent.Key))
         + count.Losses.Sum(loss => loss.Value * Seconds(i => _objective.Loss(_x, BatchOf(loss.Key, i))))
-        + count.Moves.Sum(move => move.Value * Move(move.Key));
+        + count.Moves.Sum(move => move.Value * Move(move.Key, how!));
 
     /// <summary>Seconds that one vector takes to be written by an encoding, and to be read.</summary>
     public (double Write, double Read) Encoding(IEncoding encoding)
@@ -96,12 +97,11 @@ internal sealed class UnitCosts
 
     private double Gradient(int rows) => Seconds(i => _objective.Gradient(_x, BatchOf(rows, i), _g));
 
-    // A gradient of inputs that are moved in one step, less one of inputs as they are.
-    private double Move(int rows)
+    // A gradient of inputs that are moved, less one of inputs as they are, per step that moves them.
+    private double Move(int rows, Perturbation how)
     {
-        var how = new Perturbation("", new(("norm", "linf"), ("radius", 0.1), ("steps", 1)), normalisation: null);
         var random = new RandomKey(0).Stream(Purpose.Perturbation);
-        return Math.Max(0, Seconds(i => ((IObjective)_objective).Gradient(_x, BatchOf(rows, i), how, random, _g)) - Gradient(rows));
+        return Math.Max(0, Seconds(i => ((IObjective)_objective).Gradient(_x, BatchOf(rows, i), how, random, _g)) - Gradient(rows)) / how.Steps;
     }
 
     private double Descent(int rows) => Seconds(i => _objective.Descend(_x, BatchOf(rows, i), new Step(1e-6f)));

@@ -1,6 +1,6 @@
 name: fedavg-adversarial
 seed: 1
-rounds: 8
+rounds: 4
 device: cpu
 parallelism: 1
 data: { source: fashion-mnist, clients: 100, partition: { kind: file, path: ../w1/partition.npz } }

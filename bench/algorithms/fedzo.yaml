@@ -1,6 +1,6 @@
 name: fedzo
 seed: 1
-rounds: 8
+rounds: 3
 device: cpu
 parallelism: 1
 data: { source: fashion-mnist, clients: 100, partition: { kind: file, path: ../w1/partition.npz } }
