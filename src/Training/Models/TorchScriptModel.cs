@@ -41,7 +41,7 @@ internal static class TorchScriptModel
         };
     }
 
-    private static TorchModel Model(jit.ScriptModule<Tensor, Tensor> module, InputShape input)
+    private static TorchModel Model(jit.ScriptModule<Tensor, object> module, InputShape input)
     {
         module.eval();
         // Networks give the gradient of the whole model, from which that of adapters follows.
