@@ -79,7 +79,7 @@ internal sealed class StudyDisplay(Terminal terminal, Study study) : IDisposable
         }
     }
 
-    private string Left() => study.Progress is > 0 and < 1 and var done
-        ? $", about {TerminalNumbers.Duration(_clock.Elapsed * ((1 - done) / done))} left"
+    private string Left() => study is { Worked: > 0 and var worked, Progress: < 1 and var done }
+        ? $", about {TerminalNumbers.Duration(_clock.Elapsed * ((1 - done) / worked))} left"
         : "";
 }

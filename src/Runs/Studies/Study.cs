@@ -31,7 +31,7 @@ internal sealed class Study
     private readonly RunOne? _elsewhere;
     private StudyRunner _runner;
     private int _done;
-    private long _roundsBefore;
+    private (long Done, long Run) _before;
 
     /// <summary>Plans a study, or the rest of one that was interrupted or gets more seeds or arms. Writes nothing.</summary>
     /// <param name="folder">Full path of its folder.</param>
@@ -79,7 +79,10 @@ internal sealed class Study
     public int Runs => _trials.Length + (_arms.Count * _file.Seeds.Count);
 
     /// <summary>Share of all rounds that are over, 0 to 1.</summary>
-    public double Progress => Math.Min(1, (double)(_roundsBefore + _runner.RoundsDone) / Rounds);
+    public double Progress => Math.Min(1, (double)(_before.Done + _runner.RoundsDone) / Rounds);
+
+    /// <summary>Share of all rounds that were run now, 0 to 1: the others took no time.</summary>
+    public double Worked => (double)(_before.Run + _runner.RoundsRun) / Rounds;
 
     private long Rounds { get; }
 
@@ -150,7 +153,7 @@ internal sealed class Study
             return [.. _arms.Select(arm => (arm.Candidates[0], (Found?)null))];
         _runner = new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere);
         var folders = await _runner.RunAsync(run => ended(new(run, ++_done, IsTrial: true)), cancellation);
-        _roundsBefore = _runner.Rounds;
+        _before = (_runner.Rounds, _runner.RoundsRun);
         var runs = new Queue<StudyRun>(folders.Select(StudyRun.Read));
         return
         [

@@ -29,6 +29,7 @@ internal sealed class StudyRunner
     private int _begun;
     private int _busy;
     private long _roundsDone;
+    private long _roundsRun;
 
     /// <summary>Plans runs.</summary>
     /// <param name="folder">Full path of the folder that gets them.</param>
@@ -51,6 +52,9 @@ internal sealed class StudyRunner
 
     /// <summary>Rounds that are over, of all runs together. A run that ended early counts as whole.</summary>
     public long RoundsDone => Interlocked.Read(ref _roundsDone);
+
+    /// <summary>Those of them that were run now, and not found in the folder.</summary>
+    public long RoundsRun => Interlocked.Read(ref _roundsRun);
 
     /// <summary>Runs all that is missing.</summary>
     /// <param name="ended">Called after each run, by one thread at a time.</param>
@@ -158,6 +162,7 @@ internal sealed class StudyRunner
         public void RoundFinished(RoundRecord record)
         {
             Rounds++;
+            Interlocked.Increment(ref runner._roundsRun);
             Interlocked.Increment(ref runner._roundsDone);
         }
 
