@@ -86,7 +86,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             runs.WriteSvg(Path.Combine(folder, "comparison.svg"));
             if (parsed.GetValue(_json))
             {
-                JsonLines.Write(terminal, runs.Runs.Zip(runs.Rows, (run, row) => Json(run, row, runs.Target)));
+                JsonLines.Write(terminal, runs.Runs.Zip(runs.Rows, (run, row) => Json(run, row, runs)));
                 return;
             }
         }
@@ -139,7 +139,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
     private static string TextOf((ArmComparison Arms, IReadOnlyList<string> Notes)? compared) =>
         compared is var (arms, notes) ? $"{new StudyTable(arms)}{string.Concat(notes.Select(note => $"{note}\n"))}" : "";
 
-    private static object Json(ComparedRun run, ComparisonRow row, double? target) => new
+    private static object Json(ComparedRun run, ComparisonRow row, RunComparison runs) => new
     {
         run.Experiment.Name,
         Algorithm = run.Experiment.Algorithm.Name,
@@ -152,10 +152,11 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         BytesUp = run.Records.Sum(record => record.BytesUp),
         BytesDown = run.Records.Sum(record => record.BytesDown),
         row.Bytes,
-        TargetAccuracy = target,
+        TargetAccuracy = runs.Target,
         row.RoundsToTarget,
         row.LastRoundBelow,
         row.BytesToTarget,
         row.SecondsToTarget,
+        runs.TargetLoss,
     };
 }

@@ -21,7 +21,7 @@ public sealed class TimeSetup
         _worksLast = experiment.Algorithm.Options["order"] is "combine_then_adapt";
         _sites = experiment.Network?.Sites is { } sites ? Site.Of(sites, task.Clients.Clients) : null;
         AllReduce = experiment.Network?.AllReduce is { } word
-            ? AllReduce.Of(word, task.Clients.Clients, _sites, isCompressed: experiment.Compression.Up.Kind != "none", experiment.Network.Root)
+            ? AllReduce.Of(word, task.Clients.Clients, _sites, experiment.Compression.Up.Kind != "none", experiment.Network.Root)
             : null;
         IsInRounds = _kind.Name == "rounds";
         IsReal = IsRealOf(experiment);
