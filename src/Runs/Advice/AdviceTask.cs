@@ -19,8 +19,11 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
                 yield return "Compressed updates cannot be added on the way: of the patterns, only the ring was tried.";
             if (Links.Count > 0 && File.Network?.Sites is not null)
                 yield return "The sites of the file count for hierarchical alone; the other patterns go over --links.";
-            if (File.Local.LearningRateDecay != 1 || (File.Local.Schedule ?? File.Algorithm.Options["schedule"]) is not null)
-                yield return "Schedules of learning rates count rounds, whatever their number of steps.";
+            if (File.Local.LearningRateDecay != 1 || File.Algorithm.Options["schedule"] is not null
+                || (File.Local.Schedule is { } schedule && schedule["clock"] is not "step"))
+            {
+                yield return "A learning rate of the file changes by rounds, whatever their number of steps.";
+            }
         }
     }
 
