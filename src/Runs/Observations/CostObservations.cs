@@ -14,12 +14,14 @@ internal static class CostObservations
     {
         int[] last = [.. run.Records.Select(r => (int?)r.ExtraOf("critical_client")).OfType<int>()];
         var idle = IdleShare(run.Records);
-        if (last.Length == 0 || idle < Most || run.Mixing is not null || run.Experiment.Schedule is { Kind: not "rounds" })
+        if (last.Length == 0 || idle < Most || run.Experiment.Network?.AllReduce is not null || run.Mixing is not null
+            || run.Experiment.Schedule is { Kind: not "rounds" })
             return null;
         var (slowest, count) = last.CountBy(client => client).MaxBy(pair => pair.Value);
         return $"Clients in use are idle for {Percent(idle)} of the simulated time, since rounds wait for the slowest, most often for "
             + $"client {slowest} ({count} of {run.Records.Count} rounds)."
             + (run.Algorithm.NeedsFullParticipation || run.Experiment.Schedule?.Options["wait_for"] is not null
+                || AlgorithmSetup.NeedsEverybody(run.Experiment) is not null
                 ? ""
                 : " Set schedule.wait_for to end a round before the last have answered.");
     });
@@ -73,7 +75,8 @@ internal static class CostObservations
 
     private static bool CanCompressDown(ObservedRun run) =>
         run.Algorithm.Compression == CompressionUse.Optional && run.Experiment.Schedule is null or { Kind: "rounds" }
-        && run.Experiment.Participation.Kind != "difficulty";
+        && run.Experiment.Participation.Kind != "difficulty"
+        && run.Experiment.Network?.AllReduce is null && run.Algorithm.CycleOf?.Invoke(run.Experiment.Algorithm.Options) is null;
 
     private static bool IsCompressed(CompressorSection section) => section.Kind != "none";
 
