@@ -176,6 +176,11 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
             Layers = [Layer.Outputs],
         };
 
+    /// <summary>A model that torch computes: a body and a last linear layer. Callers name no type of TorchSharp, which loads it.</summary>
+    [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
+    internal Architecture WithHead(ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass body, bool bias) =>
+        ByTorch(layout, initial, device => TorchModel.Of(layout, body, device).WithHead(bias));
+
     /// <summary>Refuses <c>bias: false</c> for a model whose layers are as they are.</summary>
     /// <exception cref="InputException">That is what the experiment says.</exception>
     internal void RequireBias(string kind)

@@ -24,7 +24,7 @@ internal static class CnnModel
             [image.Channels * Convolution.Area, layers.Second.Channels * Convolution.Area, .. layers.Dense.Select(layer => layer.Inputs)];
         var fanIn = inputs.SelectMany(count => Enumerable.Repeat(count, 2)).ToArray();
         var model = task.Target.UsesAutograd
-            ? task.ByTorch(layout, Initialiser.Uniform(fanIn), device => TorchModel.Of(layout, Hidden(image), device).WithHead(bias: true))
+            ? task.WithHead(layout, Initialiser.Uniform(fanIn), Hidden(image), bias: true)
             : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new CnnNetwork(layers, task.Loss));
         return model with { HasInputGradients = true, Layers = [Layer.Representation, Layer.Outputs] };
     }

@@ -26,9 +26,7 @@ internal static class DenseModel
             .Select((size, l) => Dense.Append(layout, name(l), size.First, size.Second, task.Bias)).ToArray();
         var fanIn = layers.SelectMany(layer => Enumerable.Repeat(layer.Inputs, task.Bias ? 2 : 1)).ToArray();
         var model = task.Target.UsesAutograd
-            ? task.ByTorch(
-                layout, Initialiser.Uniform(fanIn),
-                device => TorchModel.Of(layout, Hidden(hidden.Count, task.Bias), device).WithHead(task.Bias))
+            ? task.WithHead(layout, Initialiser.Uniform(fanIn), Hidden(hidden.Count, task.Bias), task.Bias)
             : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new DenseNetwork(layers, task.Loss));
         return model with { HasInputGradients = true, Layers = hidden.Count > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs] };
     }

@@ -88,7 +88,7 @@ internal sealed class DenseEvaluation(IReadOnlyList<Dense> layers, LossKind loss
 {
     // Numbers of 8 bytes: weights widened at a time, and what a layer's activations are kept to unless too few rows are left.
     private const int WeightsAtATime = 1 << 18, ActivationsAtATime = 1 << 20;
-    private const int FewestRows = 64, MaxRows = 1024;
+    private const int FewestRows = 64, MaxRows = 512;
 
     private readonly int _band =
         Math.Clamp(ActivationsAtATime / layers.Max(layer => Math.Max(layer.Inputs, layer.Outputs)), FewestRows, MaxRows);
