@@ -18,7 +18,7 @@ internal static class IdxFile
         using (content)
         {
             var shape = ReadShape(path, content, dimensions, mostBytes);
-            var data = GC.AllocateUninitializedArray<byte>((int)shape.Aggregate(1L, (product, length) => product * length));
+            var data = SampleMemory.Allocate((int)shape.Aggregate(1L, (product, length) => product * length));
             content.ReadExactly(data);
             if (content.ReadByte() >= 0)
             {

@@ -26,6 +26,8 @@ internal sealed class ByteFeatures : IFeatures
 
     public void Gather(ReadOnlySpan<int> rows, Span<float> into)
     {
+        foreach (var row in rows[..Math.Min(rows.Length, PrefetchDistance)])
+            Prefetch(row);
         for (var i = 0; i < rows.Length; i++)
         {
             if (i + PrefetchDistance < rows.Length)
@@ -56,7 +58,7 @@ internal sealed class ByteFeatures : IFeatures
 
     public IFeatures Subset(ReadOnlySpan<int> rows)
     {
-        var values = new byte[(long)rows.Length * _width];
+        var values = SampleMemory.Allocate(checked(rows.Length * _width));
         for (var i = 0; i < rows.Length; i++)
             _values.AsSpan(rows[i] * _width, _width).CopyTo(values.AsSpan(i * _width));
         return new ByteFeatures(values, _width, _divisor, _channels);

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Starling.Training.Products;
 
-/// <summary>Transposes matrices, four rows by four columns at a time.</summary>
+/// <summary>Transposes matrices, four or eight rows by four columns at a time.</summary>
 internal static unsafe class Transposition
 {
     // Rows that fill a cache line of the result, which is so written at once.
@@ -26,7 +26,10 @@ internal static unsafe class Transposition
         {
             for (var c = 0; c < wholeColumns; c += 4)
             {
-                for (var r = strip; r < Math.Min(wholeRows, strip + Strip); r += 4)
+                var (r, end) = (strip, Math.Min(wholeRows, strip + Strip));
+                for (; Fma.IsSupported && r + 8 <= end; r += 8)
+                    AddTwoSquares((float*)(from + (r * line) + c), line, (float*)(to + (c * toLine) + r), toLine, a, b);
+                for (; r < end; r += 4)
                     AddSquare((float*)(from + (r * line) + c), line, (float*)(to + (c * toLine) + r), toLine, a, b);
             }
         }
@@ -61,6 +64,26 @@ internal static unsafe class Transposition
         Add(alpha, c, beta, to + (2 * toLine));
         Add(alpha, d, beta, to + (3 * toLine));
     }
+
+    // One square in each half of the vectors.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void AddTwoSquares(float* from, nint line, float* to, nint toLine, float alpha, float beta)
+    {
+        var lower = from + (4 * line);
+        var a = Vector256.Create(Vector128.Load(from), Vector128.Load(lower));
+        var b = Vector256.Create(Vector128.Load(from + line), Vector128.Load(lower + line));
+        var c = Vector256.Create(Vector128.Load(from + (2 * line)), Vector128.Load(lower + (2 * line)));
+        var d = Vector256.Create(Vector128.Load(from + (3 * line)), Vector128.Load(lower + (3 * line)));
+        var (ac, bd, ac2, bd2) = (Avx.UnpackLow(a, c), Avx.UnpackLow(b, d), Avx.UnpackHigh(a, c), Avx.UnpackHigh(b, d));
+        Add(alpha, Avx.UnpackLow(ac, bd), beta, to);
+        Add(alpha, Avx.UnpackHigh(ac, bd), beta, to + toLine);
+        Add(alpha, Avx.UnpackLow(ac2, bd2), beta, to + (2 * toLine));
+        Add(alpha, Avx.UnpackHigh(ac2, bd2), beta, to + (3 * toLine));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Add(float alpha, Vector256<float> x, float beta, float* to) =>
+        (beta == 0 ? x * alpha : Fma.MultiplyAdd(x, Vector256.Create(alpha), Vector256.Load(to) * beta)).Store(to);
 
     /// <summary>to ← α·x for β = 0, else to ← fma(α, x, β·to).</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -79,7 +79,8 @@ internal sealed class CifarSource
     private Dataset Take(int first, int count)
     {
         var end = first + count;
-        var pixels = _pixels[(first * CifarFile.Pixels)..(end * CifarFile.Pixels)];
+        var pixels = SampleMemory.Allocate((end - first) * CifarFile.Pixels);
+        _pixels.AsSpan(first * CifarFile.Pixels, pixels.Length).CopyTo(pixels);
         return Dataset.OfBytes(pixels, CifarFile.Pixels, 255, _labels[first..end], _entry.Classes, _entry.Image);
     }
 }
