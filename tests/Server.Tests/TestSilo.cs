@@ -10,8 +10,9 @@ internal sealed class TestSilo : IAsyncDisposable
 {
     private readonly IHost _host;
     private readonly int _port;
+    private readonly Pace _pace;
 
-    private TestSilo(IHost host, int port) => (_host, _port) = (host, port);
+    private TestSilo(IHost host, int port) => (_host, _port, _pace) = (host, port, new(host.Services.GetRequiredService<Instruments>()));
 
     public SiloResources Resources => Of<SiloResources>();
 
@@ -54,6 +55,16 @@ internal sealed class TestSilo : IAsyncDisposable
         return new(host, port);
     }
 
+    /// <summary>Waits until this silo and another know of each other, and what grains they have.</summary>
+    public async Task Meet(TestSilo other)
+    {
+        for (var tries = 0; tries < 1200 && !(KnowsTwo(this) && KnowsTwo(other)); tries++)
+            await Task.Delay(50);
+
+        static bool KnowsTwo(TestSilo silo) =>
+            silo.Resources.Cluster.Silos.Length == 2 && silo.Of<IClusterManifestProvider>().Current.Silos.Count == 2;
+    }
+
     public T Of<T>()
         where T : notnull => _host.Services.GetRequiredService<T>();
 
@@ -92,5 +103,6 @@ internal sealed class TestSilo : IAsyncDisposable
     {
         await _host.StopAsync();
         _host.Dispose();
+        _pace.Dispose();
     }
 }

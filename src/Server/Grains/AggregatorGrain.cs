@@ -9,6 +9,9 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     // Shorter waits are not reported.
     private static readonly TimeSpan _minReported = TimeSpan.FromSeconds(2);
 
+    // Who cancels an experiment says so. Lest that is lost, it is asked for too, but not in every short round.
+    private static readonly TimeSpan _askAfter = TimeSpan.FromMilliseconds(100);
+
     private readonly Attempts _attempts = new(silo.Time);
     private readonly Waiting _waiting = new();
     private readonly InterimViews _views = new(silo, log);
@@ -19,10 +22,22 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private bool _isCheckDue;
     private CommittedRun? _run;
     private OpenRound? _open;
-    private Task<Commit?>? _writing;
+    private CommitWriter? _commits;
+    private SharedRounds? _shared;
+    private Action? _interrupt;
+    private long _asked;
     private LoadedExperiment? _abandoned;
     private bool _isBusy;
     private bool _isRetrying;
+    private bool _isDeactivated;
+
+    // Rounds on this silo alone make no call that would tell them.
+    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        _isDeactivated = true;
+        LetGo();
+        return Task.WhenAny(LastCommits(), Task.Delay(_pause, silo.Time, cancellationToken));
+    }
 
     public Task GoOn()
     {
@@ -64,7 +79,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private IExperimentGrain Experiment => GrainFactory.GetGrain<IExperimentGrain>(Id);
 
-    private Dispatcher Dispatcher => _dispatcher ??= new(GrainFactory, Id, _attempts);
+    private Dispatcher Dispatcher => _dispatcher ??= new(GrainFactory, silo.Cluster, Id, _attempts);
 
     // One step at a time. The exception decides whether the experiment ends or is resumed at the next call of GoOn.
     private async Task Work()
@@ -74,7 +89,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         _isBusy = true;
         try
         {
-            while (await Step())
+            while (!_isDeactivated && await Step())
             {
             }
         }
@@ -99,7 +114,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private void LetGo()
     {
-        (_run, _open, _dispatcher) = (null, null, null);
+        (_run, _open, _dispatcher, _shared) = (null, null, null, null);
+        _interrupt?.Invoke();
         _finished.Clear();
         _waiting.Over();
     }
@@ -108,9 +124,14 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private async Task<bool> Step()
     {
         if (_open is { } open)
-            return open.IsComplete && await Close(_run!, open);
-        if (!await Experiment.MayGoOn())
-            return false;
+            return open.IsComplete && await Close(_run!, open.Results);
+        if (_run is null || silo.Time.GetElapsedTime(_asked) > _askAfter)
+        {
+            if (!await Experiment.MayGoOn())
+                return false;
+            _asked = silo.Time.GetTimestamp();
+        }
+
         var run = _run ??= await Load();
         if (!run.IsOver)
             return await (run.Scheduled is { } scheduled ? Advance(run, scheduled) : Open(run));
@@ -123,9 +144,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private async Task<CommittedRun> Load(LoadedExperiment? experiment = null)
     {
-        if (_writing is { } writing)
-            await Task.WhenAny(writing);
-        _writing = null;
+        await LastCommits();
+        _commits = null;
         experiment ??= await silo.LoadAsync(Id);
         return await Task.Run(() => CommittedRun.Load(experiment, silo.Store, silo.ReplyFiles, e => log.RowDamaged(e, Id)));
     }
@@ -136,14 +156,37 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         var at = new RoundAddress(Id, run.NextRound, _attempts.Next(run.NextRound));
         if (participants.Length == 0)
             return await Commit(run, []);
+        if (SharedRounds.CanDo(run.Experiment.Setup, silo.Cluster))
+            return await Share(run, at, participants);
         var message = silo.Parcels.Sendable(await Task.Run(() => run.Open(participants)));
         var orders = run.Orders(at, participants);
         if (_run != run)
             return true;
         _open = new(at, message, orders, silo.Time.GetTimestamp());
         _waiting.Begun();
-        await Begin(_open, orders);
+        await new BlockOrders(GrainFactory, silo.Cluster, _open).Send(orders);
         return true;
+    }
+
+    private async Task<bool> Share(CommittedRun run, RoundAddress at, Participant[] participants)
+    {
+        var shared = _shared ??= new(run.Experiment.Setup, silo, GrainFactory, log);
+        using var working = new CancellationTokenSource();
+        _interrupt = working.Cancel;
+        _waiting.Begun();
+        try
+        {
+            var results = await Task.Run(() => shared.Do(run.Open(participants)!, run.Orders(at, participants), working.Token));
+            return _run != run || await Close(run, results);
+        }
+        catch (OperationCanceledException) when (working.IsCancellationRequested)
+        {
+            return true;
+        }
+        finally
+        {
+            _interrupt = null;
+        }
     }
 
     // Scheduled rounds: goes on to the next aggregation, or until the result of a client is missing.
@@ -171,24 +214,13 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         return _finished.Count > 0;
     }
 
-    // Sends the broadcast once to each silo, with the orders of its blocks.
-    private async Task Begin(OpenRound open, IReadOnlyList<BlockOrder> orders)
-    {
-        var silos = await Dispatcher.Silos(GrainFactory);
-        await Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(Id, order.Block, silos))
-            .Select(blocks => GrainFactory.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks]))));
-    }
-
-    private async Task<bool> Close(CommittedRun run, OpenRound open)
+    private async Task<bool> Close(CommittedRun run, IReadOnlyCollection<BlockResult> results)
     {
         _open = null;
-        await Written(run);
-        if (_run != run)
-            return true;
-        var failures = open.Results.SelectMany(block => block.Failures).OrderBy(failure => failure.Client);
-        return failures.FirstOrDefault(failure => failure.Failure!.Kind != FailureKind.Dropped) is { Failure: { } fatal }
-            ? await Handle(fatal)
-            : await Settle(run, open, [.. failures]);
+        ClientResult[] failures = [.. results.SelectMany(block => block.Failures).OrderBy(failure => failure.Client)];
+        if (Array.Find(failures, failure => failure.Failure!.Kind != FailureKind.Dropped) is not { Failure: { } fatal })
+            return await Settle(run, results, failures);
+        return !await IsAhead(run, _commits?.Flush()) || await Handle(fatal);
     }
 
     // True to continue at once.
@@ -210,21 +242,22 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         }
 
         log.ExperimentGivenUp(Id, why.Reason);
+        await LastCommits();
         await Abandon();
         await Experiment.Stopped(why);
         return false;
     }
 
     // A gossip round without its dropped nodes restarts, since the mixing weights of the others change.
-    private async Task<bool> Settle(CommittedRun run, OpenRound open, ClientResult[] dropped)
+    private async Task<bool> Settle(CommittedRun run, IReadOnlyCollection<BlockResult> results, ClientResult[] dropped)
     {
-        var isRetried = open.Message is null && dropped.Length > 0;
+        var isRetried = run.Experiment.Setup.IsGossip && dropped.Length > 0;
         if (isRetried)
             run.LeaveOut(dropped);
-        var replies = isRetried ? run.Participants().Length : open.Results.Sum(block => block.Results.Length);
+        var replies = isRetried ? run.Participants().Length : results.Sum(block => block.Results.Length);
         var needed = run.Needed();
         if (replies >= needed)
-            return isRetried || await Commit(run, open.Results);
+            return isRetried || await Commit(run, results);
         var reasons = string.Join(" ", dropped.Take(Shown).Select(client => $"Client {client.Client}: {client.Failure!.Reason}"));
         if (_waiting.TooFew(run.NextRound, replies, needed, reasons))
             log.RoundHasTooFew(Id, run.NextRound, replies, needed, reasons);
@@ -236,32 +269,44 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private async Task<bool> Commit(CommittedRun run, IReadOnlyCollection<BlockResult> results)
     {
         _waiting.Over();
-        var finished = await Task.Run(() => run.Finish(results));
-        _writing = Task.Run(() => run.Write(finished));
-        if (!finished.MayTrail)
-            await Written(run);
+        var id = Id;
+        var commits = _commits ??= new(silo.Store, id, run.MayGather, silo.Time, commit => Committed(id, commit));
+        if (!await IsAhead(run, commits.Room()))
+            return true;
+        var (commit, state) = await Task.Run(() => run.Finish(results));
+        commits.Add(commit, state);
+        var areViewsDue = _views.AreDue(run);
+        if ((!run.MayTrail || run.IsOver || areViewsDue) && await IsAhead(run, commits.Flush()) && areViewsDue)
+            await _views.Make(run);
         return true;
     }
 
-    // Await the previous commit. If another process committed that round first, drop the local state and reload.
-    private async Task Written(CommittedRun run)
+    // Whether the run in memory is still the one to go on with. After a failed commit, or another process's, it is loaded anew.
+    private async Task<bool> IsAhead(CommittedRun run, Task<bool>? writing)
     {
-        if (_writing is not { } writing)
-            return;
-        _writing = null;
-        if (await writing is not { } commit)
+        if (writing is not null && (await Task.WhenAny(writing) is { IsCompletedSuccessfully: false } || !await writing))
         {
             _run = null;
-            return;
+            await writing;
         }
 
-        run.Commits.Add(commit);
-        silo.Instruments.Committed(Id, commit);
+        return _run == run;
+    }
+
+    // However they end: what follows starts from what is stored.
+    private async Task LastCommits()
+    {
+        if (_commits is { } commits)
+            await Task.WhenAny(commits.Flush());
+    }
+
+    private void Committed(string id, Commit commit)
+    {
+        silo.Instruments.Committed(id, commit);
         var round = commit.Record;
         foreach (var (client, reason) in commit.Dropped)
-            log.ClientDropped(Id, round.Round, client, reason);
-        log.RoundDone(Id, round.Round, round.Participants, commit.Dropped.Count, round.WallSeconds);
-        await _views.Make(run);
+            log.ClientDropped(id, round.Round, client, reason);
+        log.RoundDone(id, round.Round, round.Participants, commit.Dropped.Count, round.WallSeconds);
     }
 
     // Retry only the blocks whose activation or silo is lost.
@@ -272,13 +317,13 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         _isRetrying = true;
         try
         {
-            foreach (var order in open.Missing)
+            var blocks = new BlockOrders(GrainFactory, silo.Cluster, open);
+            await blocks.SendLost(() => _open == open);
+            if (_run is { Experiment.Setup.HasExternalClients: true } run && silo.Time.GetElapsedTime(open.Begun) >= _minReported
+                && await blocks.Awaited() is var awaited && _open == open)
             {
-                if (!await GrainFactory.Block(Id, order.Block).IsAt(open.At) && _open == open)
-                    await Begin(open, [order]);
+                _waiting.For(open.At.Round, awaited, run.Needed());
             }
-
-            await ReportAwaited(open);
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)
         {
@@ -289,16 +334,6 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         {
             _isRetrying = false;
         }
-    }
-
-    // Updates the message about the external clients that the round waits for.
-    private async Task ReportAwaited(OpenRound open)
-    {
-        if (_run is not { Experiment.Setup.HasExternalClients: true } run || silo.Time.GetElapsedTime(open.Begun) < _minReported)
-            return;
-        var awaited = await Task.WhenAll(open.Missing.Select(order => GrainFactory.Block(Id, order.Block).Awaited()));
-        if (_open == open)
-            _waiting.For(open.At.Round, [.. awaited.SelectMany(clients => clients)], run.Needed());
     }
 }
 

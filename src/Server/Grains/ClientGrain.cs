@@ -11,24 +11,11 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
         var experiment = await Silo.Experiments.Get(order.At.Experiment, trainers.Target);
         if (experiment.Setup.IsExternal(client))
             return await DoRemotely(order);
-        var partition = experiment.Setup.Data.Partition;
-        return await trainers.Run(experiment, partition.Count(client), objective =>
-        {
-            // It may have waited for a thread for long.
-            if (!ReferenceEquals(Order, order))
-                throw new OperationCanceledException("Another order has replaced this one.");
-            var samples = partition.Samples(client);
-            var reply = experiment.Setup.Federated.Local(
-                experiment.States.Of(order.Who), order.Message!.ToBroadcast(), client, experiment.Setup.ObjectiveOf(objective, client),
-                CancellationToken.None);
-            if (reply.Row is { } row)
-                experiment.States.Store(client, order.At.Round, row, order.Block == ClientOrder.Scheduled ? order.Who.StateRound : null);
-            return new ClientResult(
-                order.At, client, samples.Length, new(reply.Message), reply.Message.Length, reply.BytesDown, reply.Digest, null)
-            {
-                ErrorNorm = reply.Reports?.GetValueOrDefault("error_norm")?.Numbers[0],
-            };
-        });
+
+        // It may wait for a thread for long.
+        return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Order, order)
+            ? SimulatedClient.Work(experiment, order, objective, CancellationToken.None)
+            : throw new OperationCanceledException("Another order has replaced this one."));
     }
 
     private async Task<ClientResult> DoRemotely(ClientOrder order)

@@ -4,22 +4,13 @@ namespace Starling.Server.Grains;
 /// Brings the dispatches of scheduled rounds to clients, each message once to a silo, and again to clients that know nothing of it.
 /// </summary>
 /// <param name="experiment">Its id.</param>
-internal sealed class Dispatcher(IGrainFactory grains, string experiment, Attempts attempts)
+internal sealed class Dispatcher(IGrainFactory grains, Cluster cluster, string experiment, Attempts attempts)
 {
     // By client: what it was sent last.
     private readonly Dictionary<int, RoundAddress> _sent = [];
 
     // Clients whose results are being fetched from another silo.
     private readonly HashSet<int> _coming = [];
-
-    /// <summary>The silos that work can be given to; at least one.</summary>
-    /// <exception cref="OrleansException">The last silo is being stopped.</exception>
-    public static async Task<string[]> Silos(IGrainFactory grains)
-    {
-        var hosts = await grains.GetGrain<IManagementGrain>(0).GetHosts(onlyActive: true);
-        string[] silos = [.. hosts.Keys.Select(host => host.ToParsableString())];
-        return silos.Length > 0 ? silos : throw new OrleansException("No silo of the cluster is active.");
-    }
 
     /// <summary>Fetches a result where it lies on another silo.</summary>
     /// <returns>Whether it is of what its client was sent last.</returns>
@@ -50,7 +41,7 @@ internal sealed class Dispatcher(IGrainFactory grains, string experiment, Attemp
         // Where a silo cannot be reached, its clients are found to be lost.
         foreach (var (who, _) in dispatches)
             Forget(who.Client);
-        var (silos, deadline) = (await Silos(grains), setup.Experiment.Federation.RoundDeadlineSeconds);
+        var (silos, deadline) = (cluster.Silos, setup.Experiment.Federation.RoundDeadlineSeconds);
         foreach (var version in dispatches.GroupBy(dispatch => dispatch.Message))
         {
             var at = new RoundAddress(experiment, version.Key.Round, attempts.Next(version.Key.Round));
@@ -78,7 +69,7 @@ internal sealed class Dispatcher(IGrainFactory grains, string experiment, Attemp
     /// <summary>Of clients that are at work, those that know nothing of it.</summary>
     public async Task<IReadOnlyList<SentVersion>> Lost(RunSetup setup, SentVersion[] atWork)
     {
-        var (silos, lost) = (await Silos(grains), new List<SentVersion>());
+        var (silos, lost) = (cluster.Silos, new List<SentVersion>());
         foreach (var silo in atWork.GroupBy(dispatch => SiloOf(setup, dispatch.Who.Client, silos)))
         {
             var known = silo.Where(dispatch => _sent.ContainsKey(dispatch.Who.Client)).ToArray();

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Orleans.Metadata;
 
 namespace Starling.Server.Grains;
 
@@ -8,9 +7,7 @@ namespace Starling.Server.Grains;
 /// fetches them piece by piece, so that other messages, and the probes by which silos know that they are alive, pass in between.
 /// </summary>
 /// <param name="piece">Bytes that go within a message, or are fetched at a time.</param>
-internal sealed class Parcels(
-    IGrainFactory grains, ILocalSiloDetails silo, IClusterManifestProvider cluster, GrainInterfaceTypeResolver types, TimeProvider time,
-    int piece = Parcels.PieceBytes) : IDisposable
+internal sealed class Parcels(IGrainFactory grains, Cluster cluster, TimeProvider time, int piece = Parcels.PieceBytes) : IDisposable
 {
     /// <summary>
     /// Orleans' own limit for a message, which silos of earlier versions have. They cannot fetch parcels: while there is one, all that it
@@ -32,13 +29,11 @@ internal sealed class Parcels(
     private ITimer? _timer;
     private long _last;
 
-    private string Here => silo.SiloAddress.ToParsableString();
-
     /// <summary>Holds a content for those who will receive the message about it.</summary>
     public Parcel Offer(Payload content)
     {
         LazyInitializer.EnsureInitialized(ref _timer, () => time.CreateTimer(_ => GiveUp(), null, _patience, _patience));
-        var parcel = content.Parcel ?? new(Here, Interlocked.Increment(ref _last), content.Length);
+        var parcel = content.Parcel ?? new(cluster.Here, Interlocked.Increment(ref _last), content.Length);
         _offered[parcel.Number] = new(new(content), content, time.GetTimestamp());
         return parcel;
     }
@@ -49,8 +44,7 @@ internal sealed class Parcels(
     {
         if (bytes <= piece)
             return false;
-        var fetching = types.GetGrainInterfaceType(typeof(IParcelGrain));
-        if (cluster.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(fetching)))
+        if (cluster.AllKnow(typeof(IParcelGrain)))
             return true;
         return bytes <= MostInMessage
             ? false
@@ -110,7 +104,7 @@ internal sealed class Parcels(
 
     private async Task<WireBuffer> Fetch(Parcel parcel)
     {
-        if (parcel.Silo == Here && _offered.TryGetValue(parcel.Number, out var own) && own.Content.TryGetTarget(out var content))
+        if (parcel.Silo == cluster.Here && _offered.TryGetValue(parcel.Number, out var own) && own.Content.TryGetTarget(out var content))
             return content.Buffer;
         var (from, buffer) = (grains.GetGrain<IParcelGrain>(parcel.Silo), new WireBuffer(parcel.Length));
         for (var offset = 0; offset < parcel.Length;)

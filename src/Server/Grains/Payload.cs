@@ -25,6 +25,9 @@ internal sealed class Payload
     [NonSerialized]
     private long _load;
 
+    [NonSerialized]
+    private bool _isDirect;
+
     /// <summary>Wraps a buffer, which must not be changed afterwards.</summary>
     public Payload(WireBuffer buffer) => _buffer = buffer;
 
@@ -37,12 +40,13 @@ internal sealed class Payload
     }
 
     /// <summary>Says that contents travel in one message: where they are too large together, each goes by itself.</summary>
-    public static void Join(IEnumerable<Payload?> payloads)
+    /// <param name="isDirect">Whether the receiver knows <see cref="Direct"/>.</param>
+    public static void Join(IEnumerable<Payload?> payloads, bool isDirect = false)
     {
         Payload[] all = [.. payloads.OfType<Payload>()];
         var load = all.Sum(payload => (long)payload.Length);
         foreach (var payload in all)
-            payload._load = load;
+            (payload._load, payload._isDirect) = (load, isDirect);
     }
 
     /// <exception cref="InvalidOperationException">It lies on another silo and has not been fetched.</exception>
@@ -56,11 +60,11 @@ internal sealed class Payload
     /// <summary>The content as it is sent to external clients, hashed once for all streams.</summary>
     public BlobSource Blob => LazyInitializer.EnsureInitialized(ref _blob, () => new(() => new(Buffer.Memory))).Value;
 
-    /// <summary>The content as the serializer sees it; empty where it is a parcel.</summary>
+    /// <summary>The content as the serializer sees it; empty where it is a parcel, or <see cref="Direct"/>.</summary>
     [Id(0)]
     public byte[] Bytes
     {
-        get => _parcel is null ? Buffer.Bytes.ToArray() : [];
+        get => _parcel is null && !_isDirect ? Buffer.Bytes.ToArray() : [];
         set => _buffer = WireBuffer.Of(value);
     }
 
@@ -70,6 +74,14 @@ internal sealed class Payload
     {
         get => _parcel;
         set => (_parcel, _buffer) = (value, value is null ? _buffer : null);
+    }
+
+    /// <summary>The content where it is in the message and was not copied into <see cref="Bytes"/>; else null.</summary>
+    [Id(2)]
+    public WireBuffer? Direct
+    {
+        get => _parcel is null && _isDirect ? Buffer : null;
+        set => _buffer = value ?? _buffer;
     }
 
     /// <summary>Hands the content over to be fetched, if a message cannot hold it.</summary>

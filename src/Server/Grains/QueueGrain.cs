@@ -44,7 +44,7 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
     private async Task Read()
     {
         var begin = silo.Time.GetTimestamp();
-        var silos = await Dispatcher.Silos(GrainFactory);
+        var silos = silo.Cluster.Silos;
         var (running, queued) = await Task.Run(ReadActive);
         _places = silos.Length * Math.Max(LeastPlaces, silo.Trainers.Threads);
         _free = _places - running;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Starling.Training.Threads;
 
 namespace Starling.Server.Grains;
 
@@ -8,8 +9,8 @@ namespace Starling.Server.Grains;
 /// </summary>
 internal sealed class Trainers : IDisposable
 {
-    private readonly BlockingCollection<Work> _wakeUps = [];
-    private readonly PriorityQueue<Work, (int MinusSamples, long Order)> _queue = new();
+    private readonly SemaphoreSlim _queued = new(0);
+    private readonly PriorityQueue<Piece, (int MinusSamples, long Order)> _queue = new();
     private readonly Thread[] _threads;
     private long _order;
     private volatile bool _isOver;
@@ -39,48 +40,89 @@ internal sealed class Trainers : IDisposable
     public Task<T> Run<T>(LoadedExperiment experiment, int samples, Func<ClientObjective, T> work)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var item = new Work(experiment, objective =>
+        Enqueue([(samples, new(experiment, model =>
         {
             try
             {
-                done.SetResult(work(objective));
+                done.SetResult(work(model()));
             }
             catch (Exception e)
             {
                 done.SetException(e);
             }
-        });
-        lock (_queue)
-            _queue.Enqueue(item, (-samples, _order++));
-        _wakeUps.Add(item);
+        }))]);
         return done.Task;
+    }
+
+    /// <summary>Does a piece of work per client, in <see cref="Portions"/>.</summary>
+    /// <param name="experiment">Its model is passed to the work.</param>
+    /// <param name="clients">At least one, ascending.</param>
+    /// <param name="work">Gets the client and the thread's objective.</param>
+    /// <returns>Ends when no thread works for it any more, with an exception of the work if there was one.</returns>
+    public Task Run(LoadedExperiment experiment, int[] clients, Action<int, ClientObjective> work)
+    {
+        var (done, partition) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), experiment.Setup.Data.Partition);
+        var portions = Portions.Of(clients, partition.Count, Threads);
+        var (left, failure) = (portions.Count, default(Exception));
+        Enqueue(portions.ConvertAll(portion => (partition.Count(portion[0]), new Piece(experiment, model => Do(portion, model)))));
+        return done.Task;
+
+        void Do(ArraySegment<int> portion, Func<ClientObjective> model)
+        {
+            try
+            {
+                var objective = model();
+                foreach (var client in portion)
+                    work(client, objective);
+            }
+            catch (Exception e)
+            {
+                failure = e;
+            }
+
+            if (Interlocked.Decrement(ref left) == 0)
+                _ = failure is null ? done.TrySetResult() : done.TrySetException(failure);
+        }
     }
 
     /// <summary>Ends the threads after their current work.</summary>
     public void Dispose()
     {
         _isOver = true;
-        _wakeUps.CompleteAdding();
+        _queued.Release(Threads);
         foreach (var thread in _threads)
             thread.Join();
-        _wakeUps.Dispose();
+        _queued.Dispose();
+    }
+
+    private void Enqueue(List<(int Samples, Piece Piece)> pieces)
+    {
+        lock (_queue)
+            pieces.ForEach(next => _queue.Enqueue(next.Piece, (-next.Samples, _order++)));
+        _queued.Release(pieces.Count);
     }
 
     private void Run()
     {
         var models = new ResidentModels();
-        foreach (var _ in _wakeUps.GetConsumingEnumerable())
+        for (_queued.Wait(); !_isOver; _queued.Wait())
         {
-            if (_isOver)
-                return;
-            Work work;
-            lock (_queue)
-                work = _queue.Dequeue();
-            work.Do(models.Of(work.Experiment));
+            DoNext(models);
+            Signal.Look(_queued, static queued => queued.CurrentCount > 0);
         }
     }
 
-    private sealed record Work(LoadedExperiment Experiment, Action<ClientObjective> Do);
+    // A method of its own, so that a thread that waits holds nothing of its last experiment.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void DoNext(ResidentModels models)
+    {
+        Piece piece;
+        lock (_queue)
+            piece = _queue.Dequeue();
+        piece.Do(() => models.Of(piece.Experiment));
+    }
+
+    private sealed record Piece(LoadedExperiment Experiment, Action<Func<ClientObjective>> Do);
 }
 
 /// <summary>Cache of one thread's models, for the last 4 experiments that are still in memory.</summary>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Starling.Server.Rounds;
 
-/// <summary>An experiment's committed rounds and current state. Not thread-safe.</summary>
+/// <summary>An experiment's rounds and current state. The last rounds may still wait for their commit. Not thread-safe.</summary>
 internal sealed class CommittedRun
 {
     private readonly ExperimentStore _store;
@@ -26,13 +26,22 @@ internal sealed class CommittedRun
 
     public LoadedExperiment Experiment { get; }
 
+    /// <summary>The finished rounds.</summary>
     public List<Commit> Commits { get; } = [];
 
-    /// <summary>The next round, 1-based. The one before it is finished in memory, but may not be committed yet.</summary>
+    /// <summary>The next round, 1-based.</summary>
     public int NextRound { get; private set; } = 1;
 
-    /// <summary>Whether all rounds are committed.</summary>
-    public bool IsOver => Commits.Count > 0 && Commits.Count == NextRound - 1 && _evaluation.IsLast(Commits[^1].Record);
+    /// <summary>Whether all rounds are finished.</summary>
+    public bool IsOver => Commits.Count > 0 && _evaluation.IsLast(Commits[^1].Record);
+
+    /// <summary>Whether a round may start before the one before is committed: no client from outside is told that its update counts.</summary>
+    public bool MayTrail => _state is FederatedState && !Experiment.Setup.HasExternalClients;
+
+    /// <summary>
+    /// Whether several rounds may wait for their commit. Not where clients have states: of those, too few are kept to go back further.
+    /// </summary>
+    public bool MayGather => MayTrail && !Experiment.Setup.Federated.KeepsClientState && !Experiment.IsLarge && _store.AddsTogether;
 
     public IModels Models => _state.Models;
 
@@ -69,6 +78,7 @@ internal sealed class CommittedRun
                 }
 
                 damaged(e);
+                last = store.LoadableBefore(experiment.Id, last) + 1;
                 store.Forget(experiment.Id, last - 1);
             }
         }
@@ -131,9 +141,10 @@ internal sealed class CommittedRun
     /// <summary>Whether the parameters are evaluated after the next round.</summary>
     public bool IsEvaluationDue => RoundEvaluation.IsDue(Experiment.Setup.Experiment, NextRound);
 
-    /// <summary>Ends the next round in memory.</summary>
+    /// <summary>Ends and evaluates the next round, in memory.</summary>
     /// <param name="results">One per block that had participants.</param>
-    public FinishedRound Finish(IReadOnlyCollection<BlockResult> results)
+    /// <returns>What is to be committed: the round, and the server's state after it where there is one.</returns>
+    public (Commit Commit, WireBuffer? State) Finish(IReadOnlyCollection<BlockResult> results)
     {
         var round = NextRound;
         var replies = results.SelectMany(block => block.Results).OrderBy(result => result.Client).ToArray();
@@ -147,29 +158,21 @@ internal sealed class CommittedRun
         var dropped = _leftOut.Select(client => new DroppedClient(client.Key, client.Value)).ToArray();
         var isMixed = Commits is [.., { MixedKernels: true } or { IsOfFirstKernels: true }]
             || Array.Exists(replies, reply => reply.IsForeign);
-        var mayTrail = _state is FederatedState && !IsEvaluationDue && !Experiment.Setup.HasExternalClients
-            && Experiment.Setup.Experiment.Evaluation.StopAtSeconds is null;
         Advance(round, outcome.Participants, Scheduled is null ? null : outcome.Timing!.Updates);
-        return new(round, outcome, dropped, isMixed, mayTrail);
+        Commits.Add(Evaluated(round, outcome, dropped, isMixed));
+        return (Commits[^1], _state.Encode());
     }
 
-    /// <summary>Evaluates, stores and commits a finished round. Commits are made in order.</summary>
-    /// <returns>The round, or null if another process has committed it meanwhile; then this object must not be used any more.</returns>
-    public Commit? Write(FinishedRound finished)
+    private Commit Evaluated(int round, RoundOutcome outcome, DroppedClient[] dropped, bool isMixed)
     {
-        var (round, outcome) = (finished.Round, finished.Outcome);
         var (record, details) = _evaluation.Record(round, outcome, _state.Models);
-        var state = _state.Encode();
         var (begin, now) = (_lap, Stopwatch.GetTimestamp());
         _lap = now;
         record = record with { WallSeconds = Stopwatch.GetElapsedTime(begin, now).TotalSeconds - record.EvaluationSeconds };
-        var commit = new Commit(
-            record, outcome.Participants, outcome.BytesUp, outcome.BytesDown, finished.Dropped, finished.MixedKernels, details,
+        return new(
+            record, outcome.Participants, outcome.BytesUp, outcome.BytesDown, dropped, isMixed, details,
             ReferenceEquals(outcome.Receivers, outcome.Participants) ? null : outcome.Receivers,
             Scheduled is null ? null : [.. outcome.Timing!.Updates], _clock is null ? null : outcome.Lengths);
-        var isCommitted = _store.Add(Experiment.Id, round, commit, state);
-        state?.Recycle();
-        return isCommitted ? commit : null;
     }
 
     private static Dictionary<string, ClientReport>? ReportOf(ClientResult reply) =>
@@ -201,14 +204,6 @@ internal sealed class CommittedRun
             _lastRounds[participants[i]] = updates is null ? round : updates[i].Version + 1;
     }
 }
-
-/// <summary>A round that is finished in memory and not committed yet.</summary>
-/// <param name="MixedKernels">Whether somebody with another kernel signature took part in this round or before.</param>
-/// <param name="MayTrail">
-/// Whether the next round may start before this one is committed: it is not evaluated, hence not the last, and has no external clients.
-/// </param>
-internal sealed record FinishedRound(
-    int Round, RoundOutcome Outcome, IReadOnlyList<DroppedClient> Dropped, bool MixedKernels, bool MayTrail);
 
 /// <summary>The server's half of a round: the broadcast, and the update from the replies. Not thread-safe.</summary>
 internal interface IRoundState

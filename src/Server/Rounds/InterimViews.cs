@@ -7,12 +7,11 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
 {
     private readonly Throttle _throttle = new();
 
-    /// <summary>Makes them after a committed round, if it is time.</summary>
-    public async Task Make(CommittedRun run)
-    {
-        if (_throttle.IsDue && !run.IsOver && run.IsDrawable)
-            await Task.Run(() => _throttle.Do(() => RunPublisher.PublishInterim(silo, run)));
-    }
+    /// <summary>Whether it is time to make them.</summary>
+    public bool AreDue(CommittedRun run) => _throttle.IsDue && !run.IsOver && run.IsDrawable;
+
+    /// <summary>Makes them, after a committed round.</summary>
+    public Task Make(CommittedRun run) => Task.Run(() => _throttle.Do(() => RunPublisher.PublishInterim(silo, run)));
 
     /// <summary>Makes those after the last round of an experiment that was cancelled or has failed. A fault is logged.</summary>
     /// <param name="load">Loads its committed rounds.</param>

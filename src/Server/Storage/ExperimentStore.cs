@@ -98,6 +98,28 @@ internal sealed class ExperimentStore(IRowStore rows)
         return true;
     }
 
+    /// <summary>Whether several rounds can be committed at once: all of them, or none.</summary>
+    public bool AddsTogether => rows is PostgresRowStore;
+
+    /// <summary>Commits rounds that follow each other, all or none; several only where <see cref="AddsTogether"/>.</summary>
+    /// <param name="server">The server's state after the last of them; null without a server, for one round alone.</param>
+    /// <returns>False if one of them is committed already; then nothing has changed.</returns>
+    public bool Add(string id, IReadOnlyList<Commit> commits, WireBuffer? server)
+    {
+        var state = new RowKey(id, Table.Server, 0, commits[^1].Record.Round);
+        if (commits is [var only])
+            return Add(id, state.Round, only, server);
+        byte[][] documents = [.. commits.Select(commit => Document(new CommitRow(CommitRow.Current, commit)))];
+        if (!((PostgresRowStore)rows).Add(new(id, Table.Commit, 0, commits[0].Record.Round), documents, state, server!.Bytes))
+            return false;
+        Prune(state);
+        return true;
+    }
+
+    /// <summary>The last round before another that may be loaded, 0 for none: of rounds that were committed together, the last one.</summary>
+    public int LoadableBefore(string id, int round) =>
+        rows.Rounds(id, Table.Server) is { Count: > 0 } states ? states.LastOrDefault(state => state < round) : round - 1;
+
     /// <summary>Deletes the commits after a round, whose states are damaged.</summary>
     public void Forget(string id, int after)
     {

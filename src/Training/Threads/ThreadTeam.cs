@@ -147,7 +147,7 @@ internal sealed class Signal
     /// <summary>Waits for the signal and takes it.</summary>
     public void Wait()
     {
-        Look();
+        Look(this, static signal => signal._set);
         lock (_gate)
         {
             while (!_set)
@@ -161,10 +161,11 @@ internal sealed class Signal
         }
     }
 
-    private void Look()
+    /// <summary>Looks for something for a while, as <see cref="Wait"/> does before it sleeps.</summary>
+    public static void Look<T>(T where, Func<T, bool> isThere)
     {
         var start = Stopwatch.GetTimestamp();
-        for (var look = 1; !_set && Stopwatch.GetElapsedTime(start) < _patience; look++)
+        for (var look = 1; !isThere(where) && Stopwatch.GetElapsedTime(start) < _patience; look++)
         {
             if (look % LooksBetweenYields == 0)
                 Thread.Yield();

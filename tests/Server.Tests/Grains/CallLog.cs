@@ -16,11 +16,15 @@ internal sealed class CallLog : IIncomingGrainCallFilter
     /// <summary>Is asked before each call whether the message is to be lost; the call is not made then.</summary>
     public Func<Call, bool> Drops { get; set; } = _ => false;
 
+    /// <summary>Is awaited before each call.</summary>
+    public Func<Call, Task> Before { get; set; } = _ => Task.CompletedTask;
+
     public async Task Invoke(IIncomingGrainCallContext context)
     {
         var argument = context.Request.GetArgumentCount() > 0 ? context.Request.GetArgument(0) : null;
         var call = new Call(context.MethodName, context.TargetId.Key.ToString()!, context.Grain, argument);
         _calls.Enqueue(call);
+        await Before(call);
         if (Loses(call))
             context.TargetContext.Deactivate(new(DeactivationReasonCode.ApplicationRequested, "lost in a test"));
         else if (!Drops(call))

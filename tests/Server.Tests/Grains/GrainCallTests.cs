@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Grains;
 
+/// <summary>Rounds by a grain for each participant, which simulated clients have beside external ones, and beside an earlier silo.</summary>
 [Slow]
 public sealed class GrainCallTests : IDisposable
 {
@@ -128,6 +129,7 @@ public sealed class GrainCallTests : IDisposable
 
     private Task<TestSilo> Start() => TestSilo.Start(_folder.FullName, silo =>
     {
+        EarlierSilo.AddTo(silo);
         silo.Services.AddSingleton(_log);
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
     });

@@ -95,9 +95,8 @@ public sealed class ParcelTests : IAsyncLifetime
     private async Task<string> SubmitToBoth(string yaml)
     {
         var experiment = ExperimentFile.Parse(yaml, "test.yaml");
-        string[] silos;
-        for (silos = await Dispatcher.Silos(_one.Grains); silos.Length < 2; silos = await Dispatcher.Silos(_one.Grains))
-            await Task.Delay(50);
+        await _one.Meet(_other);
+        var silos = _one.Resources.Cluster.Silos;
         var blocks = Enumerable.Range(0, new Blocks(6).Count).ToArray();
         var id = Enumerable.Range(0, 1000).Select(number => $"{experiment.Name}-{number}")
             .First(id => Array.FindAll(blocks, block => Rendezvous.SiloOf(id, block, silos) == silos[0]).Length == blocks.Length / 2);

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Starling.Protos.V1;
 using Proto = Starling.Protos.V1;
@@ -13,10 +14,11 @@ internal sealed class RunningServer : IAsyncDisposable
 {
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(2);
     private readonly GrpcChannel _channel;
+    private readonly Pace _pace;
 
     private RunningServer(StarlingServer server, HttpMessageHandler? trust)
     {
-        Server = server;
+        (Server, _pace) = (server, new(server.Services.GetRequiredService<Instruments>()));
         _channel = GrpcChannel.ForAddress(server.GrpcUrl, new GrpcChannelOptions { HttpHandler = trust });
         Experiments = new(_channel);
     }
@@ -105,6 +107,7 @@ internal sealed class RunningServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _channel.Dispose();
+        _pace.Dispose();
         await Server.DisposeAsync();
     }
 }

@@ -44,6 +44,28 @@ internal sealed class PostgresRowStore(
         return command.ExecuteNonQuery() == 1;
     }
 
+    /// <summary>Writes rows that do not exist yet and, in the same transaction, adds or replaces another. None is large.</summary>
+    /// <param name="first">The first row; the others are those of the rounds after it.</param>
+    /// <returns>False if one of them exists already; then nothing is changed.</returns>
+    public bool Add(RowKey first, byte[][] values, RowKey with, ReadOnlySpan<byte> content)
+    {
+        using var command = Command(
+            $"WITH added AS ({Into}SELECT $1, $2, $3, $4 + number - 1, value FROM unnest($5) WITH ORDINALITY AS given (value, number)) "
+            + $"{Into}VALUES ($6, $7, $8, $9, $10){OnConflict}{Replace}",
+            first);
+        command.Parameters.Add(new() { Value = Array.ConvertAll(values, value => Content(value)) });
+        AddKey(command, with);
+        command.Parameters.Add(Parameter(Content(content)));
+        try
+        {
+            return command.ExecuteNonQuery() == 1;
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UniqueViolation)
+        {
+            return false;
+        }
+    }
+
     public void Write(RowKey key, ReadOnlySpan<byte> value)
     {
         if (_large.IsTooMuch(value.Length))

@@ -1,0 +1,30 @@
+namespace Starling.Server.Grains;
+
+/// <summary>Brings the orders of an open round to its blocks, and again to those that are lost. Used within the aggregator's turns.</summary>
+internal sealed class BlockOrders(IGrainFactory grains, Cluster cluster, OpenRound open)
+{
+    /// <summary>Sends the broadcast once to each silo, with the orders of its blocks.</summary>
+    public Task Send(IEnumerable<BlockOrder> orders)
+    {
+        var silos = cluster.Silos;
+        return Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(open.At.Experiment, order.Block, silos))
+            .Select(blocks => grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks]))));
+    }
+
+    /// <summary>Orders again the blocks whose activation or silo is gone.</summary>
+    /// <param name="isOpen">Whether the round is still waited for.</param>
+    public async Task SendLost(Func<bool> isOpen)
+    {
+        foreach (var order in open.Missing)
+        {
+            if (!await GrainOf(order).IsAt(open.At) && isOpen())
+                await Send([order]);
+        }
+    }
+
+    /// <summary>The external clients that have not replied.</summary>
+    public async Task<AwaitedClient[]> Awaited() =>
+        [.. (await Task.WhenAll(open.Missing.Select(order => GrainOf(order).Awaited()))).SelectMany(clients => clients)];
+
+    private IBlockGrain GrainOf(BlockOrder order) => grains.Block(open.At.Experiment, order.Block);
+}

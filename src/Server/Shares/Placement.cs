@@ -1,0 +1,171 @@
+using System.Numerics;
+
+namespace Starling.Server.Shares;
+
+/// <summary>
+/// Divides the blocks of a round among silos so that the round ends soonest, by what the silos have shown in the rounds before. Neighbours
+/// stay together where they can, since a silo sends one sum for each whole branch of the <see cref="SumTree"/>. It changes no bit. Not
+/// thread-safe.
+/// </summary>
+/// <param name="here">The aggregator's silo, which needs no message.</param>
+/// <param name="keepsRanges">Whether a silo always gets a range of blocks, so that few clients move and have their states read.</param>
+internal sealed class Placement(string here, bool keepsRanges)
+{
+    private const int Nobody = -1, Several = -2;
+
+    // Blocks that are moved one by one, at most, after the round was divided as a whole.
+    private const int MostMoves = 4;
+
+    private readonly Dictionary<string, SiloPace> _paces = [];
+
+    /// <summary>The branches of the next round, ascending, each with its silo.</summary>
+    /// <param name="blocks">The work of all blocks; at least one has some.</param>
+    /// <param name="silos">The live silos.</param>
+    public List<Branch> Divide(Work[] blocks, IEnumerable<string> silos)
+    {
+        string[] names = [here, .. silos.Where(silo => silo != here && Pace(silo).IsWorthAsking()).Order(StringComparer.Ordinal)];
+        var paces = Array.ConvertAll(names, silo => Pace(silo).Or(Pace(here)));
+        var owners = Soonest(blocks, paces);
+        for (var silo = 1; silo < names.Length; silo++)
+            Pace(names[silo]).Placed(isUsed: owners.Contains(silo));
+        var branches = new List<Branch>();
+        Branches(owners, (first, count, silo) => branches.Add(new(first, count, names[silo])));
+        branches.Sort((one, other) => one.First - other.First);
+        return branches;
+    }
+
+    /// <summary>What is known of a silo.</summary>
+    public SiloPace Pace(string silo) => _paces.TryGetValue(silo, out var pace) ? pace : _paces[silo] = new();
+
+    // The silo of each block. Fewer silos may be sooner than all, so the fastest 1, 2, 4, … are tried.
+    private int[] Soonest(Work[] blocks, Speed[] speeds)
+    {
+        int[] fastest = [0, .. Enumerable.Range(1, speeds.Length - 1).OrderByDescending(silo => speeds[silo].SamplesPerSecond)];
+        var best = Ranges(blocks, speeds, [0]);
+        for (var count = 2; count < 2 * speeds.Length; count *= 2)
+        {
+            int[] silos = [.. fastest.Take(count).Order()];
+            int[][] plans = keepsRanges
+                ? [Ranges(blocks, speeds, silos)]
+                : [Improved(Ranges(blocks, speeds, silos), blocks, speeds), Improved(LongestFirst(blocks, speeds, silos), blocks, speeds)];
+            best = plans.Prepend(best).MinBy(owners => Seconds(owners, blocks, speeds))!;
+        }
+
+        return best;
+    }
+
+    // A block belongs to the range in which the middle of its work lies.
+    private static int[] Ranges(Work[] blocks, Speed[] speeds, int[] silos)
+    {
+        var seconds = blocks.Sum(block => block.Samples) / silos.Sum(silo => speeds[silo].SamplesPerSecond);
+        var (owners, next, done, end) = (new int[blocks.Length], 0, 0.0, 0.0);
+        for (var block = 0; block < blocks.Length; done += blocks[block++].Samples)
+        {
+            while (next < silos.Length && done + (blocks[block].Samples / 2.0) >= end)
+                end += seconds * speeds[silos[next++]].SamplesPerSecond;
+            owners[block] = blocks[block].Samples == 0 ? Nobody : silos[next - 1];
+        }
+
+        return owners;
+    }
+
+    private static int[] LongestFirst(Work[] blocks, Speed[] speeds, int[] silos)
+    {
+        var (owners, loads) = (new int[blocks.Length], new Work[speeds.Length]);
+        foreach (var block in Enumerable.Range(0, blocks.Length).OrderByDescending(block => blocks[block].Samples))
+        {
+            var silo = silos.MinBy(silo => speeds[silo].Seconds(loads[silo] + blocks[block]));
+            loads[silo] += blocks[block];
+            owners[block] = blocks[block].Samples == 0 ? Nobody : silo;
+        }
+
+        return owners;
+    }
+
+    // Moves the block from the last silo to end to the first that helps most, while one does.
+    private static int[] Improved(int[] owners, Work[] blocks, Speed[] speeds)
+    {
+        for (var moves = 0; moves < MostMoves; moves++)
+        {
+            var ends = Ends(owners, blocks, speeds);
+            var (from, to) = (Array.IndexOf(ends, ends.Max()), Array.IndexOf(ends, ends.Min()));
+            var (moved, seconds) = (Nobody, ends[from]);
+            for (var block = 0; block < owners.Length; block++)
+            {
+                if (owners[block] != from)
+                    continue;
+                owners[block] = to;
+                if (Seconds(owners, blocks, speeds) is var then && then < seconds)
+                    (moved, seconds) = (block, then);
+                owners[block] = from;
+            }
+
+            if (moved == Nobody)
+                break;
+            owners[moved] = to;
+        }
+
+        return owners;
+    }
+
+    private static double Seconds(int[] owners, Work[] blocks, Speed[] speeds) => Ends(owners, blocks, speeds).Max();
+
+    // Another silo waits for the broadcast and sends its sums; half of the broadcast's time is work of this one.
+    private static double[] Ends(int[] owners, Work[] blocks, Speed[] speeds)
+    {
+        var (loads, sums, ends) = (new Work[speeds.Length], new int[speeds.Length], new double[speeds.Length]);
+        for (var block = 0; block < owners.Length; block++)
+        {
+            if (owners[block] != Nobody)
+                loads[owners[block]] += blocks[block];
+        }
+
+        Branches(owners, (_, _, silo) => sums[silo]++);
+        ends[0] = speeds[0].Seconds(loads[0]);
+        for (var silo = 1; silo < speeds.Length; silo++)
+        {
+            if (sums[silo] == 0)
+                continue;
+            ends[silo] = speeds[silo].Seconds(loads[silo]) + ((1 + sums[silo]) * speeds[silo].SecondsPerMessage);
+            ends[0] += speeds[silo].SecondsPerMessage / 2;
+        }
+
+        return ends;
+    }
+
+    // Calls back with first block, number of blocks and silo for each largest branch whose blocks one silo has.
+    private static void Branches(int[] owners, Action<int, int, int> whole)
+    {
+        var leaves = (int)BitOperations.RoundUpToPowerOf2((uint)owners.Length);
+        if (OwnerOf(0, leaves) is >= 0 and var only)
+            whole(0, leaves, only);
+
+        int OwnerOf(int first, int count)
+        {
+            if (count == 1)
+                return first < owners.Length ? owners[first] : Nobody;
+            var half = count / 2;
+            var (left, right) = (OwnerOf(first, half), OwnerOf(first + half, half));
+            if (left == right || left == Nobody || right == Nobody)
+                return left == Nobody ? right : left;
+            if (left >= 0)
+                whole(first, half, left);
+            if (right >= 0)
+                whole(first + half, half, right);
+            return Several;
+        }
+    }
+}
+
+/// <summary>Blocks below one node of the <see cref="SumTree"/>, which one silo trains and adds up.</summary>
+/// <param name="First">The first block, 0-based.</param>
+/// <param name="Count">Number of blocks, a power of two; some may have no participant, or not exist.</param>
+internal readonly record struct Branch(int First, int Count, string Silo);
+
+/// <summary>The local work of some clients.</summary>
+/// <param name="Samples">Of all of them; 0 only where there is no client.</param>
+/// <param name="Largest">Of the one with most, which no number of threads makes shorter.</param>
+internal readonly record struct Work(long Samples, long Largest)
+{
+    public static Work operator +(Work left, Work right) => new(left.Samples + right.Samples, Math.Max(left.Largest, right.Largest));
+}

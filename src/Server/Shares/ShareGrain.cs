@@ -1,0 +1,75 @@
+namespace Starling.Server.Shares;
+
+[SiloPlacement]
+[Reentrant]
+internal sealed class ShareGrain(SiloResources silo, IHostApplicationLifetime lifetime) : Grain, IShareGrain
+{
+    private readonly HashSet<RoundAddress> _atWork = [];
+
+    // The sums that were sent last. They are recycled at their experiment's next order, which shows that they have arrived.
+    private (RoundAddress At, Payload?[] Sums)? _sent;
+
+    public async Task<ShareResult> Do(SiloOrder order)
+    {
+        var at = order.Blocks[0].At;
+        if (_sent is var (last, sums) && last.Experiment == at.Experiment && last.Round < at.Round)
+            Array.ForEach(sums, sum => sum?.Buffer.Recycle());
+        _sent = null;
+        _atWork.Add(at);
+        try
+        {
+            var result = await Task.Run(() => Encoded(order, at.Experiment));
+
+            // A parcel is held until it has been fetched, and no longer.
+            _sent = silo.Parcels.IsTooMuch(result.Sums!.Sum(sum => (long?)sum?.Length) ?? 0) ? null : (at, result.Sums!);
+            return result;
+        }
+        finally
+        {
+            _atWork.Remove(at);
+        }
+    }
+
+    public Task<bool> IsAt(RoundAddress round) => Task.FromResult(_atWork.Contains(round));
+
+    private async Task<ShareResult> Encoded(SiloOrder order, string id)
+    {
+        await silo.Parcels.Open(order.Message!.Payloads);
+        var begin = silo.Time.GetTimestamp();
+        var result = await Share.Do(order, silo, lifetime.ApplicationStopping);
+
+        // The aggregator then does the share itself.
+        lifetime.ApplicationStopping.ThrowIfCancellationRequested();
+        order.Message.ToBroadcast().Recycle();
+        var codec = (await silo.LoadAsync(id)).Setup.Federated.Sums;
+        var sums = Array.ConvertAll(result.Branches, branch => branch.Sum is { } sum ? Encoded(sum.Take(codec), codec) : null);
+        Payload.Join(sums, isDirect: true);
+        return result with
+        {
+            Branches = Array.ConvertAll(result.Branches, branch => branch with { Sum = null }),
+            Seconds = silo.Time.GetElapsedTime(begin).TotalSeconds,
+            Sums = sums,
+        };
+    }
+
+    private static Payload Encoded(object sum, StateCodec codec)
+    {
+        var encoded = codec.Encode(sum);
+        codec.Recycle(sum);
+        return new(encoded);
+    }
+}
+
+/// <summary>Does the shares that aggregators of other silos give to this one. Key: the silo's address.</summary>
+[Alias("starling.IShareGrain")]
+internal interface IShareGrain : IGrainWithStringKey
+{
+    /// <summary>Does a <see cref="Share"/>, however long it takes: who waits asks <see cref="IsAt"/> meanwhile.</summary>
+    [Alias("Do")]
+    [ResponseTimeout("20.00:00:00")]
+    Task<ShareResult> Do(SiloOrder order);
+
+    /// <summary>Whether it is working on its share of a round.</summary>
+    [Alias("IsAt")]
+    Task<bool> IsAt(RoundAddress round);
+}

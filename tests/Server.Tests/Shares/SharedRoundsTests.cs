@@ -1,0 +1,83 @@
+using Microsoft.Extensions.DependencyInjection;
+using Xunit;
+
+namespace Starling.Server.Tests.Shares;
+
+/// <summary>Two silos. Nothing is known of their speeds in the first round, so both get a share of it.</summary>
+[Slow]
+public sealed class SharedRoundsTests : IAsyncLifetime
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly CallLog _log = new();
+    private TestSilo _one = null!;
+    private TestSilo _other = null!;
+
+    public async Task InitializeAsync()
+    {
+        _one = await TestSilo.Start(Path.Combine(_folder.FullName, "one"), WithLog);
+        _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), WithLog);
+        await _one.Meet(_other);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _other.DisposeAsync();
+        await _one.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Shares_GiveTheHashesAndBytesOfOneProcess_WithNoCallToAClient()
+    {
+        string[] files =
+        [
+            Digits.Of("fedavg", rounds: 30), Digits.Of("scaffold", rounds: 30), Digits.Of("econtrol", rounds: 30),
+            Digits.Of("fedadam", rounds: 30, more: "compression: { down: { kind: top_k, fraction: 0.1 } }"),
+            Digits.Of("fednova", rounds: 30).Replace("clients: 6", "clients: 45").Replace("count: 4", "count: 17"),
+        ];
+
+        var ids = Array.ConvertAll(files, _one.Submit);
+
+        foreach (var (id, yaml) in ids.Zip(files))
+        {
+            var (status, expected) = (await _one.End(id), Digits.InProcess(yaml));
+            Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
+            Assert.Equal(expected.Records.Select(Facts), expected.Records.Select(record => Facts(_one.Store.Commit(id, record.Round)!.Record)));
+            Assert.Single(Orders, order => order.Blocks[0].At is { Round: 1 } at && at.Experiment == id);
+        }
+
+        Assert.DoesNotContain(_log.Calls, call => call.Grain is IClientGrain or IBlockGrain);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task AShareThatFailsOrIsNeverAnswered_IsDoneByTheAggregatorsSilo(bool fails)
+    {
+        var (yaml, never) = (Digits.Of("scaffold"), new TaskCompletionSource());
+        _log.Before = call => call.Argument is not SiloOrder ? Task.CompletedTask : fails ? throw new OrleansException("lost in a test") : never.Task;
+
+        var status = await _one.End(_one.Submit(yaml));
+        never.SetCanceled();
+
+        Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(yaml).FinalHash), (status.Phase, status.FinalHash));
+        Assert.Single(Orders, order => order.Message!.Round == 1);
+    }
+
+    [Fact]
+    public async Task ADivergence_NamesTheClientThatOneProcessNames()
+    {
+        var yaml = Digits.Of("fedavg").Replace("learning_rate: 0.05", "learning_rate: 1e30");
+        var expected = Assert.Throws<DivergedException>(() => Digits.InProcess(yaml));
+
+        var status = await _one.End(_one.Submit(yaml));
+
+        Assert.Equal((ExperimentPhase.Diverged, expected.Message), (status.Phase, status.Message));
+    }
+
+    private IEnumerable<SiloOrder> Orders => _log.Calls.Where(call => call.Grain is IShareGrain).Select(call => call.Argument).OfType<SiloOrder>();
+
+    private static (string, long, long, double?) Facts(RoundRecord record) => (record.StateHash, record.BytesUp, record.BytesDown, record.TestLoss);
+
+    private void WithLog(ISiloBuilder silo) => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
+}
