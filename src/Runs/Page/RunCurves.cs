@@ -93,10 +93,17 @@ internal sealed record RunCurves(
         if (Round.Length <= 2 * stretches)
             return this;
         var step = (int)BitOperations.RoundUpToPowerOf2((uint)((Round.Length + stretches - 1) / stretches));
-        MetricCurve[] curves = [.. Measured.Select(curve => curve with { Values = Extremes(curve.Values, step) })];
-        int[] rounds = [.. Enumerable.Range(0, Round.Length).Where(i => curves.Any(curve => curve.Values[i] is not null))];
-        return (Make(Round, Bytes, WallSeconds, SimulatedSeconds, curves) with { Step = step })
-            .Select([.. rounds.Union([0, Round.Length - 1]).Order()]);
+        var (isKept, count) = (new bool[Round.Length], 0);
+        (isKept[0], isKept[^1]) = (true, true);
+        var extremes = Array.ConvertAll(Measured, curve => Extremes(curve.Values, step, isKept));
+        var rounds = new int[isKept.AsSpan().Count(true)];
+        for (var i = 0; i < isKept.Length; i++)
+        {
+            if (isKept[i])
+                rounds[count++] = i;
+        }
+
+        return Select(rounds, extremes) with { Step = step };
     }
 
     /// <summary>These rounds and the next ones, whose sums began anew.</summary>
@@ -117,31 +124,32 @@ internal sealed record RunCurves(
     public double?[] ValuesOf(string column) =>
         Measured.FirstOrDefault(curve => curve.Name == column)?.Values ?? new double?[Round.Length];
 
-    // The first value is kept, too: a line begins there.
-    private double?[] Extremes(double?[] curve, int step)
+    // Which values of a curve are kept, whose rounds then are, too. So is the first value: a line begins there.
+    private bool[] Extremes(double?[] curve, int step, bool[] ofAll)
     {
-        var extremes = new double?[curve.Length];
-        if (Array.FindIndex(curve, value => value is not null) is >= 0 and var first)
-            extremes[first] = curve[first];
-        for (var i = 0; i < curve.Length;)
+        var extremes = new bool[curve.Length];
+        for (var (i, isFirst) = (0, true); i < curve.Length;)
         {
-            var (stretch, low, high, last) = (StretchOf(i), -1, -1, -1);
-            for (; i < curve.Length && StretchOf(i) == stretch; i++)
+            var (end, first, low, high, last) = (((((int)Round[i]!.Value - 1) / step) + 1.0) * step, -1, -1, -1, -1);
+            do
             {
                 if (curve[i] is not { } value)
                     continue;
+                first = first < 0 ? i : first;
                 low = low < 0 || value < curve[low] ? i : low;
                 high = high < 0 || value > curve[high] ? i : high;
                 last = i;
             }
+            while (++i < curve.Length && Round[i] <= end);
 
-            foreach (var kept in last < 0 ? [] : new[] { low, high, last })
-                extremes[kept] = curve[kept];
+            if (last < 0)
+                continue;
+            foreach (var kept in (ReadOnlySpan<int>)[isFirst ? first : low, low, high, last])
+                extremes[kept] = ofAll[kept] = true;
+            isFirst = false;
         }
 
         return extremes;
-
-        int StretchOf(int i) => (int)(Round[i]!.Value - 1) / step;
     }
 
     private static RunCurves Make(
@@ -187,12 +195,19 @@ internal sealed record RunCurves(
         return sums;
     }
 
-    private RunCurves Select(int[] rounds)
+    // Of each measured curve all values, or those that are kept of it.
+    private RunCurves Select(int[] rounds, bool[][]? kept = null)
     {
-        MetricCurve[] curves = [.. Measured.Select(curve => curve with { Values = Of(curve.Values) })];
+        MetricCurve[] curves = [.. Measured.Select((curve, i) => curve with { Values = Of(curve.Values, kept?[i]) })];
         return Make(Of(Round), Of(Bytes), Of(WallSeconds), Of(SimulatedSeconds), curves) with { Step = Step };
 
-        double?[] Of(double?[] column) => Array.ConvertAll(rounds, i => column[i]);
+        double?[] Of(double?[] column, bool[]? isKept = null)
+        {
+            var values = new double?[rounds.Length];
+            for (var i = 0; i < values.Length; i++)
+                values[i] = isKept?[rounds[i]] == false ? null : column[rounds[i]];
+            return values;
+        }
     }
 }
 

@@ -7,14 +7,25 @@ const SEEDS = { interval: "mean and interval", range: "mean and range", single: 
 // and the last evaluated one of each stretch: that is the same for all that were evaluated alike.
 function commonRounds(all, key) {
   const step = Math.max(...all.map(one => one.step));
-  const [first, ...others] = all.map(one => {
-    const last = new Map();
-    const values = column(one, key);
-    one.round.forEach((round, i) => values[i] !== null && last.set(Math.floor((round - 1) / step), i));
-    return new Map([...last.values()].map(i => [one.round[i], i]));
+  const lasts = all.map(one => lastOfStretches(one.round, column(one, key), step));
+  const common = [];
+  lasts[0].forEach((first, stretch) => {
+    const [round, places] = [all[0].round[first], lasts.map(last => last[stretch])];
+    if (places.every((place, i) => all[i].round[place] === round))
+      common.push({ round, places });
   });
-  return [...first.keys()].filter(round => others.every(places => places.has(round)))
-    .map(round => ({ round, places: [first, ...others].map(places => places.get(round)) }));
+  return common;
+}
+
+// By stretch, where its last value stands; a hole where it has none.
+function lastOfStretches(rounds, values, step) {
+  const last = [];
+  for (let i = 0; i < rounds.length; i++) {
+    if (values[i] !== null)
+      last[Math.floor((rounds[i] - 1) / step)] = i;
+  }
+
+  return last;
 }
 
 // Of runs with the same seed, the newest.
@@ -86,11 +97,12 @@ function isThin(columns) {
 function lineOfSeeds(group, curves, key, axis, kind) {
   const members = [...bySeed(group).values()];
   const columns = members.map(run => curves.get(run.id));
-  const at = places => name => columns.map((one, i) => column(one, name)[places[i]]);
+  const [ys, xs] = [key, axis].map(name => columns.map(one => column(one, name)));
+  const at = (places, all) => places.map((place, i) => all[i][place]);
+  const meanOrNull = values => values.includes(null) ? null : mean(values);
   return {
     isThin: isThin(columns),
-    ...lineOf(commonRounds(columns, key), around(kind, members.length), ({ places }) => at(places)(key),
-      ({ places }) => at(places)(axis).includes(null) ? null : mean(at(places)(axis))),
+    ...lineOf(commonRounds(columns, key), around(kind, members.length), ({ places }) => at(places, ys), ({ places }) => meanOrNull(at(places, xs))),
   };
 }
 
