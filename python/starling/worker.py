@@ -33,19 +33,21 @@ class Client(Local):
         self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
 
     def batches(self) -> Iterator[Batch]:
-        for number, (inputs, labels) in enumerate(self._gathered() if self._rows else [(None, None)] * len(self._sizes)):
-            self.steps += 1
-            yield Batch(inputs, labels, number)
+        for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
+            for batch in batches:
+                self.steps += 1
+                yield batch
 
-    # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers.
-    def _gathered(self) -> Iterator[Tuple[Optional[Tensor], Optional[Tensor]]]:
+    # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers, and between two steps its code is in no cache.
+    def _gathered(self) -> Iterator[List[Batch]]:
         inputs, labels, order = self._worker.client_samples(self._rows, sum(self._sizes))
         at, together = 0, max(1, GATHERED // (inputs[0].numel() * max(self._sizes)))
         for first in range(0, len(self._sizes), together):
             sizes = self._sizes[first:first + together]
             rows = order[at:at + sum(sizes)]
             # Parts that autograd keeps apart, so that a step may change its own.
-            yield from zip(*(whole.index_select(0, rows).unsafe_split_with_sizes(sizes) for whole in (inputs, labels)))
+            x, y = (whole.index_select(0, rows).unsafe_split_with_sizes(sizes) for whole in (inputs, labels))
+            yield list(map(Batch, x, y, range(first, first + len(sizes))))
             at += len(rows)
 
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:

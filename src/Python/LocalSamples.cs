@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Starling.Python;
 
 /// <summary>What a client's steps in a round see: with a module of the user's the samples themselves, else their numbers alone.</summary>
@@ -7,8 +5,7 @@ internal sealed class LocalSamples
 {
     private readonly List<Batch> _batches = [];
     private readonly List<int> _order = [];
-    private readonly List<float> _inputs = [];
-    private readonly List<float> _labels = [];
+    private readonly List<SampleArrays> _parts = [];
 
     private bool _isInOrder = true;
 
@@ -21,7 +18,7 @@ internal sealed class LocalSamples
     public bool AreLengthsWanted { get; private init; }
 
     /// <summary>How many numbers are sent.</summary>
-    public long Length => _inputs.Count + _labels.Count + (long)_order.Count;
+    public long Length => _parts.Sum(part => (long)part.Inputs.Length + part.Labels.Length) + _order.Count;
 
     /// <summary>Goes through the batches of a round.</summary>
     public static LocalSamples Of(IObjective f, LocalContext ctx, PythonModel? model)
@@ -40,7 +37,7 @@ internal sealed class LocalSamples
                 samples.Add(f.SamplesOf(batch));
         }
 
-        if (model is not null && samples._labels.Count == 0)
+        if (model is not null && samples._parts.Count == 0)
         {
             // All samples once, or those of the steps where they are fewer.
             var isPart = samples._order.Count < f.SampleCount;
@@ -60,9 +57,14 @@ internal sealed class LocalSamples
         if (Model is null)
             return;
         int[] places = _isInOrder ? [.. Enumerable.Range(0, _order.Count)] : [.. _order];
-        process.Write<float>(process.Samples, CollectionsMarshal.AsSpan(_inputs));
-        process.Write<float>(process.Samples + _inputs.Count, CollectionsMarshal.AsSpan(_labels));
-        process.Write<int>(process.Samples + _inputs.Count + _labels.Count, places);
+        var at = process.Samples;
+        foreach (var numbers in _parts.Select(part => part.Inputs).Concat(_parts.Select(part => part.Labels)))
+        {
+            process.Write<float>(at, numbers);
+            at += numbers.Length;
+        }
+
+        process.Write<int>(at, places);
     }
 
     /// <summary>What a client is told of its round.</summary>
@@ -73,19 +75,15 @@ internal sealed class LocalSamples
         clients = ctx.Clients,
         rate = ctx.LearningRate,
         sizes = _batches.Select(batch => batch.Count),
-        rows = Model is null ? 0 : _labels.Count,
+        rows = Model is null ? 0 : _parts.Sum(part => part.Labels.Length),
         seed = (long)(ctx.Key.Stream(Purpose.Python).NextUInt64() >> 1),
     };
 
     private void Add(SampleArrays? samples)
     {
         if (samples is null)
-        {
             Model = null;
-            return;
-        }
-
-        _inputs.AddRange(samples.Inputs);
-        _labels.AddRange(samples.Labels);
+        else
+            _parts.Add(samples);
     }
 }
