@@ -74,9 +74,19 @@ internal sealed class Attention(GptShape shape, Workspace work)
     private int Start(int head, int part, int parts) =>
         (((head / shape.Heads * _places * parts) + part) * shape.Width) + (head % shape.Heads * _depth);
 
+    // A head has a few vectors' worth of numbers at each place: a call for each would take longer than the copy.
     private void Copy(ReadOnlySpan<float> from, int fromRow, Span<float> to, int toRow)
     {
+        const int Lanes = 8;
+        var (depth, whole) = (_depth, _depth & -Lanes);
         for (var t = 0; t < _places; t++)
-            from.Slice(t * fromRow, _depth).CopyTo(to[(t * toRow)..]);
+        {
+            var source = from.Slice(t * fromRow, depth);
+            var target = to.Slice(t * toRow, depth);
+            for (var j = 0; j < whole; j += Lanes)
+                Vector256.LoadUnsafe(in source[j]).StoreUnsafe(ref target[j]);
+            for (var j = whole; j < depth; j++)
+                target[j] = source[j];
+        }
     }
 }
