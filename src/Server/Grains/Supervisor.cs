@@ -66,7 +66,8 @@ internal sealed class Supervisor(
     {
         if (await Active(stopping) is not { } active)
             return;
-        await Task.Run(() => LetGo(active), stopping);
+        if (active.Length > 0 || !_isTidy)
+            await Task.Run(() => LetGo(active), stopping);
         foreach (var id in active)
         {
             try

@@ -28,11 +28,19 @@ internal static class Membership
     public static ISiloBuilder Join(this ISiloBuilder silo, ServerOptions options, ServerIdentity identity)
     {
         if (options.Cluster is not { } member)
-            return silo.UseLocalhostClustering(FreePort(), FreePort());
+            return silo.Alone();
         silo.Join(member, options.Database!);
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinWatch>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, Farewell>();
         return identity.Certificate is { } certificate ? silo.UseTls(certificate, tls => Encrypt(tls, identity)) : silo;
+    }
+
+    // What it would tell others of its load is of no use either.
+    private static ISiloBuilder Alone(this ISiloBuilder silo)
+    {
+        silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, new SlowClock());
+        return silo.UseLocalhostClustering(FreePort(), FreePort())
+            .Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));
     }
 
     // Mutual TLS: only silos call silos and gateways.
