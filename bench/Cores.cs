@@ -29,6 +29,17 @@ internal static class Cores
         return Programs.Find("taskset") is { } taskset ? [taskset, "-c", $"{cores[(run - 1) % cores.Count]}"] : [];
     }
 
+    /// <summary>What a command begins with to run on the cores of runs 1 and 2; needs <c>taskset</c>.</summary>
+    public static IReadOnlyList<string> PinTwo() => [Programs.Find("taskset")!, "-c", string.Join(',', Allowed().Take(2))];
+
+    /// <summary>Seconds that all cores of the machine have worked since its start.</summary>
+    public static double BusySeconds()
+    {
+        // Hundredths of a second: user, nice, system, idle, waiting for a disk, interrupts, soft interrupts.
+        var ticks = Array.ConvertAll(File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..8], long.Parse);
+        return (ticks.Sum() - ticks[3] - ticks[4]) / 100.0;
+    }
+
     /// <summary>Does something with this process, and those that it starts meanwhile, on one core; on all where <c>taskset</c> is missing.</summary>
     public static T OnOne<T>(Func<T> work)
     {

@@ -11,6 +11,16 @@ internal sealed record Measurement(double SecondsPerRound, double TotalSeconds, 
 {
     private const string LoopResult = "RESULT ";
 
+    /// <summary>Of Starling: SHA-256 of the final parameters.</summary>
+    public string? FinalHash { get; init; }
+
+    /// <summary>Of the whole machine meanwhile, where they were counted.</summary>
+    public double ProcessorSeconds { get; init; }
+
+    /// <summary>A run of Starling, from its rounds.</summary>
+    public static Measurement Of(IReadOnlyList<RoundRecord> rounds, double seconds, long peakBytes, string? finalHash) =>
+        new(Mean([.. rounds.Select(round => round.WallSeconds)]), seconds, peakBytes, rounds[^1].TestAccuracy) { FinalHash = finalHash };
+
     /// <summary>Runs an experiment once with <c>./starling run</c>, a new process.</summary>
     /// <param name="experiment">The experiment file.</param>
     /// <param name="parallelism">Clients side by side.</param>
@@ -24,8 +34,9 @@ internal sealed record Measurement(double SecondsPerRound, double TotalSeconds, 
         if (Directory.Exists(runs))
             Directory.Delete(runs, recursive: true);
         var ended = await Programs.RunExperimentAsync(experiment, runs, $"parallelism={parallelism}", prefix, cancellation);
-        var rounds = MetricsCsv.Read(new RunFolder(ended.Output.Trim()).Metrics);
-        return new(Mean([.. rounds.Select(round => round.WallSeconds)]), ended.Seconds, ended.PeakBytes, rounds[^1].TestAccuracy);
+        var folder = new RunFolder(ended.Output.Trim());
+        using var manifest = JsonDocument.Parse(await File.ReadAllTextAsync(folder.Manifest, cancellation));
+        return Of(MetricsCsv.Read(folder.Metrics), ended.Seconds, ended.PeakBytes, manifest.RootElement.GetProperty("hashes").GetProperty("final").GetString());
     }
 
     /// <summary>A run of a bare loop, from the line that it prints.</summary>

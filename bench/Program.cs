@@ -29,6 +29,7 @@ benchmarks.Add(TorchBenchmark.Name, TorchBenchmark.RunAsync);
 benchmarks.Add(GptBenchmark.Name, GptBenchmark.RunAsync);
 benchmarks.Add(PythonBenchmark.Name, PythonBenchmark.RunAsync);
 benchmarks.Add(PageBenchmark.Name, PageBenchmark.RunAsync);
+benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => [.. benchmarks.Keys] };
 names.AcceptOnlyFromAmong([.. benchmarks.Keys]);
@@ -66,6 +67,9 @@ internal static class Checkout
 
     /// <summary>What is written while benchmarks run: the loops' data and programs, and runs. Git ignores it.</summary>
     public static string Data { get; } = Path.Combine(Root, "bench-data");
+
+    /// <summary>The command <c>./starling</c>.</summary>
+    public static string Tool { get; } = Path.Combine(Root, "starling");
 
     /// <summary>The page with the results.</summary>
     public static string Page { get; } = Path.Combine(Root, "docs/performance.md");

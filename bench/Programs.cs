@@ -58,7 +58,7 @@ internal static class Programs
     public static async Task<Ended> RunExperimentAsync(
         string experiment, string output, string set, IReadOnlyList<string> prefix, CancellationToken cancellation)
     {
-        string[] command = [.. prefix, Path.Combine(Checkout.Root, "starling"), "run", experiment, "--quiet", "--out", output, "--set", set];
+        string[] command = [.. prefix, Checkout.Tool, "run", experiment, "--quiet", "--out", output, "--set", set];
         var ended = await RunAsync(command, cancellation);
         return ended.ExitCode == 0
             ? ended
@@ -80,7 +80,8 @@ internal static class Programs
         return peak;
     }
 
-    private static long PeakOf(int process)
+    /// <summary>Most resident memory of a process so far, in bytes; 0 where the system does not tell.</summary>
+    public static long PeakOf(int process)
     {
         try
         {

@@ -10,11 +10,14 @@ public sealed class PostgresServer : IDisposable
     private readonly int _port = FreePort.Next();
     private readonly string _addresses;
     private readonly string _patience;
+    private readonly string _fsync;
     private int _databases;
 
-    /// <param name="address">Where it listens besides 127.0.0.1, for servers in a <see cref="Network"/>; or null.</param>
-    public PostgresServer(string? address = null)
+    /// <param name="address">Where it listens besides 127.0.0.1, for servers in network namespaces; or null.</param>
+    /// <param name="isDurable">Whether commits wait for the disk, as they do by default.</param>
+    public PostgresServer(string? address = null, bool isDurable = false)
     {
+        _fsync = isDurable ? "on" : "off";
         _addresses = address is null ? "127.0.0.1" : $"127.0.0.1,{address}";
         // Where a network is cut, silos find out soon. Elsewhere a busy machine may answer late, as Npgsql's own limits allow.
         _patience = address is null ? "" : ";Timeout=3;Command Timeout=5";
@@ -38,7 +41,7 @@ public sealed class PostgresServer : IDisposable
 
     public void Start() => RunAsUser(
         "pg_ctl", "-D", Data, "-w", "-l", Path.Combine(_folder.FullName, "log"),
-        "-o", $"-c listen_addresses={_addresses} -p {_port} -c unix_socket_directories={_folder.FullName} -c fsync=off", "start");
+        "-o", $"-c listen_addresses={_addresses} -p {_port} -c unix_socket_directories={_folder.FullName} -c fsync={_fsync}", "start");
 
     /// <summary>Makes an empty database and says how to connect to it.</summary>
     public string NewDatabase()

@@ -1,0 +1,120 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Starling.Chaos;
+
+namespace Starling.Bench;
+
+/// <summary>A server, or a cluster, of processes of <c>./starling serve</c> on this machine.</summary>
+internal sealed class Silos : IDisposable
+{
+    // Who asks more often takes time from the rounds.
+    private static readonly TimeSpan _glance = TimeSpan.FromMilliseconds(500);
+    private const int MostGlances = 600;
+
+    private readonly List<Process> _processes = [];
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-silos-");
+    private readonly HttpClient _http = new();
+
+    // Of the first silo.
+    private (string Grpc, string Http)? _urls;
+
+    /// <summary>The first silo's process, with its figures of now.</summary>
+    public Process First
+    {
+        get
+        {
+            _processes[0].Refresh();
+            return _processes[0];
+        }
+    }
+
+    /// <summary>Starts silos, and waits until they are ready.</summary>
+    /// <param name="prefixes">What the command of each begins with.</param>
+    /// <param name="database">Connection string of an empty database; null: one silo with files.</param>
+    public static async Task<Silos> StartAsync(IReadOnlyList<string>[] prefixes, string? database, CancellationToken cancellation)
+    {
+        var silos = new Silos();
+        try
+        {
+            foreach (var prefix in prefixes)
+                await silos.AddAsync(prefix, database, cancellation);
+            return silos;
+        }
+        catch
+        {
+            silos.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Submits an experiment and waits for its end.</summary>
+    /// <exception cref="StarlingException">It was refused, or did not end well within five minutes.</exception>
+    public async Task<Measurement> RunAsync(string experiment, CancellationToken cancellation)
+    {
+        var clock = Stopwatch.StartNew();
+        var sent = await Programs.RunAsync([Checkout.Tool, "submit", experiment, "--quiet", "--server", _urls!.Value.Grpc], cancellation);
+        if (sent.ExitCode != 0)
+            throw new StarlingException($"{experiment} was refused: {sent.Error}");
+        var (url, state) = ($"{_urls.Value.Http}/v1/experiments/{sent.Output.Trim()}", default(JsonElement));
+        await UntilAsync($"the end of {experiment}", async () =>
+            (state = await _http.GetFromJsonAsync<JsonElement>(url, cancellation)).GetProperty("state").GetString() == "complete", cancellation);
+        var path = Path.Combine(_folder.FullName, "metrics.csv");
+        await File.WriteAllBytesAsync(path, await _http.GetByteArrayAsync($"{url}/files/metrics.csv", cancellation), cancellation);
+        var peak = _processes.Max(process => Programs.PeakOf(process.Id));
+        return Measurement.Of(MetricsCsv.Read(path), clock.Elapsed.TotalSeconds, peak, state.GetProperty("final_hash").GetString());
+    }
+
+    public void Dispose()
+    {
+        foreach (var process in _processes)
+        {
+            process.Kill();
+            process.WaitForExit();
+            process.Dispose();
+        }
+
+        _http.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    private async Task AddAsync(IReadOnlyList<string> prefix, string? database, CancellationToken cancellation)
+    {
+        var (grpc, http) = ($"http://127.0.0.1:{FreePort.Next()}", $"http://127.0.0.1:{FreePort.Next()}");
+        var data = Path.Combine(_folder.FullName, $"{_processes.Count}");
+        string[] cluster = database is null
+            ? []
+            : ["--database", database, "--cluster", "bench", "--silo-port", $"{FreePort.Next()}", "--gateway-port", $"{FreePort.Next()}"];
+        string[] serve = [.. prefix, Checkout.Tool, "serve", "--data", data, "--device", "cpu", "--urls", $"{grpc},{http}", .. cluster];
+        _processes.Add(Process.Start("/bin/sh", ["-c", "exec \"$@\" >\"$0\" 2>&1", $"{data}.log", .. serve]));
+        _urls ??= (grpc, http);
+        await UntilAsync("a silo's start", () => IsReadyAsync(http, cancellation), cancellation);
+    }
+
+    private async Task<bool> IsReadyAsync(string http, CancellationToken cancellation)
+    {
+        try
+        {
+            using var answer = await _http.GetAsync($"{http}/health", cancellation);
+            return answer.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    }
+
+    private async Task UntilAsync(string what, Func<Task<bool>> isThere, CancellationToken cancellation)
+    {
+        for (var glances = 0; !await isThere(); glances++)
+        {
+            if (glances == MostGlances || _processes.Exists(process => process.HasExited))
+            {
+                var logs = _folder.GetFiles("*.log").SelectMany(log => File.ReadLines(log.FullName).TakeLast(5));
+                throw new StarlingException($"Waited in vain for {what}. The silos said last:\n{string.Join('\n', logs)}");
+            }
+
+            await Task.Delay(_glance, cancellation);
+        }
+    }
+}
