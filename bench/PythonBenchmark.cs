@@ -11,6 +11,9 @@ internal static class PythonBenchmark
     private const int Steps = 200;
     private const int Batch = 16;
 
+    // Two processes of PyTorch differ by several per cent for as long as they live.
+    private const int RunsOfProcess = 4;
+
     private static readonly string _file = Checkout.Source("steps.py");
 
     // Parameters, and widths of the hidden layers.
@@ -27,10 +30,16 @@ internal static class PythonBenchmark
     /// <exception cref="StarlingException">There is no Python with PyTorch.</exception>
     public static Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
-        List<string[]> columns = [["bare loop of PyTorch", .. _ways.Select(way => way.What), "gain of two workers with `f.model` over one"]];
+        List<string[]> columns =
+        [
+            [
+                "bare loop of PyTorch", "the same with one batch for all steps", .. _ways.Select(way => way.What),
+                "gain of two workers with `f.model` over one",
+            ],
+        ];
         foreach (var (_, hidden) in _models)
         {
-            var times = Cores.OnOne(() => Alone(hidden, runs, cancellation));
+            var times = Cores.OnOne(() => Enumerable.Range(0, runs).Chunk(RunsOfProcess).SelectMany(some => Alone(hidden, some.Length, cancellation)).ToArray());
             var two = SideBySide(hidden, runs, cancellation);
             var ways = Enumerable.Range(0, times[0].Length).ToArray();
             columns.Add([
@@ -44,20 +53,28 @@ internal static class PythonBenchmark
         return Task.FromResult($"""
             ## Modules in Python
 
-            A local step on a batch of {Batch}, the mean of a client's {Steps} in a round, in turn with a bare loop of PyTorch whose batch is there
-            already; medians over {runs} rounds of each. Engine and Python share one core, but for the last row.
+            A local step on a batch of {Batch}, the mean of a client's {Steps} in a round, in turn with a bare loop of PyTorch that takes each batch
+            from samples in memory, by `index_select`; medians over {runs} rounds of each, with new processes after every {RunsOfProcess}.
+            Engine and Python share one core, but for the last row.
 
             {Cells.Table(heading, Enumerable.Range(0, columns[0].Length).Select(row => columns.ConvertAll(column => column[row])))}
             """);
     }
 
-    // The bare loop, then each way.
+    // The bare loop in both forms, then each way with a worker of its own, as in a run.
     private static double[][] Alone(string[] hidden, int runs, CancellationToken cancellation)
     {
-        using var program = new PythonProgram(_file);
         using var bare = new BareLoop(hidden);
-        var catalogue = program.AddTo(Catalogue.BuiltIn);
-        return InTurn(runs, [bare.Round, .. _ways.Select(way => ClientOf(catalogue, way.Algorithm, hidden, cancellation))]);
+        var programs = Array.ConvertAll(_ways, _ => new PythonProgram(_file));
+        try
+        {
+            var clients = _ways.Zip(programs, (way, program) => ClientOf(program.AddTo(Catalogue.BuiltIn), way.Algorithm, hidden, cancellation));
+            return InTurn(runs, [bare.Round, bare.RoundOfOneBatch, .. clients]);
+        }
+        finally
+        {
+            Array.ForEach(programs, program => program.Dispose());
+        }
     }
 
     // One bare loop, two, one worker, two.
@@ -121,17 +138,21 @@ internal static class PythonBenchmark
             Environment = { ["MALLOC_MMAP_MAX_"] = "0", ["MALLOC_TRIM_THRESHOLD_"] = $"{long.MaxValue}", ["OPENBLAS_NUM_THREADS"] = "1" },
         })!;
 
-        public void Round()
-        {
-            _process.StandardInput.WriteLine($"{Steps} {Batch}");
-            _ = _process.StandardOutput.ReadLine() ?? throw new StarlingException($"{_file} failed; see above.");
-        }
+        public void Round() => Ask($"{Steps} {Batch} 1");
+
+        public void RoundOfOneBatch() => Ask($"{Steps} {Batch} 0");
 
         public void Dispose()
         {
             _process.StandardInput.Dispose();
             _process.WaitForExit();
             _process.Dispose();
+        }
+
+        private void Ask(string line)
+        {
+            _process.StandardInput.WriteLine(line);
+            _ = _process.StandardOutput.ReadLine() ?? throw new StarlingException($"{_file} failed; see above.");
         }
     }
 }

@@ -1,4 +1,4 @@
-"""A model and algorithms in Python, and the bare loop beside them: python3 steps.py WIDTH... answers each line "STEPS BATCH" when done."""
+"""A model and algorithms in Python, and the bare loop beside them: python3 steps.py WIDTH... answers each line "STEPS BATCH 0|1" when done."""
 
 import sys
 from pathlib import Path
@@ -42,10 +42,15 @@ def main() -> None:
     torch.set_num_threads(1)
     model = Mlp(64, 10, tuple(map(int, sys.argv[1:])))
     sgd = torch.optim.SGD(model.parameters(), lr=0.01)
+    samples, classes = torch.rand(1438, 1, 8, 8), torch.arange(1438) % 10        # as many as the digits have for training
     for line in sys.stdin:
-        steps, batch = map(int, line.split())
-        inputs, labels = torch.rand(batch, 1, 8, 8), torch.arange(batch) % 10
-        for _ in range(steps):
+        steps, batch, takes_batches = map(int, line.split())
+        inputs, labels = samples[:batch], classes[:batch]
+        order = torch.randint(len(samples), (steps, batch))
+        for step in range(steps):
+            if takes_batches:
+                rows = order[step]
+                inputs, labels = samples.index_select(0, rows), classes.index_select(0, rows)
             sgd.zero_grad()
             F.cross_entropy(model(inputs), labels).backward()
             sgd.step()

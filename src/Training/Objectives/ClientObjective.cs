@@ -123,9 +123,11 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         if (_regulariser is not null || _levels is not null)
             return null;
         var samples = SamplesOf(batch, out var rows);
-        var loaded = new LoadedSamples(samples.Features);
-        loaded.Load(samples, rows);
-        return new(loaded.Inputs.ToArray(), loaded.Batch.Targets.ToArray());
+        var (inputs, labels) = (GC.AllocateUninitializedArray<float>(checked(rows.Length * samples.Features)), new float[rows.Length]);
+        samples.Gather(rows, inputs);
+        for (var i = 0; i < rows.Length; i++)
+            labels[i] = samples.Classes > 0 ? samples.Labels[rows[i]] : samples.Targets[rows[i]];
+        return new(inputs, labels);
     }
 
     /// <summary>What the network says of other samples than the client's.</summary>
