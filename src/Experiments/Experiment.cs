@@ -50,6 +50,9 @@ public sealed record Experiment(
     /// <summary>The two levels of the problem, or null: it has one.</summary>
     public BilevelSection? Bilevel { get; init; }
 
+    /// <summary>How updates are hidden in their sum, or null: the server sees each.</summary>
+    public SecureAggregationSection? SecureAggregation { get; init; }
+
     /// <summary>The catalogue in which the words of the file stand.</summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 

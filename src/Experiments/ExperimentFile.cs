@@ -115,6 +115,8 @@ public static class ExperimentFile
             experiment = experiment with { Model = experiment.Model with { Init = new(ModelSection.Stored, null) } };
         if (catalogue.Algorithms.Named(experiment.Algorithm.Name).KeepsOptimizer && !file.Has("local.optimizer.keep_state"))
             experiment = experiment with { Local = experiment.Local.Keeping() };
+        if (experiment.SecureAggregation is not null && !file.Has("federation.min_clients"))
+            experiment = experiment with { Federation = experiment.Federation with { MinClients = SecureAggregationSection.LeastClients } };
         return experiment.Name is null ? experiment with { Name = NameOf(path) } : experiment;
     }
 

@@ -142,6 +142,7 @@ internal sealed class PythonProgram : IDisposable
             Implementation = typeof(PythonRule),
             HasOwnSteps = true,
             HasWholeModel = true,
+            SummedVectors = vectors.Up.Count,
             Passes = kind[4].GetInt32(),
         };
     }

@@ -15,7 +15,7 @@ internal sealed class FederatedRounds : IRounds
     {
         (_runtime, _setup, _workers) = (setup.Federated, setup, workers);
         _rows = new StateRows(_runtime, new StateShelf(_runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory));
-        _server = new FederatedServer(_runtime);
+        _server = FederatedServer.Of(setup);
         _clock = RoundClock.Of(setup);
         _chosen = setup.Participation is ILossParticipation ? new ChosenByLoss(setup, workers) : null;
     }

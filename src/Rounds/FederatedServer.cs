@@ -2,13 +2,17 @@ namespace Starling.Rounds;
 
 /// <summary>The server's half of a round, in this process and on a cluster alike. Not thread-safe.</summary>
 /// <param name="runtime">The algorithm.</param>
+/// <param name="simulated">Secure sums whose course follows from the seed, and whose bytes <see cref="Close"/> counts; else null.</param>
 /// <exception cref="InputException">An option does not fit the model.</exception>
-internal sealed class FederatedServer(FederatedRuntime runtime) : IModels
+internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? simulated = null) : IModels
 {
     private object _state = runtime.InitServer();
 
     // What the state becomes when the round's message is sent; null before.
     private object? _sent;
+
+    // Of the last message: its lengths, and the round that a client must have been in to get the second.
+    private (int Dense, int? Delta, int Follows) _message;
 
     /// <inheritdoc/>
     public Vector Model => runtime.Model(_state);
@@ -19,12 +23,17 @@ internal sealed class FederatedServer(FederatedRuntime runtime) : IModels
     /// <inheritdoc/>
     public double? StateNumber(string name, int round) => runtime.Report(_state, round).First(value => value.Name == name).Numbers[0];
 
+    /// <summary>The server of an experiment before round 1.</summary>
+    public static FederatedServer Of(RunSetup setup) =>
+        new(setup.Federated, setup is { HasExternalClients: false, Time: not { TakesAll: false } } ? setup.Secure : null);
+
     /// <summary>The round's message to its participants. May be asked again.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <param name="participants">Ascending; at least one.</param>
     public Broadcast Open(int round, int[] participants)
     {
         (var message, _sent) = runtime.Broadcast(_state, round, participants);
+        _message = (message.Dense.Length, message.Delta?.Length, message.Follows);
         return message;
     }
 
@@ -35,6 +44,12 @@ internal sealed class FederatedServer(FederatedRuntime runtime) : IModels
     /// <exception cref="DivergedException">The parameters are not finite; the state is that of the round before.</exception>
     public RoundOutcome Close(int round, RoundReply[] replies, object? sum)
     {
+        var course = simulated?.CourseOf(round);
+        if (sum is null && course is { Clients: [_, ..] asked })
+            Open(round, asked).Recycle();
+        var secure = runtime is SecureRuntime integers
+            ? new SecureOutcome(sum is null ? null : integers.CutShare(sum, replies.Length))
+            : null;
         var next = sum is null
             ? runtime.FinishEmpty(_state, round)
             : runtime.Finish(_sent ?? _state, sum, round, Array.ConvertAll(replies, reply => reply.Client));
@@ -45,7 +60,8 @@ internal sealed class FederatedServer(FederatedRuntime runtime) : IModels
         // Nobody counts as having received the message of a round that nobody is in.
         _sent = null;
 
-        return RoundOutcome.Of(replies, runtime.Server.Digest(_state));
+        var outcome = RoundOutcome.Of(replies, runtime.Server.Digest(_state)) with { Secure = secure };
+        return course is null ? outcome : SecureOutcome.After(WithReceivers(outcome, course.Clients), course);
     }
 
     /// <summary>What the server keeps after a round, for state.npz.</summary>
@@ -63,5 +79,14 @@ internal sealed class FederatedServer(FederatedRuntime runtime) : IModels
     {
         _state = runtime.Server.Decode(encoded);
         encoded.Recycle();
+    }
+
+    // Those who fall silent have got the model, too. A client is in step if it was in the sum of the last message.
+    private RoundOutcome WithReceivers(RoundOutcome outcome, int[] asked)
+    {
+        var inStep = _message is { Delta: not null, Follows: > 0 } ? simulated!.Participants(_message.Follows) : [];
+        return outcome with { Receivers = asked, BytesDown = Array.ConvertAll(asked, Received) };
+
+        long Received(int client) => Array.BinarySearch(inStep, client) >= 0 ? _message.Delta!.Value : _message.Dense;
     }
 }

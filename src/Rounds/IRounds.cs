@@ -91,8 +91,25 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     /// <summary>What the steps of each participant report for state.npz; null where nobody does.</summary>
     public IReadOnlyDictionary<string, ClientReport>?[]? Reports { get; init; }
 
+    /// <summary>What its secure sum did; null where updates were sent as they are.</summary>
+    internal SecureOutcome? Secure { get; init; }
+
     /// <summary>Simulated time; null where there is none.</summary>
     public RoundTiming? Timing { get; init; }
+
+    /// <summary>A round that a schedule has closed, with what that says of it.</summary>
+    /// <param name="aggregation">The round in the schedule.</param>
+    /// <param name="received">Who was sent the model since the round before, ascending, and its bytes.</param>
+    internal RoundOutcome Scheduled(Aggregation aggregation, (int Client, long Bytes)[] received)
+    {
+        var outcome = this with
+        {
+            Receivers = Array.ConvertAll(received, message => message.Client),
+            BytesDown = Array.ConvertAll(received, message => message.Bytes),
+            Timing = RoundTiming.Of(aggregation),
+        };
+        return aggregation.Course is { } course ? SecureOutcome.After(outcome, course) : outcome;
+    }
 
     /// <summary>The outcome of what the participants did.</summary>
     /// <param name="replies">Of all participants, ascending by client.</param>

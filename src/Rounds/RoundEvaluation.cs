@@ -34,7 +34,8 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
         {
             Round = round,
             Participants = outcome.Participants.Length,
-            BytesUp = outcome.Sent.Sum() + ((long)RoundOutcome.BytesOfLoss * outcome.Scored.Length),
+            BytesUp = outcome.Sent.Sum() + ((long)RoundOutcome.BytesOfLoss * outcome.Scored.Length)
+                + (outcome.Secure?.Unsummed.Sum(client => client.BytesUp) ?? 0),
             BytesDown = outcome.Received.Sum(),
             SimulatedSeconds = outcome.Timing?.Seconds,
             StateHash = outcome.StateHash,

@@ -23,6 +23,8 @@ internal static class RunCharts
             .. requested.Append(ExtraColumns.Epsilon).Select(column => new Chart(
                 TitleOf(column.Name), Quantity.Rounds, column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number),
                 [Curve(column.Name, records, r => (double?)column.Of(r))])),
+            new("Elements cut in the secure sum", Quantity.Rounds, new("", Unit.Share), [Curve("cut", records, ExtraOf(ExtraColumns.Cut))]),
+            new("Silent clients", Quantity.Rounds, new("", Unit.Count), [Curve("silent", records, ExtraOf(ExtraColumns.Silent))]),
             new("Test accuracy over simulated time", new("", Unit.Seconds), Quantity.Accuracy, [
                 Series.Of("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
             ]),
@@ -83,6 +85,8 @@ internal static class RunCharts
         Series.Of(name, records.Select(r => ((double)r.Round, value(r))));
 
     private static Series Curve(string name, IReadOnlyList<(double X, double? Y)> points) => Series.Of(name, points);
+
+    private static Func<RoundRecord, double?> ExtraOf(RoundColumn column) => record => record.ExtraOf(column.Name);
 
     private static Series[] Known(params Series[] curves) => [.. curves.Where(curve => curve.Points.Count > 0)];
 }

@@ -157,6 +157,8 @@ internal static class ParticipationTables
         var (counts, data, member) = (records.Select(r => r.Participants).DefaultIfEmpty().ToArray(), views.Data, views.Member);
         yield return ("participants per round", $"mean {PageNumbers.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");
         yield return ("rounds without participants", $"{records.Count(r => r.Participants == 0)}");
+        if (records.Any(r => r.ExtraOf(ExtraColumns.Silent.Name) is not null))
+            yield return ("clients that fell silent, over all rounds", $"{records.Sum(r => r.ExtraOf(ExtraColumns.Silent.Name))}");
         yield return ($"{member}s that never took part", $"{data.NeverTookPart} of {views.Clients}");
         if (data.Samples is [var fewest, var median, var most])
             yield return ($"samples per {member}", $"median {median}, from {fewest} to {most}");

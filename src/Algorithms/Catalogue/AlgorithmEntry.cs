@@ -99,6 +99,9 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether a round adds up one vector of each client and nothing else, as an all-reduce does.</summary>
     public bool AddsOneVector { get; init; }
 
+    /// <summary>Length of the array of vectors in what an upload adds, where it is always the same; else null.</summary>
+    internal int? SummedVectors { get; init; }
+
     /// <summary>Whether clients keep the state of <c>local.optimizer</c> between their rounds where the file does not say.</summary>
     internal bool KeepsOptimizer { get; init; }
 

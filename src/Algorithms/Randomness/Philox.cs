@@ -10,8 +10,8 @@ public static class Philox
     /// <summary>Blocks that <see cref="Blocks"/> makes at once.</summary>
     public const int Lanes = 8;
 
-    private const uint M0 = 0xD2511F53, M1 = 0xCD9E8D57;
-    private const uint W0 = 0x9E3779B9, W1 = 0xBB67AE85;
+    internal const uint M0 = 0xD2511F53, M1 = 0xCD9E8D57;
+    internal const uint W0 = 0x9E3779B9, W1 = 0xBB67AE85;
 
     /// <summary>The 128 random bits at a counter under a 64-bit key.</summary>
     /// <param name="c0">Counter, lowest word.</param>

@@ -101,4 +101,10 @@ public enum Purpose
 
     /// <summary>What a client in Python draws.</summary>
     Python = 33,
+
+    /// <summary>Whether an element of a secure sum is rounded up or down.</summary>
+    Rounding = 40,
+
+    /// <summary>Which simulated clients are neighbours in a secure sum.</summary>
+    Ring = 41,
 }

@@ -38,5 +38,9 @@ public readonly record struct RandomKey(ulong Seed, int Round = 0, int Phase = 0
     internal (uint A, uint B, uint C, uint D) Words(Purpose purpose, long block) =>
         Philox.Block((uint)block, (uint)Client, (uint)Round, Last(purpose), (uint)Seed, (uint)(Seed >> 32));
 
+    /// <summary>The counter of a block of <see cref="Stream"/>, lowest word first.</summary>
+    internal Vector128<uint> Counter(Purpose purpose, long block) =>
+        Vector128.Create((uint)block, (uint)Client, (uint)Round, Last(purpose));
+
     private uint Last(Purpose purpose) => ((uint)Phase << PurposeBits) | (uint)purpose;
 }

@@ -58,6 +58,8 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
 
     internal override int KeptVectors => (algorithm as IKeepsUploads)?.VectorsOfUpload ?? 0;
 
+    internal override Type PartType => typeof(TPart);
+
     public override StateCodec Server => _servers;
 
     public override StateCodec Sums => _parts;
@@ -133,7 +135,11 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
     public override int Received(object? row, Broadcast broadcast) =>
         (IsInStep(row as ClientRow<TClient>, broadcast) ? broadcast.Delta! : broadcast.Dense).Length;
 
-    public override LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation)
+    public override LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation) =>
+        Local(row, broadcast, client, f, null, cancellation);
+
+    internal override LocalReply Local(
+        object? row, Broadcast broadcast, int client, IObjective f, Func<Vector, Packet>? pack, CancellationToken cancellation)
     {
         // Others observe it before each local step, which not every algorithm has.
         cancellation.ThrowIfCancellationRequested();
@@ -143,15 +149,16 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
         var buffer = inStep ? broadcast.Delta! : broadcast.Dense;
         var (down, held) = Receive(before, buffer, inStep, round);
         var uplink = new Uplink(Settings.Up, before.UpError, Key(round, client));
+        pack ??= uplink.Pack;
         var ctx = new LocalContext(round, Settings.Problem, Key(round, client), Settings.Local, cancellation)
         {
             InStep = inStep,
-            Pack = Settings.Attack is { } attack ? delta => uplink.Pack(attack.Of(delta, Key(round, client))) : uplink.Pack,
+            Pack = Settings.Attack is { } attack ? delta => pack(attack.Of(delta, Key(round, client))) : pack,
         };
         try
         {
             if (Settings is not { Local: { Lessons: null, Perturbation: null }, Problem.Parts: null })
-                f = LocalProblem.Of(f, before.State, ModelIn(down), !opensOwnPackets, ctx);
+                f = LocalProblem.Of(f, before.State, LocalProblem.ModelIn(_down, down), !opensOwnPackets, ctx);
             var (state, up) = algorithm.Local(before.State, down, f, ctx);
             RequireFinite(up, ctx);
             var next = KeepsClientState ? _clients.Keep(new(state, uplink.Error, held, broadcast.Delta is null ? 0 : round), scope) : null;
@@ -183,10 +190,13 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
     }
 
     // The participants are known only when all blocks are done; what an upload adds does not depend on them.
+    internal override object PartOf(Upload<WireBuffer> upload, int round) =>
+        algorithm.Contribute(Open(upload, round), ContextOf(round, []));
+
     public override object Add(object? sum, Upload<WireBuffer> upload, int round)
     {
         using var scope = new VectorScope();
-        var part = algorithm.Contribute(Open(upload, round), ContextOf(round, []));
+        var part = (TPart)PartOf(upload, round);
         part = dampsItself || upload.Damping == 1 ? part : _parts.Scale(part, upload.Damping);
         return sum is null ? _parts.Keep(part, scope) : _parts.Add((TPart)sum, part);
     }
@@ -213,18 +223,6 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
         var row = (ServerRow<TServer>)server;
         var state = algorithm.FinishEmpty(row.State, ContextOf(round, []));
         return ReferenceEquals(state, row.State) ? row : _servers.Keep(row with { State = state }, scope);
-    }
-
-    // The model is what section compression applies to.
-    private Packet? ModelIn(TDown down)
-    {
-        Packet? model = null;
-        _down.Replace(down, leaf =>
-        {
-            model = leaf as Packet ?? model;
-            return leaf;
-        });
-        return model;
     }
 
     private static TServer StateOf(object server) => ((ServerRow<TServer>)server).State;

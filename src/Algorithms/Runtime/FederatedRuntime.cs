@@ -22,6 +22,9 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <summary>Vectors of shape (d) that the server keeps of every upload until the round is over; 0 where it adds them up.</summary>
     internal abstract int KeptVectors { get; }
 
+    /// <summary>The type of what an upload adds.</summary>
+    internal abstract Type PartType { get; }
+
     /// <summary>Makes the runtime of an algorithm.</summary>
     /// <param name="algorithm">The algorithm.</param>
     /// <param name="settings">Problem, seed, local solver and compression.</param>
@@ -99,6 +102,13 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="cancellation">Observed before each local step.</param>
     /// <exception cref="DivergedException">A loss or the message is not finite.</exception>
     public abstract LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation);
+
+    /// <summary>The same with another way to make the packet of the update; null: that of <c>compression.up</c>.</summary>
+    internal abstract LocalReply Local(
+        object? row, Broadcast broadcast, int client, IObjective f, Func<Vector, Packet>? pack, CancellationToken cancellation);
+
+    /// <summary>What an upload adds to the sum. It lasts as long as the caller's scope and the upload do.</summary>
+    internal abstract object PartOf(Upload<WireBuffer> upload, int round);
 
     /// <summary>Looks into an upload that came from outside, without adding it.</summary>
     /// <param name="upload">The sender and its message, not trusted.</param>

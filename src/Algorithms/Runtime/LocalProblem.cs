@@ -24,4 +24,17 @@ internal static class LocalProblem
             f = new Adversarial(f, how, ctx.Key.Stream(Purpose.Perturbation));
         return PartedObjective.Of(f, state, ctx, parts is { ReceivesModel: true } && isOpen ? received?.Value : null);
     }
+
+    /// <summary>The model in the server's message: what section compression applies to. Null where it has none.</summary>
+    public static Packet? ModelIn<TDown>(Codec<TDown> codec, TDown down)
+        where TDown : class
+    {
+        Packet? model = null;
+        codec.Replace(down, leaf =>
+        {
+            model = leaf as Packet ?? model;
+            return leaf;
+        });
+        return model;
+    }
 }

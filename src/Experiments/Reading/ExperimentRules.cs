@@ -28,6 +28,7 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
         new TimeRules(file, algorithm, faults).Check();
         new PrivacyRules(file, catalogue.Algorithms, algorithm, faults).Check();
         new RobustnessRules(file, catalogue.Algorithms, algorithm, faults).Check();
+        new SecureRules(file, algorithm, faults).Check();
         new AdversarialRules(file, algorithm, faults).Check();
     }
 

@@ -180,6 +180,7 @@ internal static class ExperimentSchema
         {
             ExactlyOne = [["clients"], ["count"]],
         }),
+        Optional("secure_aggregation", "The server learns the sum of a round's updates, and no single one.", SecureAggregationSection.Keys),
         new("federation", OptionKind.Section, "What a server asks of external clients.") { Section = Federation },
         new("topology", OptionKind.Section, "Who talks to whom, for decentralised algorithms and a model that walks.")
         {

@@ -73,7 +73,9 @@ public static class ExperimentSetup
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, data.Normalisation?.Section),
             Noise = new(AlgorithmSetup.Noise(experiment.Local.Privacy?.Section("noise"))),
         });
+        runtime = SecureSetup.RuntimeOf(experiment, runtime, data.Partition);
         SizeLimit.Check(experiment, architecture, runtime);
+        var secure = SecureSetup.RoundsOf(experiment, runtime, participation);
         var setup = new RunSetup
         {
             Experiment = experiment,
@@ -81,11 +83,11 @@ public static class ExperimentSetup
             Data = data,
             Architecture = architecture,
             Runtime = runtime,
-            Participation = participation,
+            Participation = secure ?? participation,
             TestPerturbation = PerturbationSetup.OfTests(experiment, architecture, data),
             Privacy = PrivacyAccount.Of(experiment, problem, participation, data),
             TargetEpsilon = epsilon,
-            Time = TimeSetup.Of(experiment, population, participation, data.Partition.Count),
+            Time = TimeSetup.Of(experiment, population, participation, data.Partition.Count, secure),
             Mixing = runtime is GossipRuntime gossip ? GraphSetup.MixingOf(experiment, clients, gossip.Phases) : null,
             Kernels = KernelSignature.Of(architecture, target),
         };

@@ -2,7 +2,8 @@ namespace Starling.Experiments.Setup;
 
 /// <summary>
 /// What an external client is told of an experiment: a file of experiments that names no files. In place of the data stands what a sample
-/// looks like, and all N clients count as external; the client's half of an algorithm asks for no more.
+/// looks like, and all N clients count as external; the client's half of an algorithm asks for no more. Of section participation, a secure
+/// sum needs the most participants of a round.
 /// </summary>
 public static partial class ExternalConfiguration
 {
@@ -54,7 +55,12 @@ public static partial class ExternalConfiguration
             Augment = setup.Experiment.Data.Augment,
         },
         Model = setup.Experiment.Model with { Init = new(StartOf(setup.Experiment), null) },
-        Participation = new("full", OptionValues.None),
+        Participation = setup.Runtime is SecureRuntime { Grid.Participants: var most } && most < setup.Clients
+            ? new("uniform", UniformParticipation.Kind.Values(("count", most)))
+            : new("full", OptionValues.None),
+        SecureAggregation = setup.Runtime is SecureRuntime { Grid.MaxSamples: var samples }
+            ? setup.Experiment.SecureAggregation! with { MaxSamples = samples, DropOut = 0 }
+            : null,
         Aggregation = setup.IsGossip ? setup.Experiment.Aggregation : null,
         Attack = null,
         Topology = !setup.IsGossip ? null

@@ -16,8 +16,13 @@ internal static class KeyNotes
 
         if (schedule is { Kind: "rounds", Staleness.Kind: not "none" } && schedule.Options["late"] is not "use")
             yield return "schedule.staleness: no update is late unless schedule.late is use, so that it has no effect";
-        if (experiment.Data.ExternalClients == 0 && experiment.Federation != new FederationSection(1, 600, null))
-            yield return "federation: it is for external clients, and there are none, so that it has no effect";
+        var least = setup.Secure?.Least ?? 1;
+        if (experiment.Data.ExternalClients == 0 && experiment.Federation != new FederationSection(least, 600, null))
+        {
+            yield return $"federation{(setup.Secure is null ? "" : ".round_deadline_seconds")}: it is for external clients, and there are "
+                + "none, so that it has no effect";
+        }
+
         if (experiment.Data.ExternalClients > 0 && experiment.Federation.MinClients is var replies
             && MostUpdates(setup) is var most && replies > most)
         {
@@ -48,16 +53,29 @@ internal static class KeyNotes
             yield return "model.parts: no neighbour gets a node's personal part, but the server does, to evaluate it";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability takes every external client to answer in time";
-        foreach (var note in OfSteps(experiment, AlgorithmSetup.EntryOf(experiment), setup.Clients))
+        foreach (var note in OfSteps(experiment, AlgorithmSetup.EntryOf(experiment), setup.Clients).Concat(OfSecureSums(setup)))
             yield return note;
     }
 
     /// <summary>The most updates that a round can have: how many clients toss a coin for it is not known beforehand.</summary>
     /// <param name="setup">The experiment, loaded.</param>
     public static int MostUpdates(RunSetup setup) => setup.Experiment.Participation.Kind == "uniform"
-        ? setup.Participation.Participants(
+        ? (setup.Secure?.Drawn ?? setup.Participation).Participants(
             1, [.. Enumerable.Range(0, setup.Clients)], setup.Experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1).Length
         : setup.Clients;
+
+    private static IEnumerable<string> OfSecureSums(RunSetup setup)
+    {
+        if (setup.Runtime is not SecureRuntime { Grid: var grid })
+            yield break;
+        var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
+        if (SecureCourse.Threshold(masking) == masking)
+            yield return $"secure_aggregation: all {masking} clients must stay, so that a round is void where one falls silent";
+        if (grid.MaxSamples is null && setup.Experiment.SecureAggregation!.MaxSamples is not null)
+            yield return "secure_aggregation.max_samples: updates are not weighted by samples, so that it has no effect";
+        if (setup is { HasExternalClients: true, SimulatedClients: > 0 })
+            yield return "secure_aggregation: the server makes the updates of simulated clients itself, so that they hide nobody";
+    }
 
     private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
     {

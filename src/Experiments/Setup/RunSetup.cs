@@ -40,6 +40,10 @@ public sealed record RunSetup
     /// <summary>Who takes part in a round.</summary>
     public required IParticipation Participation { get; init; }
 
+    /// <summary>The secure sums; null without section <c>secure_aggregation</c>. With it, <see cref="Runtime"/> is a
+    /// <see cref="SecureRuntime"/>.</summary>
+    internal SecureRounds? Secure => Participation as SecureRounds;
+
     /// <summary>Simulated time; null where there is none.</summary>
     public TimeSetup? Time { get; init; }
 

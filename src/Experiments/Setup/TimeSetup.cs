@@ -85,14 +85,16 @@ public sealed class TimeSetup
     /// <param name="clients">The clients or nodes.</param>
     /// <param name="participation">Who takes part in a round.</param>
     /// <param name="samples">Training samples of a client.</param>
+    /// <param name="secure">The secure sums, or null.</param>
     /// <exception cref="InputException">A file or a number does not fit the clients.</exception>
-    internal static TimeSetup? Of(Experiment experiment, Population clients, IParticipation participation, Func<int, int> samples)
+    internal static TimeSetup? Of(
+        Experiment experiment, Population clients, IParticipation participation, Func<int, int> samples, SecureRounds? secure = null)
     {
         if (experiment.Devices is null && experiment.Schedule?.Kind != "trace" && !IsRealOf(experiment))
             return null;
         try
         {
-            return Make(experiment, clients, participation, samples);
+            return Make(experiment, clients, participation, samples, secure);
         }
         catch (OverflowException)
         {
@@ -103,7 +105,8 @@ public sealed class TimeSetup
     private static bool IsRealOf(Experiment experiment) =>
         experiment is { Data.ExternalClients: > 0, Schedule.Kind: not "rounds" };
 
-    private static TimeSetup Make(Experiment experiment, Population clients, IParticipation participation, Func<int, int> samples)
+    private static TimeSetup Make(
+        Experiment experiment, Population clients, IParticipation participation, Func<int, int> samples, SecureRounds? secure)
     {
         var availability = experiment.Availability is { } there
             ? experiment.Catalogue.Availabilities.Named(there.Kind).Create(there.Options, clients)
@@ -121,6 +124,7 @@ public sealed class TimeSetup
             ServerUp = server?.Up?.BitsPerSecond,
             ServerDown = server?.Down?.BitsPerSecond,
             SharesLinks = server?.Sharing == "max_min",
+            Secure = secure is null ? null : (secure, experiment.SecureAggregation!.PhaseSeconds),
         });
     }
 

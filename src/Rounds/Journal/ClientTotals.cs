@@ -35,6 +35,9 @@ public sealed class ClientTotals : ICheckpointTable
             _changed.Add(client);
         }
 
+        // They are among the receivers.
+        foreach (var (client, bytes) in outcome.Secure?.Unsummed ?? [])
+            CollectionsMarshal.GetValueRefOrAddDefault(_totals, client, out _).Up += bytes;
         for (var i = 0; i < outcome.Receivers.Length; i++)
         {
             ref var total = ref CollectionsMarshal.GetValueRefOrAddDefault(_totals, outcome.Receivers[i], out _);

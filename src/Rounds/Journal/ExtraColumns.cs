@@ -16,13 +16,19 @@ internal static class ExtraColumns
     public static RoundColumn ErrorNorm { get; } =
         new("ErrorNorm", Unit.Number, "Length of what a participant is yet to feed back, the mean over them");
 
+    /// <summary>Column <c>cut</c>, of runs with secure sums.</summary>
+    public static RoundColumn Cut { get; } = new("Cut", Unit.Share, "Share of the elements in the secure sum that were cut to its range");
+
+    /// <summary>Column <c>silent</c>, of runs with secure sums.</summary>
+    public static RoundColumn Silent { get; } = new("Silent", Unit.Count, "Clients that fell silent in the secure sum, after their work");
+
     /// <summary>Column <c>gradients</c>, of runs whose clients compute as many as follow from their samples and steps.</summary>
     public static RoundColumn Gradients { get; } =
         new(nameof(RoundRecord.Gradients), Unit.Count, "Gradients of single samples that the participants computed");
 
     /// <summary>Those that rounds have whether or not the models are evaluated after them.</summary>
     public static IReadOnlyList<RoundColumn> OfEveryRound { get; } =
-        [Epsilon, Attackers, Alpha, ErrorNorm, .. RoundTiming.Columns, Gradients];
+        [Epsilon, Attackers, Alpha, ErrorNorm, Cut, Silent, .. RoundTiming.Columns, Gradients];
 
     /// <summary>Those of an experiment, in the order of the file.</summary>
     public static IReadOnlyList<RoundColumn> Of(RunSetup setup) =>
@@ -32,6 +38,7 @@ internal static class ExtraColumns
         .. setup.Attack is null ? (RoundColumn[])[] : [Attackers],
         .. RateOf(setup) is null ? (RoundColumn[])[] : [Alpha],
         .. setup.Local.Privacy?["error_clip"] is null ? (RoundColumn[])[] : [ErrorNorm],
+        .. setup.Secure is null ? (RoundColumn[])[] : [Cut, Silent],
         .. setup.Time is null ? [] : RoundTiming.Columns,
         .. HasGradients(setup) ? [Gradients] : (RoundColumn[])[],
     ];
@@ -49,6 +56,10 @@ internal static class ExtraColumns
         var errors = outcome.Reports?.Select(reports => reports?.GetValueOrDefault(ErrorNorm.Name)?.Numbers[0]).OfType<double>().ToArray();
         if (errors?.Length > 0)
             values.Add(ErrorNorm.Name, errors.Average());
+        if (outcome.Secure?.Cut is { } cut)
+            values.Add(Cut.Name, cut);
+        if (outcome.Secure is { } secure)
+            values.Add(Silent.Name, secure.Silent);
         foreach (var (name, value) in outcome.Timing?.Values ?? new Dictionary<string, double>())
             values.Add(name, value);
         return values.Count > 0 ? values : null;

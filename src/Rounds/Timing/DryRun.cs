@@ -119,7 +119,8 @@ internal sealed class DryClient(FederatedRuntime runtime, RunSetup setup)
 {
     private readonly DryObjective _f = new(setup.Architecture.Layout.Dim);
     private readonly bool _someMiss =
-        runtime.KeepsClientState && (setup.Experiment.Participation.Kind != "full" || setup.Time is { TakesAll: false });
+        runtime.KeepsClientState
+        && (setup.Experiment.Participation.Kind != "full" || setup.Time is { TakesAll: false } || setup.Secure is { DropOut: > 0 });
     private object? _away;
     private int _rounds;
 

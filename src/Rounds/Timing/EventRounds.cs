@@ -55,12 +55,7 @@ internal sealed class EventRounds : IRounds, IScheduledWork
         CanSave = true;
         if (round == _setup.Experiment.Rounds)
             _work.Stop();
-        return outcome with
-        {
-            Receivers = Array.ConvertAll(received, message => message.Client),
-            BytesDown = Array.ConvertAll(received, message => message.Bytes),
-            Timing = RoundTiming.Of(aggregation),
-        };
+        return outcome.Scheduled(aggregation, received);
     }
 
     public IReadOnlyList<StateArray> Report(int round, RoundOutcome outcome) =>

@@ -37,6 +37,7 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
 {
     private readonly ISchedule _schedule = time.NewSchedule();
     private RoundOutcome? _outcome;
+    private SecureCourse? _course;
 
     public override ClientSchedule Schedule => new(_schedule.Now, _schedule.Totals, setup.Participation.Probability);
 
@@ -53,11 +54,11 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
             : throw new UnreachableException("The schedule and the round have different participants.");
     }
 
-    void IScheduledWork.Open(int version, int[] clients)
-    {
-    }
+    void IScheduledWork.Open(int version, int[] clients) => _course = setup.Secure?.CourseOf(version + 1);
 
-    long IScheduledWork.Send(int client, int version) => _outcome!.BytesDown[PlaceOf(client, _outcome.Participants)];
+    // The outcome has the bytes of all exchanges of a secure sum, and the schedule asks for those of the model.
+    long IScheduledWork.Send(int client, int version) =>
+        _outcome!.BytesDown[PlaceOf(client, _outcome.Receivers)] - (_course is null ? 0 : SecureOutcome.DownOf(client, _course));
 
     void IScheduledWork.Restore(int client, int version)
     {
@@ -67,7 +68,8 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
     {
     }
 
-    long? IScheduledWork.Length(int client, int version) => _outcome!.BytesUp[PlaceOf(client, _outcome.Participants)];
+    long? IScheduledWork.Length(int client, int version) =>
+        _course is null ? _outcome!.BytesUp[PlaceOf(client, _outcome.Participants)] : SecureCourse.KeyBytes;
 
     void IScheduledWork.Abandon(int client, int version)
     {

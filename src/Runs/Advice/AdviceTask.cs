@@ -69,6 +69,7 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
             ("participation", file.Participation.Kind != "full"),
             (file.Schedule is null ? "availability" : "schedule", !TimeSetup.TakesAllOf(file)),
             ("aggregation", file.Aggregation is not null),
+            ("secure_aggregation", file.SecureAggregation is not null),
             ("compression.down", file.Compression.Down.Kind != "none"),
             ("network.server", !hasLinks && (file.Network?.Server.Up ?? file.Network?.Server.Down) is not null),
         ];

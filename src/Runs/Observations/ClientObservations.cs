@@ -34,7 +34,7 @@ internal static class ClientObservations
     public static Observation EmptyRounds { get; } = new("empty_rounds", run =>
     {
         // One in twenty: fewer cost less than a longer run does.
-        var empty = run.Records.Count(r => r.Participants == 0);
+        var empty = run.Records.Count(r => r.Participants == 0 && !SecureObservations.IsVoid(r));
         return empty == 0 || 20 * empty < run.Records.Count ? null
             : $"{empty} of {run.Records.Count} rounds had no participants and left the model as it was."
                 + run.Experiment switch

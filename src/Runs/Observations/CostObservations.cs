@@ -48,7 +48,9 @@ internal static class CostObservations
                     ? "Set compression.down to make those fewer."
                     : "Compare algorithms by the bytes of both directions.")
             : $"Only downloads are compressed, and {Percent(up / (up + down))} of all bytes went up, from the clients to the server. "
-                + "Set compression.up to make those fewer.";
+                + (run.Experiment.SecureAggregation is null ? "Set compression.up to make those fewer."
+                    : run.Experiment.SecureAggregation.Bits == 32 ? "With secure_aggregation.bits: 16 they are half as many."
+                    : "Those of a secure sum cannot be fewer.");
     });
 
     // Over the whole time, so that a long round counts more than a short one.
@@ -67,7 +69,9 @@ internal static class CostObservations
 
     private static string Shorter(ObservedRun run) => run.Algorithm switch
     {
-        { Compression: not CompressionUse.None } when !IsCompressed(run.Experiment.Compression.Up) =>
+        _ when run.Experiment.SecureAggregation is { Bits: 32 } => "With secure_aggregation.bits: 16 updates are half as long.",
+        { Compression: not CompressionUse.None }
+            when run.Experiment.SecureAggregation is null && !IsCompressed(run.Experiment.Compression.Up) =>
             "Set compression to make messages shorter.",
         { Kind: AlgorithmKind.Federated } => "With more local steps in a round (local.steps) fewer messages are needed.",
         _ => "See with `starling time FILE` what faster links would change.",

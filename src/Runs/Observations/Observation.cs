@@ -8,6 +8,8 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
     /// <summary>All observations, what matters most first: a terminal shows the first few that hold.</summary>
     public static IReadOnlyList<Observation> All { get; } =
     [
+        SecureObservations.Cut,
+        SecureObservations.Void,
         LearningObservations.NoBetterThanOneClass,
         LearningObservations.Overfits,
         LearningObservations.HasFallen,

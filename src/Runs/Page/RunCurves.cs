@@ -203,13 +203,16 @@ internal sealed record RunCurves(
 internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
 {
     private static readonly HashSet<string> _shares =
-        [.. RequestedMetrics.Shares, .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name)];
+    [
+        .. RequestedMetrics.Shares, ExtraColumns.Cut.Name,
+        .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
+    ];
 
-    // ε, staleness, and what was asked for; what else rounds have of their own is told elsewhere.
+    // ε, staleness, those of secure sums, and what was asked for; what else rounds have of their own is told elsewhere.
     private static readonly HashSet<string> _others =
     [
         .. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Select(column => column.Name)
-            .Except([ExtraColumns.Epsilon.Name, "staleness_mean"]),
+            .Except([ExtraColumns.Epsilon.Name, "staleness_mean", ExtraColumns.Cut.Name, ExtraColumns.Silent.Name]),
     ];
 
     /// <summary>The names that have a curve.</summary>

@@ -33,6 +33,8 @@ internal static class PlanRows
             yield return ("returning", $"{Bytes(late.Returning)}, when it has missed a round");
         }
 
+        if (setup.Secure is not null)
+            yield return ("secure sum", SecurePlan.Row(setup));
         yield return ("in all", InAll(experiment, plan));
         var states = $"{TerminalNumbers.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
         yield return ("memory", $"{TerminalNumbers.Bytes(memory.Data)} of data, {states}");
@@ -53,7 +55,7 @@ internal static class PlanRows
     private static string Bytes(TrafficPlan traffic, RunSetup setup, RunPlan plan)
     {
         var everyRound =
-            plan.Late is null && setup.Time is not { TakesAll: false } && setup.NewExchanges is null
+            plan.Late is null && setup.Time is not { TakesAll: false } && setup.NewExchanges is null && setup.Secure is not { DropOut: > 0 }
             && setup.Experiment.Participation.Kind is "full" or "uniform" or "walk"
                 ? "per round"
                 : "per round on average";

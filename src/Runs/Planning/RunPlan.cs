@@ -54,12 +54,12 @@ public sealed record RunPlan(
         };
     }
 
-    // A trace tells, and so does the schedule of nodes that do not wait; everything else declares a probability for every client, and N
-    // times S/N is S again after rounding.
+    // A trace tells, and so do secure sums and the schedule of nodes that do not wait; everything else declares a probability for every
+    // client, and N times S/N is S again after rounding.
     private static double ExpectedParticipants(RunSetup setup) => setup switch
     {
         { IsGossip: true, NewExchanges: null } => setup.Clients,
-        { IsGossip: true } or { Experiment.Participation.Kind: "trace" } =>
+        { IsGossip: true } or { Experiment.Participation.Kind: "trace" } or { Secure: not null } =>
             Enumerable.Range(1, setup.Experiment.Rounds).Average(t => setup.Participation.Participants(t).Length),
         _ => Math.Round(Enumerable.Range(0, setup.Clients).Sum(setup.Participation.Probability), 6),
     };

@@ -13,6 +13,7 @@ internal sealed class Traffic
         var count = pattern is not null ? Exchanged(pattern)
             : setup.IsGossip ? Gossip()
             : setup.Time is { TakesAll: false } time ? Scheduled(time)
+            : setup.Secure is not null ? new SecurePlan(setup, dry).Next
             : Federated();
         var plans = new List<TrafficPlan>();
         for (var (i, next) = (0, 0); i < dry.Rounds.Count; i = next)
@@ -92,7 +93,12 @@ internal sealed class Traffic
         if (time.IsReal)
             return (_, dry) => Times(_setup.Experiment.Schedule!.Options.IntegerOrNull("size") ?? 1, dry.InStep);
         var schedule = new DrySchedule(_setup, _dry);
-        return (_, _) => new(schedule.Next().Updates.Sum(update => update.BytesUp), schedule.TakeSent());
+        return (_, _) =>
+        {
+            var next = schedule.Next();
+            var beside = next.Course is { } course ? SecurePlan.BytesOf(course) : new(next.Updates.Sum(update => update.BytesUp), 0);
+            return Sum(beside, new(0, schedule.TakeSent()));
+        };
     }
 
     private Func<int, DryRound, Messages> Exchanged(AllReduce pattern)

@@ -85,6 +85,9 @@ public sealed class ClientTimes
     public (long Down, long Up) OfLatency(int client, int version) =>
         _drawn?[client] is { } drawn && drawn.Round == version + 1 ? drawn.Latency : DrawLatency(client, version);
 
+    /// <summary>The same in a later exchange of the round, from 1 on.</summary>
+    internal (long Down, long Up) OfLatency(int client, int version, int phase) => DrawLatency(client, version, phase);
+
     private long DrawWork(int client, int version) =>
         Devices.AreDurations ? Devices.OfDispatch(client, version) : DrawWork(client, version, _work[client]);
 
@@ -94,14 +97,14 @@ public sealed class ClientTimes
         return Overhead + Nanoseconds.Round(work * factor);
     }
 
-    private (long Down, long Up) DrawLatency(int client, int version)
+    private (long Down, long Up) DrawLatency(int client, int version, int phase = 0)
     {
         if (Network is null)
             return (0, 0);
         var latency = Network.Latency[client];
         if (LatencyJitter == 0)
             return (latency, latency);
-        var (down, up) = At(client, version).Normals(Purpose.Latency);
+        var (down, up) = At(client, version).AtPhase(phase).Normals(Purpose.Latency);
         return (Jittered(latency, down), Jittered(latency, up));
     }
 

@@ -30,6 +30,9 @@ public sealed record Aggregation(int Version, Arrival[] Updates)
 
     /// <summary>Bytes that each client sent to others and received from them, where there is no server; else null.</summary>
     internal (long[] Sent, long[] Received)? Exchanged { get; init; }
+
+    /// <summary>How its secure sum went; null where updates were sent as they are.</summary>
+    internal SecureCourse? Course { get; init; }
 }
 
 /// <summary>An update that arrived. Instants are nanoseconds since the start, 0 where a recorded schedule has none.</summary>

@@ -68,6 +68,21 @@ internal sealed class DispatchLog(int clients)
         _totals[client] = _totals[client] with { Lost = _totals[client].Lost + 1 };
     }
 
+    /// <summary>A client took part in the exchanges of a secure sum; where it is not in the sum, its dispatch ends in vain.</summary>
+    /// <param name="dispatch">Its dispatch, with the keys arrived.</param>
+    /// <param name="place">Its place in the sum.</param>
+    /// <param name="start">The instant of the last aggregation.</param>
+    public void Exchange(int client, in Dispatch dispatch, TimedSum sum, int place, long start)
+    {
+        var ((down, up), course) = (sum.Times[place], sum.Course);
+        _busy += down + up;
+        _totals[client] = _totals[client] with { Down = _totals[client].Down + down, Up = _totals[client].Up + up };
+        if (course.IsSummed(place))
+            return;
+        Waste(client, dispatch with { BytesDown = dispatch.BytesDown + course.Down(place) }, start, sum.End, sum.Silent.Contains(client));
+        End(client, dispatch, dispatch.Arrived, isLate: false);
+    }
+
     /// <summary>Writes what happened since the last aggregation into this one, and begins anew.</summary>
     /// <param name="span">Nanoseconds since the last one.</param>
     /// <param name="used">Clients that had a dispatch or waited with an update for some time of it.</param>

@@ -48,6 +48,18 @@ internal struct Dispatch
         BytesUp = from.ReadInt64(),
     };
 
+    /// <summary>Writes how many are under way, and each of them behind its client.</summary>
+    public static void WriteUnderWay(Dispatch[] dispatches, BinaryWriter to)
+    {
+        int[] used = [.. Enumerable.Range(0, dispatches.Length).Where(client => dispatches[client].IsUnderWay)];
+        to.Write(used.Length);
+        foreach (var client in used)
+        {
+            to.Write(client);
+            dispatches[client].Write(to);
+        }
+    }
+
     public readonly void Write(BinaryWriter to)
     {
         to.Write((byte)Stage);
@@ -74,6 +86,9 @@ internal struct Dispatch
 internal sealed record DispatchRules(
     ClientTimes Times, ServerLink Down, ServerLink Up, Availability Availability, bool Pauses, double DropOut, RandomKey Key)
 {
+    /// <summary>Whether a client answers with the keys of a secure sum, and keeps its update for later.</summary>
+    public bool SendsKeys { get; init; }
+
     /// <summary>The share of its work after which a dispatch is lost; null: it is not.</summary>
     public double? LossOf(int client, int version)
     {
@@ -133,14 +148,8 @@ internal sealed class Dispatches(DispatchRules rules)
     {
         ref var dispatch = ref _dispatches[client];
         var (down, up) = rules.Times.OfLatency(client, Version);
-        dispatch = new()
-        {
-            Stage = DispatchStage.Receiving,
-            Version = Version,
-            Dispatched = Now,
-            UpLatency = up,
-            BytesDown = work.Send(client, Version),
-        };
+        var bytes = work.Send(client, Version);
+        dispatch = new() { Stage = DispatchStage.Receiving, Version = Version, Dispatched = Now, UpLatency = up, BytesDown = bytes };
         (Count, CountOfVersion, _fresh) = (Count + 1, CountOfVersion + 1, _fresh + 1);
         if (work.RealTime is not null)
         {
@@ -194,7 +203,7 @@ internal sealed class Dispatches(DispatchRules rules)
             GoTo(first.Time);
             if (first.Kind == EventKind.Trained)
             {
-                SendUpdate(first.Client, length.Value);
+                SendUpdate(first.Client, rules.SendsKeys ? SecureCourse.KeyBytes : length.Value);
                 continue;
             }
 
@@ -220,6 +229,18 @@ internal sealed class Dispatches(DispatchRules rules)
         End(client, DispatchStage.None);
     }
 
+    /// <summary>Goes on to the end of a secure sum, and ends the dispatches that are not in it. No other one is under way.</summary>
+    public void Pass(TimedSum sum)
+    {
+        _queue.Clear();
+        GoTo(sum.End);
+        foreach (var (place, client) in sum.Course.Clients.Index())
+        {
+            _log.Exchange(client, _dispatches[client], sum, place, _lastClose);
+            _dispatches[client].Stage = sum.Course.IsSummed(place) ? DispatchStage.Arrived : DispatchStage.None;
+        }
+    }
+
     /// <summary>Adds up updates that have arrived, and makes the next version.</summary>
     /// <param name="arrived">Their clients, ascending.</param>
     /// <param name="critical">The client whose arrival is the reason, or null.</param>
@@ -239,14 +260,7 @@ internal sealed class Dispatches(DispatchRules rules)
     {
         to.Write(Now);
         to.Write(Version);
-        int[] used = [.. Enumerable.Range(0, _dispatches.Length).Where(client => _dispatches[client].IsUnderWay)];
-        to.Write(used.Length);
-        foreach (var client in used)
-        {
-            to.Write(client);
-            _dispatches[client].Write(to);
-        }
-
+        Dispatch.WriteUnderWay(_dispatches, to);
         _queue.Save(to);
         rules.Down.Save(to);
         rules.Up.Save(to);

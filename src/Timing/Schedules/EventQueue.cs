@@ -93,6 +93,12 @@ internal sealed class EventQueue
     /// <summary>Removes the first event, which <see cref="TryPeek"/> gave.</summary>
     public void Remove() => _near.Remove();
 
+    public void Clear()
+    {
+        while (TryPeek(out _))
+            Remove();
+    }
+
     public void Save(BinaryWriter to)
     {
         to.Write(Count);

@@ -10,7 +10,8 @@ namespace Starling.Timing.Schedules;
 internal sealed record RoundLimits(int? WaitFor, long Grace, long? Deadline, Tolerance? Tolerance, bool UsesLate, double OverSelection);
 
 /// <summary>Rounds: clients are selected together, and their updates are added up together.</summary>
-internal sealed class RoundsRule(ServerState server, IParticipation participation, RoundLimits limits) : ClosingRule(server)
+internal sealed class RoundsRule(ServerState server, IParticipation participation, RoundLimits limits, SecurePhases? secure = null)
+    : ClosingRule(server)
 {
     private int[] _selected = [];
     private bool _isOpen;
@@ -20,7 +21,7 @@ internal sealed class RoundsRule(ServerState server, IParticipation participatio
     public override bool Opens(IScheduledWork work)
     {
         var present = Server.Idle.PresentAt(Server.Now);
-        if (present.Length == 0)
+        if (present.Length < (secure?.Least ?? 1))
         {
             if (Server.Idle.NextComing(Server.Now) is { } coming)
                 Dispatches.Foresee(coming, EventKind.Available);
@@ -28,6 +29,7 @@ internal sealed class RoundsRule(ServerState server, IParticipation participatio
         }
 
         _selected = participation.Participants(Dispatches.Version + 1, present, limits.OverSelection);
+        _selected = _selected.Length < secure?.Least ? [] : _selected;
         (_isOpen, _opened, _left, _arrived) = (true, Server.Now, _selected.Length, 0);
         if (limits.Deadline is { } deadline)
             Dispatches.Foresee(_opened + deadline, EventKind.Tick);
@@ -70,12 +72,36 @@ internal sealed class RoundsRule(ServerState server, IParticipation participatio
         }
 
         _isOpen = false;
-        return Server.Close(critical, late);
+        return secure is null ? Server.Close(critical, late) : CloseSecurely(secure, critical, late, work);
     }
 
     public override void Save(BinaryWriter to) => limits.Tolerance?.Save(to);
 
     public override void Load(BinaryReader from) => limits.Tolerance?.Load(from);
+
+    // What has closed the round so far has closed its local work: the keys are there, and the updates still with their clients.
+    private Aggregation CloseSecurely(SecurePhases phases, int? critical, int late, IScheduledWork work)
+    {
+        var sum = phases.Run(Dispatches.Version, [.. Server.Buffer.Order()], Server.Now);
+        var (course, summed) = (sum.Course, sum.Course.Summed);
+        Dispatches.Pass(sum);
+        foreach (var client in course.Clients.Except(summed))
+        {
+            work.Abandon(client, Dispatches.Version);
+            Server.Rest(client, Dispatches.Version);
+        }
+
+        Server.Buffer.Clear();
+        Server.Buffer.AddRange(summed);
+        var aggregation = Server.Close(critical, late);
+        return aggregation with { Course = course, Updates = Array.ConvertAll(aggregation.Updates, Masked) };
+
+        Arrival Masked(Arrival keys)
+        {
+            var place = Array.BinarySearch(course.Clients, keys.Client);
+            return keys with { Arrived = sum.Arrived[place], BytesUp = course.Up(place) };
+        }
+    }
 
     private bool IsUnderWay(int client) => Dispatches[client] is { IsUnderWay: true } dispatch && dispatch.Version == Dispatches.Version;
 

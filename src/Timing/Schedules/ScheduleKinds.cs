@@ -29,8 +29,11 @@ public sealed record ScheduleTask(Population Clients, IParticipation Participati
     /// <summary>Whether messages share the server's links fairly; else they go one after another.</summary>
     public bool SharesLinks { get; init; }
 
+    /// <summary>The secure sums, and the seconds that an exchange waits for a silent client; null: updates are sent as they are.</summary>
+    internal (SecureRounds Rounds, double PhaseSeconds)? Secure { get; init; }
+
     internal DispatchRules Rules =>
-        new(Times!, LinkOf(ServerDown), LinkOf(ServerUp), Availability, Pauses, DropOut, Clients.Key);
+        new(Times!, LinkOf(ServerDown), LinkOf(ServerUp), Availability, Pauses, DropOut, Clients.Key) { SendsKeys = Secure is not null };
 
     private ServerLink LinkOf(long? limit) => limit switch
     {
@@ -81,7 +84,7 @@ public static class ScheduleKinds
                 },
                 Option.Choice("late", "discard", "What becomes of an update that comes after the close of its round.", "discard", "use"),
             ],
-            (o, task) => new EventSchedule(task.Rules, server => new RoundsRule(server, task.Participation, Limits(o, task)))),
+            Rounds),
         new(
             "asynchronous",
             "Every update is added as it arrives, and its client begins anew.",
@@ -109,6 +112,13 @@ public static class ScheduleKinds
             [Option.File("path", "The events.npz of the run.", FileFormat.Events)],
             (o, task) => RecordedSchedule.Read(o.Text("path"), task.Clients.Clients, task.Clients.Rounds, task.MostUpdates)),
     ];
+
+    private static EventSchedule Rounds(OptionValues options, ScheduleTask task)
+    {
+        var rules = task.Rules;
+        var phases = task.Secure is var (rounds, seconds) ? SecurePhases.Of(rules, rounds, seconds) : null;
+        return new(rules, server => new RoundsRule(server, task.Participation, Limits(options, task), phases));
+    }
 
     private static RoundLimits Limits(OptionValues options, ScheduleTask task)
     {

@@ -1,0 +1,85 @@
+using System.Numerics;
+
+namespace Starling.Algorithms.Secure;
+
+/// <summary>
+/// The bytes of one client's integers, and of a sum of such: F numbers and the count of cut elements in 64 bits each, then V vectors of d
+/// elements in 16 or 32 bits. Little-endian; each is added modulo its own width.
+/// </summary>
+/// <param name="Numbers">F.</param>
+/// <param name="Vectors">V.</param>
+/// <param name="Dim">d.</param>
+/// <param name="Bits">Width of an element.</param>
+internal sealed record IntegerLayout(int Numbers, int Vectors, int Dim, int Bits)
+{
+    /// <summary>Bytes in front of the vectors, 8(F + 1).</summary>
+    public int Head => sizeof(long) * (Numbers + 1);
+
+    /// <summary>Elements of all vectors, Vd.</summary>
+    public long Elements => (long)Vectors * Dim;
+
+    /// <summary>Bytes in all.</summary>
+    public long Length => Head + (Elements * (Bits / 8));
+
+    /// <summary>The F numbers, and the count behind them.</summary>
+    public Span<long> NumbersOf(Span<byte> integers) => MemoryMarshal.Cast<byte, long>(integers[..Head]);
+
+    /// <summary>The bytes of a vector, 0 to V − 1.</summary>
+    public Span<byte> VectorOf(Span<byte> integers, int vector) => integers.Slice(Head + (vector * Dim * (Bits / 8)), Dim * (Bits / 8));
+
+    /// <summary>sum ← sum + integers; both have <see cref="Length"/> bytes.</summary>
+    public void Add(Span<byte> sum, ReadOnlySpan<byte> integers)
+    {
+        Add<long>(sum[..Head], integers[..Head]);
+        if (Bits == 32)
+            Add<int>(sum[Head..], integers[Head..]);
+        else
+            Add<short>(sum[Head..], integers[Head..]);
+    }
+
+    private static void Add<T>(Span<byte> sum, ReadOnlySpan<byte> integers)
+        where T : unmanaged, IBinaryInteger<T>
+    {
+        var into = MemoryMarshal.Cast<byte, T>(sum);
+        var from = MemoryMarshal.Cast<byte, T>(integers);
+        var i = 0;
+        for (; i + Vector512<T>.Count <= into.Length; i += Vector512<T>.Count)
+            (Vector512.Create<T>(into[i..]) + Vector512.Create(from[i..])).CopyTo(into[i..]);
+        for (; i < into.Length; i++)
+            into[i] += from[i];
+    }
+}
+
+/// <summary>Sums of integers, which are their own encoding.</summary>
+internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
+{
+    public override int Size(object state) => ((WireBuffer)state).Length;
+
+    internal override long LeastSize(long dim) => layout.Length;
+
+    public override WireBuffer Encode(object state) => WireBuffer.Of(((WireBuffer)state).Bytes);
+
+    public override object Decode(WireBuffer encoded) => WireBuffer.Of(Checked(encoded).Bytes);
+
+    public override byte[] Digest(object state)
+    {
+        var fingerprint = new Fingerprint();
+        fingerprint.Append(((WireBuffer)state).Bytes);
+        return fingerprint.Finish();
+    }
+
+    public override void Recycle(object state, object? by = null)
+    {
+        if (!ReferenceEquals(state, by))
+            ((WireBuffer)state).Recycle();
+    }
+
+    internal override void Recycle(object state, object by, object? earlier) =>
+        Recycle(state, ReferenceEquals(state, earlier) ? earlier : by);
+
+    /// <summary>The same buffer.</summary>
+    /// <exception cref="CodecException">It has another length than integers have.</exception>
+    public WireBuffer Checked(WireBuffer integers) => integers.Length == layout.Length
+        ? integers
+        : throw new CodecException($"The integers of a secure sum take {layout.Length} bytes here; {integers.Length} arrived.");
+}

@@ -1,0 +1,72 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>Section <c>secure_aggregation</c>, made for the clients of an experiment.</summary>
+internal static class SecureSetup
+{
+    /// <summary>The algorithm with whole numbers in place of its uploads; as it is where there is no such section.</summary>
+    /// <param name="experiment">The experiment.</param>
+    /// <param name="runtime">Its algorithm.</param>
+    /// <param name="simulated">Samples of the simulated clients; null at an external client.</param>
+    /// <exception cref="InputException">The sum of the algorithm, the number of clients or their samples do not fit.</exception>
+    public static AlgorithmRuntime RuntimeOf(Experiment experiment, AlgorithmRuntime runtime, ClientPartition? simulated)
+    {
+        if (experiment.SecureAggregation is not { } section)
+            return runtime;
+        var (entry, inner) = (AlgorithmSetup.EntryOf(experiment), (FederatedRuntime)runtime);
+        var shape = PartShape.Of(inner.PartType, entry.SummedVectors) ?? throw new InputException(
+            $"algorithm.name: secure_aggregation adds up Vector and double, and {inner.PartType.Name} of {entry.Name} holds something "
+            + "else, or what may be null; change that record, or use another algorithm.");
+        var participants = MostParticipants(experiment, runtime.Settings.Problem.Clients);
+        return new SecureRuntime(inner, shape, new(section.Bits, participants, section.Range, MaxSamples(experiment, simulated)));
+    }
+
+    /// <summary>The rounds of an experiment; null where it has no such section.</summary>
+    /// <param name="experiment">The experiment.</param>
+    /// <param name="runtime">What <see cref="RuntimeOf"/> gave.</param>
+    /// <param name="drawn">Section <c>participation</c>.</param>
+    public static SecureRounds? RoundsOf(Experiment experiment, AlgorithmRuntime runtime, IParticipation drawn)
+    {
+        if (runtime is not SecureRuntime secure)
+            return null;
+        var external = experiment.Data.ExternalClients;
+        return new(
+            drawn, new(experiment.Seed), secure.Integers.Length, experiment.Federation.MinClients, experiment.SecureAggregation!.DropOut,
+            external > 0 ? runtime.Settings.Problem.Clients - external : null);
+    }
+
+    /// <summary>What is said of a number of clients below <c>federation.min_clients</c>.</summary>
+    public static string TooFew(long clients, long least) =>
+        $"{clients} clients are fewer than the {least} that a secure sum needs (federation.min_clients); use at least {least}";
+
+    /// <summary>Whether updates are multiplied by the samples of their clients.</summary>
+    public static bool WeighsBySamples(Experiment experiment) =>
+        SecureAlgorithms.WeighsBySamples(AlgorithmSetup.EntryOf(experiment), experiment.Algorithm.Options["weighting"] as string);
+
+    private static int MostParticipants(Experiment experiment, int clients)
+    {
+        var isCounted = experiment.Participation.Kind == "uniform";
+        var drawn = isCounted ? UniformParticipation.Count(experiment.Participation.Options, clients) : clients;
+        var more = (decimal)(experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1);
+        var most = (int)Math.Min(clients, Math.Ceiling(more * drawn));
+        if (drawn < experiment.Federation.MinClients)
+            throw new InputException($"{(isCounted ? "participation" : "data")}: {TooFew(drawn, experiment.Federation.MinClients)}.");
+        return most <= SecureGrid.MostParticipants ? most : throw new InputException(
+            $"participation: a round may have {most} participants, and what secure_aggregation promises holds up to "
+            + $"{SecureGrid.MostParticipants}; draw fewer, with {{ kind: uniform, count: 1000 }} for example.");
+    }
+
+    private static int? MaxSamples(Experiment experiment, ClientPartition? simulated)
+    {
+        if (!WeighsBySamples(experiment))
+            return null;
+        var given = experiment.SecureAggregation!.MaxSamples;
+        if (simulated is not { Clients: > 0 })
+            return given;
+        var largest = Enumerable.Range(0, simulated.Clients).MaxBy(simulated.Count);
+        var samples = simulated.Count(largest);
+        return samples > given ? throw SecureRuntime.TooManySamples(largest, samples, given.Value)
+            : samples > 1 << 24 ? throw new InputException(
+                $"algorithm.weighting: client {largest} has {samples} samples, and a secure sum has room for {1 << 24}; use uniform.")
+            : given ?? Math.Max(1, samples);
+    }
+}
