@@ -1,0 +1,205 @@
+using System.Security.Cryptography;
+
+namespace Starling.Algorithms.Secure.Protocol;
+
+/// <summary>
+/// A client's end of one attempt at a secure sum: SecAgg+ (Bell et al., CCS 2020; Bonawitz et al., CCS 2017), from the bytes of orders to
+/// those of replies. Each phase is answered once and in turn; the same order again gets the same bytes. After anything else it forgets its
+/// secrets and answers nothing more. Not thread-safe.
+/// </summary>
+internal sealed class SumClient : IDisposable
+{
+    // Two key pairs: s is revealed when the client falls silent, and must open no shares.
+    private const int ChannelKey = 0;
+    private const int MaskKey = 1;
+    private const int Seed = 2;
+
+    private readonly SumTerms _terms;
+    private readonly int _client;
+    private readonly int _least;
+    private readonly DrawSecret _draw;
+    private readonly Secrets _own = new(3);
+    private readonly List<(byte[] Order, byte[] Reply)> _answered = [];
+
+    // By holder: the keys of the shares to it and from it; its shares of b and of s.
+    private readonly Secrets _shareKeys;
+    private readonly Secrets _held;
+    private ShareOrder? _roster;
+
+    // Holders whose shares are held, as places in the roster, ascending; the client itself is one.
+    private int[] _givers = [];
+
+    /// <param name="client">Client, 0-based.</param>
+    /// <param name="least">It refuses where it sees that the sum will have fewer clients; 3 to 151.</param>
+    /// <param name="draw">Draws c, s, b, then the coefficients for b, then those for s.</param>
+    public SumClient(SumTerms terms, int client, int least, DrawSecret draw)
+    {
+        (_terms, _client, _least, _draw) = (terms, client, least, draw);
+        (_shareKeys, _held) = (new(2 * (terms.MostNeighbours + 1)), new(2 * (terms.MostNeighbours + 1)));
+        draw(_own[ChannelKey]);
+        draw(_own[MaskKey]);
+        using var channel = Curve.Private(_own[ChannelKey]);
+        using var mask = Curve.Private(_own[MaskKey]);
+        Keys = [.. Curve.PointOf(channel), .. Curve.PointOf(mask)];
+    }
+
+    public SumTerms Terms => _terms;
+
+    /// <summary>The reply to the local work: C ‖ S.</summary>
+    public byte[] Keys { get; }
+
+    /// <summary>Whether it has forgotten its secrets.</summary>
+    public bool IsOver { get; private set; }
+
+    /// <summary>The commitment to b, then a sealed pair of shares for each neighbour.</summary>
+    /// <exception cref="SumRefusedException">The order is not one that a server may give.</exception>
+    public byte[] Share(byte[] order) => Answer(SumPhase.Share, order, () =>
+    {
+        var roster = _roster = ShareOrder.Read(order, _terms, new(_client, Keys), _least);
+        _draw(_own[Seed]);
+        using var ofSeed = Shamir.Polynomial(_own[Seed], roster.Threshold, _draw);
+        using var ofKey = Shamir.Polynomial(_own[MaskKey], roster.Threshold, _draw);
+        using var channel = Curve.Private(_own[ChannelKey]);
+        using var pair = new Secrets(2);
+        var reply = new byte[SHA256.HashSizeInBytes + (Session.SealedBytes * (roster.Holders.Length - 1))];
+        roster.Session.Commitment(_own[Seed]).CopyTo(reply, 0);
+        var at = SHA256.HashSizeInBytes;
+        foreach (var (place, holder) in roster.Holders.Index())
+        {
+            var shares = place == roster.Own ? _held.Pair(place) : pair.Pair(0);
+            Shamir.Share(ofSeed, holder.Client, shares[..Scalar.Bytes]);
+            Shamir.Share(ofKey, holder.Client, shares[Scalar.Bytes..]);
+            if (place == roster.Own)
+                continue;
+            using var other = PublicKey(holder.Channel, holder.Client);
+            roster.Session.ShareKeys(channel, other, (_client, holder.Client), _shareKeys.Pair(place));
+            Session.Seal(_shareKeys[2 * place], shares, reply.AsSpan(at));
+            at += Session.SealedBytes;
+        }
+
+        return reply;
+    });
+
+    /// <summary>The masked update y = x + G(b) ± Σ G(s_uv).</summary>
+    /// <param name="update">Gives x, as the layout encodes it, to be masked in place. Called once, when the order has been found right.</param>
+    /// <exception cref="SumRefusedException">The order is not one that a server may give, or shares do not open.</exception>
+    public byte[] Mask(byte[] order, Func<byte[]> update) => Answer(SumPhase.Mask, order, () =>
+    {
+        var roster = _roster!;
+        Open(order);
+        using var masks = new Masks(_givers.Length);
+        using var key = Curve.Private(_own[MaskKey]);
+        roster.Session.OwnMask(_own[Seed], _client, masks.Next(isNegative: false));
+        foreach (var giver in _givers.Where(place => place != roster.Own).Select(place => roster.Holders[place]))
+        {
+            using var other = PublicKey(giver.Mask, giver.Client);
+            roster.Session.PairMask(key, other, (_client, giver.Client), masks.Next(isNegative: giver.Client < _client));
+        }
+
+        _own.Dispose();
+        _shareKeys.Dispose();
+        var integers = update();
+        if (integers.Length != _terms.Layout.Length)
+            throw new SumRefusedException($"its update has {integers.Length} bytes, and not {_terms.Layout.Length}");
+        masks.Apply(integers, _terms.Layout, Environment.ProcessorCount);
+        return integers;
+    });
+
+    /// <summary>For each client that gave shares ONE share: of s if it is silent, else of b.</summary>
+    /// <exception cref="SumRefusedException">The order is not one that a server may give.</exception>
+    public byte[] Unmask(byte[] order) => Answer(SumPhase.Unmask, order, () =>
+    {
+        var silent = Places(order, sizeof(int));
+        if (silent.Except(_givers).Any())
+            throw new SumRefusedException("the server calls a client silent that gave no shares");
+        RequireEnough(_givers.Length - silent.Length, "would be in the sum");
+        var reply = GC.AllocateArray<byte>(Scalar.Bytes * _givers.Length, pinned: true);
+        foreach (var (i, place) in _givers.Index())
+            _held[(2 * place) + (silent.Contains(place) ? 1 : 0)].CopyTo(reply.AsSpan(i * Scalar.Bytes));
+        _held.Dispose();
+        return reply;
+    });
+
+    /// <summary>Forgets its secrets. Replies that were given stay as they are, since a stream may still be sending them.</summary>
+    public void Dispose()
+    {
+        IsOver = true;
+        _own.Dispose();
+        _shareKeys.Dispose();
+        _held.Dispose();
+        _answered.Clear();
+    }
+
+    private static ECDiffieHellmanPublicKey PublicKey(ReadOnlySpan<byte> point, int client) =>
+        Curve.Public(point) ?? throw new SumRefusedException($"a key of client {client} is no point of the curve");
+
+    private byte[] Answer(SumPhase phase, byte[] order, Func<byte[]> answer)
+    {
+        try
+        {
+            var (name, hash) = ($"{phase}".ToUpperInvariant(), SHA256.HashData(order));
+            if (IsOver)
+                throw new SumRefusedException("it has forgotten its secrets");
+            if ((int)phase > _answered.Count)
+                throw new SumRefusedException($"{name} was ordered out of turn");
+            if ((int)phase == _answered.Count)
+                _answered.Add((hash, answer()));
+            return _answered[(int)phase].Order.AsSpan().SequenceEqual(hash)
+                ? _answered[(int)phase].Reply
+                : throw new SumRefusedException($"{name} was ordered a second time, and otherwise than at first");
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    private void Open(byte[] order)
+    {
+        const int each = sizeof(int) + Session.SealedBytes;
+        var (places, unopened) = (Places(order, each), new List<int>());
+        RequireEnough(places.Length + 1, "gave shares");
+        foreach (var (i, place) in places.Index())
+        {
+            if (!Session.TryOpen(_shareKeys[(2 * place) + 1], order.AsSpan((i * each) + sizeof(int), Session.SealedBytes), _held.Pair(place)))
+                unopened.Add(_roster!.Holders[place].Client);
+        }
+
+        if (unopened.Count > 0)
+        {
+            throw new SumRefusedException(
+                $"the shares of {unopened.Count} neighbours do not open; they are damaged, or of another model, round or roster",
+                [.. unopened]);
+        }
+
+        _givers = [.. places.Append(_roster!.Own).Order()];
+    }
+
+    // Of an order that lists neighbours, each followed by so many bytes with it: their places in the roster.
+    private int[] Places(byte[] order, int each)
+    {
+        if (order.Length % each != 0 || order.Length / each >= _roster!.Holders.Length)
+            throw new SumRefusedException($"an order of {order.Length} bytes is no list of its neighbours");
+        var places = new int[order.Length / each];
+        for (var i = 0; i < places.Length; i++)
+        {
+            var client = BinaryPrimitives.ReadInt32LittleEndian(order.AsSpan(i * each));
+            places[i] = Array.FindIndex(_roster.Holders, holder => holder.Client == client);
+            if (places[i] < 0 || places[i] == _roster.Own)
+                throw new SumRefusedException($"the server lists client {client}, which is no neighbour of it");
+            if (i > 0 && places[i] <= places[i - 1])
+                throw new SumRefusedException($"the server lists client {client} twice, or not in ascending order");
+        }
+
+        return places;
+    }
+
+    // On a ring it sees its neighbours alone, and not how large the sum is.
+    private void RequireEnough(int count, string what)
+    {
+        var needed = _roster!.IsWhole ? Math.Max(_roster.Threshold, _least) : _roster.Threshold;
+        if (count < needed)
+            throw new SumRefusedException($"{count} clients {what}, and it asks for {needed}");
+    }
+}
