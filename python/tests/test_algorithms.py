@@ -57,6 +57,12 @@ def test_the_loss_is_that_of_the_built_in_algorithm(algorithms, name):
     assert np.array_equal(own["bytes_up"], built_in["bytes_up"]) and np.array_equal(own["bytes_down"], built_in["bytes_down"])
 
 
+def test_a_secure_sum_of_two_vectors_has_the_loss_of_a_plain_one(algorithms):
+    plain = package.run("digits.yaml", model=LINEAR, algorithm={"name": algorithms.Scaffold})
+    secure = package.run("digits.yaml", model=LINEAR, algorithm={"name": algorithms.Scaffold}, secure_aggregation={"range": 8})
+    assert np.allclose(secure["train_loss"], plain["train_loss"], rtol=1e-4) and not secure["cut"].any()
+
+
 def test_a_training_loop_of_another_project_has_the_curve_of_the_built_in_algorithm(folder):
     (folder / "loop.py").write_text((EXAMPLES / "fedspeed.py").read_text())
     sys.modules.pop("loop", None)

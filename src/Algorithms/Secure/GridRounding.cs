@@ -100,7 +100,10 @@ internal sealed class GridRounding(SecureGrid grid, RandomKey key)
             var whole = Vector512.Floor(size);
             var (part, sign) = ((size - whole) * WordRange, v.AsInt32() >> 31);
             var chance = Vector512.ConditionalSelect(sign.AsSingle(), Vector512.Ceiling(part), part);
-            var grows = Vector512.GreaterThan(Vector512.ConvertToUInt32Native(chance), word ^ ~sign.AsUInt32());
+
+            // Few CPUs convert to unsigned numbers; 2³² less has the same bits with a sign.
+            chance -= Vector512.GreaterThanOrEqual(chance, Vector512.Create(WordRange / 2)) & Vector512.Create(WordRange);
+            var grows = Vector512.GreaterThan(Vector512.ConvertToInt32Native(chance).AsUInt32(), word ^ ~sign.AsUInt32());
             var q = Vector512.ConvertToInt32Native(whole) - grows.AsInt32();
             cuts -= Vector512.GreaterThan(q, most);
             ((Vector512.Min(q, most) ^ sign) - sign).CopyTo(into.Slice(i, Lanes));

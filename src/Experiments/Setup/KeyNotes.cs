@@ -71,6 +71,12 @@ internal static class KeyNotes
         var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
         if (SecureCourse.Threshold(masking) == masking)
             yield return $"secure_aggregation: all {masking} clients must stay, so that a round is void where one falls silent";
+        if (grid.ClientBits < 8)
+        {
+            yield return $"secure_aggregation.bits: {grid.Participants} participants leave each only {grid.Most} steps either way, so that "
+                + "rounding may drown the updates; use 32, or a range close to them";
+        }
+
         if (grid.MaxSamples is null && setup.Experiment.SecureAggregation!.MaxSamples is not null)
             yield return "secure_aggregation.max_samples: updates are not weighted by samples, so that it has no effect";
         if (setup is { HasExternalClients: true, SimulatedClients: > 0 })

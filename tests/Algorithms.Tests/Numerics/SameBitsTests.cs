@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Security.Cryptography;
+using Starling.Algorithms.Secure;
 using Starling.Algorithms.Tests.Federated;
 using Starling.Algorithms.Tests.Gossip;
 
@@ -24,6 +25,7 @@ public sealed class SameBitsTests
         topologies 1686b61492d81452
         algorithms 2bca82b14b428520
         gossip c93cc6253868a77d
+        rounding cbf38a956c3c9e6d
         """;
 
     [Fact]
@@ -52,6 +54,7 @@ public sealed class SameBitsTests
         Print("topologies", Bytes(((string[])["ring", "exponential"]).Select(kind => Spectrum.Lambda(Graphs.Of(kind, 8)))));
         Print("algorithms", EveryServerBasedAlgorithmTests.StatesAfter(3));
         Print("gossip", EveryDecentralisedAlgorithmTests.StatesAfter(3));
+        Print("rounding", Rounded(16).Concat(Rounded(32)));
     }
 
     private static void Print(string name, IEnumerable<byte> bytes) =>
@@ -82,6 +85,13 @@ public sealed class SameBitsTests
             .. Bytes([x.Dot(y), x.Norm(), x.Norm1(), .. Enumerable.Range(0, 16).Select(i => (double)exponential[i])]),
             .. MemoryMarshal.AsBytes((x / (y.Abs().Sqrt() + x)).Values), .. MemoryMarshal.AsBytes(Vector.Combine(0.3, x, -1.7, y).Values),
         ];
+    }
+
+    private static byte[] Rounded(int bits)
+    {
+        var integers = new byte[5003 * bits / 8];
+        new GridRounding(new(bits, 100, 2, null), Wire.Key).Write(Wire.Normal(5003), 1, integers);
+        return integers;
     }
 
     private static IEnumerable<byte> Participation()

@@ -20,6 +20,11 @@ public class DeviceVectorTests
             Assert.Equal(host[j], tensors[j], 1e-5f * Math.Max(1, Math.Abs(host[j])));
     }
 
+    [Fact]
+    public void SecureSum_OfVectorsInTensors_EndsWhereThatOfHostVectorsEnds() => Assert.Equal(
+        Parameters("scaffold", ComputeTarget.Host, "secure_aggregation={}"), Parameters("scaffold", TestDevice.Tensors, "secure_aggregation={}"),
+        (host, tensor) => Math.Abs(host - tensor) <= 1e-5f);
+
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void Run_WithVectorsInTensors_GivesTheSameBitsOnAnyNumberOfThreads(string algorithm) => Assert.Equal(

@@ -86,4 +86,11 @@ public sealed class SecureRulesTests
             PlanRows.Of(quickstart, RunPlan.Of(quickstart)));
         Assert.Contains("secure_aggregation: all 3 clients must stay, so that a round is void where one falls silent", three.Notes);
     }
+
+    [Theory]
+    [InlineData("bits: 129 participants leave each only 127 steps", "secure_aggregation.bits=16", "data={ source: digits, clients: 129 }")]
+    [InlineData("max_samples: updates are not weighted", "secure_aggregation.max_samples=5", "algorithm.weighting=uniform")]
+    [InlineData("simulated clients itself, so that they hide nobody", Outside, "algorithm.weighting=uniform")]
+    public void WhatMaySurprise_IsNoted(string note, params string[] sets) => Assert.Contains(
+        ExperimentSetup.Load(Digits.Of("fedavg", [Secure, .. sets])).Notes, found => found.Contains(note, StringComparison.Ordinal));
 }
