@@ -17,6 +17,12 @@ internal static class CostObservations
         if (last.Length == 0 || idle < Most || run.Experiment.Network?.AllReduce is not null || run.Mixing is not null
             || run.Experiment.Schedule is { Kind: not "rounds" })
             return null;
+        if (run.Records.Count(r => r.ExtraOf(ExtraColumns.Silent.Name) > 0) is > 0 and var silent)
+        {
+            return $"Clients in use are idle for {Percent(idle)} of the simulated time: rounds wait for the slowest, and {silent} of "
+                + $"{run.Records.Count} for clients that fell silent. Lower secure_aggregation.phase_seconds to give these up sooner.";
+        }
+
         var (slowest, count) = last.CountBy(client => client).MaxBy(pair => pair.Value);
         return $"Clients in use are idle for {Percent(idle)} of the simulated time, since rounds wait for the slowest, most often for "
             + $"client {slowest} ({count} of {run.Records.Count} rounds)."

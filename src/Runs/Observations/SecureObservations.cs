@@ -19,8 +19,8 @@ internal static class SecureObservations
     /// <summary>So many clients fell silent that rounds were void.</summary>
     public static Observation Void { get; } = new("void", run =>
         run.Records.Count(IsVoid) is > 0 and var rounds
-            ? $"{rounds} of {run.Records.Count} rounds were void: a third or more of their clients fell silent, so that the sum could "
-                + "not be unmasked. With more clients in a round, chance does that less often."
+            ? $"{rounds} of {run.Records.Count} rounds were void: too many of their clients fell silent for the sum to be unmasked. "
+                + "With more clients in a round, chance does that less often."
             : null);
 
     /// <summary>Whether a round has no participants because too many fell silent.</summary>

@@ -16,6 +16,16 @@ public sealed class ObservationTests
 
     private static readonly Dictionary<string, (ObservedRun Holds, string Sentence, ObservedRun JustNot)> _cases = new()
     {
+        ["cut"] = (
+            Run(t => With("cut", t <= 2 ? 0.02 * t : 0), sets: "secure_aggregation={}"),
+            "In 2 of 100 rounds more than 0.1 % of the elements of the updates were cut, in round 2 4.0 %, which biases the sum. Raise "
+                + "secure_aggregation.range above 8.",
+            Run(_ => With("cut", 0.001), sets: "secure_aggregation={}")),
+        ["void"] = (
+            Run(t => With("silent", 2) with { Participants = t <= 3 ? 0 : 6 }),
+            "3 of 100 rounds were void: too many of their clients fell silent for the sum to be unmasked. With more clients in a round, "
+                + "chance does that less often.",
+            Run(_ => With("silent", 0) with { Participants = 0 })),
         ["no_better_than_one_class"] = (
             Run(_ => _round with { TestAccuracy = 0.1 }) with { LargestClass = 0.1 },
             "The final test accuracy, 10.0 %, is no better than always answering with the most frequent class (10.0 %). "
@@ -94,6 +104,11 @@ public sealed class ObservationTests
     public void OfARunThatHasLearnedWhatItCan_NothingIsSaid() => Assert.Empty(Observation.Of(Run(_ => _round)));
 
     [Fact]
+    public void WaitingForSilentClients_IsNotBlamedOnTheSlowestAlone() => Assert.Contains(
+        "and 100 of 100 for clients that fell silent. Lower secure_aggregation.phase_seconds",
+        CostObservations.Waiting.In(Run(t => Timed(t, idle: 0.5) with { Extra = new Dictionary<string, double>(Timed(t, 0.5).Extra!) { ["silent"] = 1 } })));
+
+    [Fact]
     public void OfARunWithoutRounds_NothingIsSaid() => Assert.Empty(Observation.Of(Run(_ => _round) with { Records = [] }));
 
     [Fact]
@@ -139,6 +154,8 @@ public sealed class ObservationTests
     [Fact]
     public void AChangeThatMayBeChance_IsNoTrend() => Assert.Null(LearningObservations.StillImproves.In(
         Run(t => _round with { TestAccuracy = 0.8 + (t > 90 ? 0.02 : 0) + (t % 2 == 0 ? 0.02 : -0.02) })));
+
+    private static RoundRecord With(string column, double value) => _round with { Extra = new Dictionary<string, double> { [column] = value } };
 
     private static RoundRecord Timed(int round, double idle) => _round with
     {
