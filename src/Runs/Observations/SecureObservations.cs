@@ -11,9 +11,9 @@ internal static class SecureObservations
         RoundRecord[] beyond = [.. run.Records.Where(record => record.ExtraOf(ExtraColumns.Cut.Name) > Harmless)];
         if (beyond.MaxBy(record => record.ExtraOf(ExtraColumns.Cut.Name)) is not { } worst)
             return null;
-        return $"In {beyond.Length} of {run.Records.Count} rounds more than 0.1 % of the elements of the updates were cut, in round "
-            + $"{worst.Round} {SignificantDigits.Percent(worst.ExtraOf(ExtraColumns.Cut.Name)!.Value, 1)}, which biases the sum. Raise "
-            + $"secure_aggregation.range above {run.Experiment.SecureAggregation?.Range}.";
+        return $"In {beyond.Length} of {run.Records.Count} rounds more than 0.1 % of the elements of the updates were cut, up to "
+            + $"{SignificantDigits.Percent(worst.ExtraOf(ExtraColumns.Cut.Name)!.Value, 1)} in round {worst.Round}, which biases the sum. "
+            + $"Raise secure_aggregation.range above {run.Experiment.SecureAggregation?.Range}.";
     });
 
     /// <summary>So many clients fell silent that rounds were void.</summary>

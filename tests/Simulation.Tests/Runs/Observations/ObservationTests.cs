@@ -18,7 +18,7 @@ public sealed class ObservationTests
     {
         ["cut"] = (
             Run(t => With("cut", t <= 2 ? 0.02 * t : 0), sets: "secure_aggregation={}"),
-            "In 2 of 100 rounds more than 0.1 % of the elements of the updates were cut, in round 2 4.0 %, which biases the sum. Raise "
+            "In 2 of 100 rounds more than 0.1 % of the elements of the updates were cut, up to 4.0 % in round 2, which biases the sum. Raise "
                 + "secure_aggregation.range above 8.",
             Run(_ => With("cut", 0.001), sets: "secure_aggregation={}")),
         ["void"] = (
