@@ -5,7 +5,7 @@ namespace Starling.Rounds;
 internal sealed record SecureOutcome(double? Cut)
 {
     /// <summary>Clients that fell silent after they had given their keys.</summary>
-    public int Silent { get; private init; }
+    public int Silent { get; init; }
 
     /// <summary>Clients that sent bytes and are not in the sum, ascending.</summary>
     public (int Client, long BytesUp)[] Unsummed { get; init; } = [];

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace Starling.Algorithms.Runtime;
 
 /// <summary>The bridge between a federated algorithm's records and bytes.</summary>
@@ -170,6 +172,17 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
         {
             throw new DivergedException("loss", client, round, ctx.Steps, Remedy(round));
         }
+    }
+
+    internal override byte[] HashOfDense(object? row, Broadcast broadcast)
+    {
+        if (row is not ClientRow<TClient> before || !IsInStep(before, broadcast))
+            return SHA256.HashData(broadcast.Dense.Bytes);
+        using var scope = new VectorScope();
+        var dense = _down.Encode(Receive(before, broadcast.Delta!, inStep: true, broadcast.Round).Message);
+        var hash = SHA256.HashData(dense.Bytes);
+        dense.Recycle();
+        return hash;
     }
 
     public override double Inspect(Upload<WireBuffer> upload, int round)

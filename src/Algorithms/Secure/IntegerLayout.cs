@@ -27,26 +27,32 @@ internal sealed record IntegerLayout(int Numbers, int Vectors, int Dim, int Bits
     /// <summary>The bytes of a vector, 0 to V − 1.</summary>
     public Span<byte> VectorOf(Span<byte> integers, int vector) => integers.Slice(Head + (vector * Dim * (Bits / 8)), Dim * (Bits / 8));
 
-    /// <summary>sum ← sum + integers; both have <see cref="Length"/> bytes.</summary>
-    public void Add(Span<byte> sum, ReadOnlySpan<byte> integers)
+    /// <summary>sum ← sum ± integers; both have <see cref="Length"/> bytes, or are the same piece of these.</summary>
+    /// <param name="offset">Byte at which the piece begins; a multiple of 8.</param>
+    public void Add(Span<byte> sum, ReadOnlySpan<byte> integers, int offset = 0, bool isNegative = false)
     {
-        Add<long>(sum[..Head], integers[..Head]);
+        var head = Math.Clamp(Head - offset, 0, sum.Length);
+        Add<long>(sum[..head], integers[..head], isNegative);
         if (Bits == 32)
-            Add<int>(sum[Head..], integers[Head..]);
+            Add<int>(sum[head..], integers[head..], isNegative);
         else
-            Add<short>(sum[Head..], integers[Head..]);
+            Add<short>(sum[head..], integers[head..], isNegative);
     }
 
-    private static void Add<T>(Span<byte> sum, ReadOnlySpan<byte> integers)
+    private static void Add<T>(Span<byte> sum, ReadOnlySpan<byte> integers, bool isNegative)
         where T : unmanaged, IBinaryInteger<T>
     {
         var into = MemoryMarshal.Cast<byte, T>(sum);
         var from = MemoryMarshal.Cast<byte, T>(integers);
         var i = 0;
         for (; i + Vector512<T>.Count <= into.Length; i += Vector512<T>.Count)
-            (Vector512.Create<T>(into[i..]) + Vector512.Create(from[i..])).CopyTo(into[i..]);
+        {
+            var (a, b) = (Vector512.Create<T>(into[i..]), Vector512.Create(from[i..]));
+            (isNegative ? a - b : a + b).CopyTo(into[i..]);
+        }
+
         for (; i < into.Length; i++)
-            into[i] += from[i];
+            into[i] = isNegative ? into[i] - from[i] : into[i] + from[i];
     }
 }
 

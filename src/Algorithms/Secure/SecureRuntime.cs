@@ -159,6 +159,8 @@ internal sealed class SecureRuntime : FederatedRuntime
 
     public override int Received(object? row, Broadcast broadcast) => _inner.Received(row, broadcast);
 
+    internal override byte[] HashOfDense(object? row, Broadcast broadcast) => _inner.HashOfDense(row, broadcast);
+
     public override object FinishEmpty(object server, int round) => _inner.FinishEmpty(server, round);
 
     private WireBuffer Rounded(object part, GridRounding rounding, int client, int round)

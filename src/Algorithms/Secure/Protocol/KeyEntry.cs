@@ -26,7 +26,11 @@ internal sealed record KeyEntry(int Client, byte[] Keys)
     {
         var entries = new KeyEntry[bytes.Length / Bytes];
         for (var i = 0; i < entries.Length; i++)
-            entries[i] = new(BinaryPrimitives.ReadInt32LittleEndian(bytes[(i * Bytes)..]), bytes.Slice((i * Bytes) + 4, KeyBytes).ToArray());
+        {
+            var entry = bytes.Slice(i * Bytes, Bytes);
+            entries[i] = new(BinaryPrimitives.ReadInt32LittleEndian(entry), entry[sizeof(int)..].ToArray());
+        }
+
         return entries;
     }
 

@@ -31,7 +31,7 @@ internal sealed class Masks(int most) : IDisposable
 
     /// <summary>Adds and subtracts all masks, in place.</summary>
     /// <param name="threads">Threads at most; the result does not depend on it.</param>
-    public void Apply(byte[] integers, SumLayout layout, int threads)
+    public void Apply(byte[] integers, IntegerLayout layout, int threads)
     {
         var pieces = (int)(((long)integers.Length + PieceBytes - 1) / PieceBytes);
         threads = Math.Min(threads, pieces);

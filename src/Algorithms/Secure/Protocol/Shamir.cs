@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Secure.Protocol;
 
-/// <summary>Shamir's sharing of secrets (CACM 22, 1979) modulo the order of P-256. Client i holds the polynomial's value at i + 1.</summary>
+/// <summary>Shamir's sharing of secrets modulo the order of P-256. Client i holds the polynomial's value at i + 1.</summary>
 internal static class Shamir
 {
     /// <summary>Draws a polynomial of which any <paramref name="threshold"/> values tell the secret, and fewer nothing.</summary>

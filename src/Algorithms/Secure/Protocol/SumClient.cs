@@ -53,7 +53,7 @@ internal sealed class SumClient : IDisposable
 
     /// <summary>The commitment to b, then a sealed pair of shares for each neighbour.</summary>
     /// <exception cref="SumRefusedException">The order is not one that a server may give.</exception>
-    public byte[] Share(byte[] order) => Answer(SumPhase.Share, order, () =>
+    public byte[] Share(byte[] order) => Answer(SecureExchange.Share, order, () =>
     {
         var roster = _roster = ShareOrder.Read(order, _terms, new(_client, Keys), _least);
         _draw(_own[Seed]);
@@ -81,9 +81,9 @@ internal sealed class SumClient : IDisposable
     });
 
     /// <summary>The masked update y = x + G(b) ± Σ G(s_uv).</summary>
-    /// <param name="update">Gives x, as the layout encodes it, to be masked in place. Called once, when the order has been found right.</param>
+    /// <param name="update">Gives x, to be masked in place. Called once, when the order has been found right.</param>
     /// <exception cref="SumRefusedException">The order is not one that a server may give, or shares do not open.</exception>
-    public byte[] Mask(byte[] order, Func<byte[]> update) => Answer(SumPhase.Mask, order, () =>
+    public byte[] Mask(byte[] order, Func<byte[]> update) => Answer(SecureExchange.Mask, order, () =>
     {
         var roster = _roster!;
         Open(order);
@@ -107,7 +107,7 @@ internal sealed class SumClient : IDisposable
 
     /// <summary>For each client that gave shares ONE share: of s if it is silent, else of b.</summary>
     /// <exception cref="SumRefusedException">The order is not one that a server may give.</exception>
-    public byte[] Unmask(byte[] order) => Answer(SumPhase.Unmask, order, () =>
+    public byte[] Unmask(byte[] order) => Answer(SecureExchange.Unmask, order, () =>
     {
         var silent = Places(order, sizeof(int));
         if (silent.Except(_givers).Any())
@@ -133,19 +133,19 @@ internal sealed class SumClient : IDisposable
     private static ECDiffieHellmanPublicKey PublicKey(ReadOnlySpan<byte> point, int client) =>
         Curve.Public(point) ?? throw new SumRefusedException($"a key of client {client} is no point of the curve");
 
-    private byte[] Answer(SumPhase phase, byte[] order, Func<byte[]> answer)
+    private byte[] Answer(SecureExchange phase, byte[] order, Func<byte[]> answer)
     {
         try
         {
-            var (name, hash) = ($"{phase}".ToUpperInvariant(), SHA256.HashData(order));
+            var (name, turn, hash) = ($"{phase}".ToUpperInvariant(), phase - SecureExchange.Share, SHA256.HashData(order));
             if (IsOver)
                 throw new SumRefusedException("it has forgotten its secrets");
-            if ((int)phase > _answered.Count)
+            if (turn > _answered.Count)
                 throw new SumRefusedException($"{name} was ordered out of turn");
-            if ((int)phase == _answered.Count)
+            if (turn == _answered.Count)
                 _answered.Add((hash, answer()));
-            return _answered[(int)phase].Order.AsSpan().SequenceEqual(hash)
-                ? _answered[(int)phase].Reply
+            return _answered[turn].Order.AsSpan().SequenceEqual(hash)
+                ? _answered[turn].Reply
                 : throw new SumRefusedException($"{name} was ordered a second time, and otherwise than at first");
         }
         catch
@@ -162,7 +162,8 @@ internal sealed class SumClient : IDisposable
         RequireEnough(places.Length + 1, "gave shares");
         foreach (var (i, place) in places.Index())
         {
-            if (!Session.TryOpen(_shareKeys[(2 * place) + 1], order.AsSpan((i * each) + sizeof(int), Session.SealedBytes), _held.Pair(place)))
+            var pair = order.AsSpan((i * each) + sizeof(int), Session.SealedBytes);
+            if (!Session.TryOpen(_shareKeys[(2 * place) + 1], pair, _held.Pair(place)))
                 unopened.Add(_roster!.Holders[place].Client);
         }
 

@@ -7,36 +7,27 @@ namespace Starling.Algorithms.Secure.Protocol;
 /// <param name="Model">SHA-256 of the round's broadcast in its dense encoding.</param>
 /// <param name="Exponent">An element counts steps of 2 to this power.</param>
 /// <param name="Layout">The integers of an update.</param>
-internal sealed record SumTerms(string Experiment, int Round, int Attempt, byte[] Model, int Exponent, SumLayout Layout)
+internal sealed record SumTerms(string Experiment, int Round, int Attempt, byte[] Model, int Exponent, IntegerLayout Layout)
 {
     /// <summary>The smallest sum that hides anybody.</summary>
     public const int LeastClients = 3;
 
     /// <summary>Beyond it, the ring is not known to be safe.</summary>
-    public const int MostClients = 4096;
+    public const int MostClients = SecureGrid.MostParticipants;
 
     /// <summary>Holders of a client's secrets at most: its neighbours and itself.</summary>
-    public const int MostHolders = 151;
+    public const int MostHolders = SecureCourse.MostNeighbours + 1;
 
     /// <summary>Neighbours of a client at most; even. Other than 150 in recorded rounds and tests alone.</summary>
-    public int MostNeighbours { get; init; } = MostHolders - 1;
+    public int MostNeighbours { get; init; } = SecureCourse.MostNeighbours;
+
+    /// <summary>Those of an algorithm's sum in an attempt at a round.</summary>
+    public static SumTerms Of(SecureRuntime runtime, string experiment, int round, int attempt, byte[] model) =>
+        new(experiment, round, attempt, model, runtime.Grid.Exponent, runtime.Integers);
 
     /// <summary>Holders m of a client's secrets among so many clients.</summary>
     public int Holders(int clients) => Math.Min(clients, MostNeighbours + 1);
 
     /// <summary>Shares t that tell a secret among so many clients.</summary>
-    public int Threshold(int clients) => (2 * Holders(clients) / 3) + 1;
-}
-
-/// <summary>The exchanges of a secure sum after the local work.</summary>
-internal enum SumPhase
-{
-    /// <summary>Clients get each other's keys, and answer with sealed shares of their secrets.</summary>
-    Share,
-
-    /// <summary>They get their shares, and answer with the masked update.</summary>
-    Mask,
-
-    /// <summary>They hear who fell silent, and answer with one share for each client.</summary>
-    Unmask,
+    public int Threshold(int clients) => SecureCourse.Threshold(Holders(clients));
 }

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Starling.Algorithms.Secure.Protocol;
 
 /// <summary>
-/// The server's end of a secure sum after MASK: who is in the sum, and how its masks are taken off. Of each client it asks for and joins one
-/// secret, which this one list decides: b if it is in the sum, else s.
+/// The server's end of a secure sum after MASK: who is in the sum, and how its masks are taken off. Of each client it asks for and joins
+/// one secret, which this one list decides: b if it is in the sum, else s.
 /// </summary>
 internal sealed class Unmasking
 {

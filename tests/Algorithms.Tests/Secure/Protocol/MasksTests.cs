@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Starling.Algorithms.Secure;
 using Starling.Algorithms.Secure.Protocol;
 
 namespace Starling.Algorithms.Tests.Secure.Protocol;
@@ -19,14 +20,14 @@ public sealed class MasksTests
     [InlineData(32, 3)]
     public void Apply_ToZeros_IsThatStreamFromBlock0_ThroughAllPieces(int bits, int threads)
     {
-        var layout = new SumLayout(3, 100_001, bits);
+        var layout = new IntegerLayout(2, 1, 100_001, bits);
         var integers = new byte[layout.Length];
         using var masks = new Masks(1);
         _key.CopyTo(masks.Next(isNegative: false));
 
         masks.Apply(integers, layout, threads);
 
-        Assert.True(Stream(0, (layout.Length + 15) / 16 * 16).AsSpan(0, layout.Length).SequenceEqual(integers));
+        Assert.True(Stream(0, (integers.Length + 15) / 16 * 16).AsSpan(0, integers.Length).SequenceEqual(integers));
     }
 
     private static byte[] Stream(UInt128 first, int length)

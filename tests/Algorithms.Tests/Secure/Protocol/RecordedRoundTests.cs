@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Starling.Algorithms.Secure;
 using Starling.Algorithms.Secure.Protocol;
 
 namespace Starling.Algorithms.Tests.Secure.Protocol;
@@ -48,7 +49,7 @@ public sealed class RecordedRoundTests
     private static SumTerms TermsOf(JsonNode round)
     {
         var s = round["settings"]!;
-        var layout = new SumLayout(2, round["sum"]!["delta"]!.AsArray().Count, (int)s["bits"]!);
+        var layout = new IntegerLayout(1, 1, round["sum"]!["delta"]!.AsArray().Count, (int)s["bits"]!);
         var isWhole = (int)s["degree"]! == round["clients"]!.AsArray().Count - 1;
         return new((string)s["experiment"]!, (int)s["round"]!, (int)s["attempt"]!, Convert.FromHexString((string)s["model"]!), (int)s["exponent"]!, layout)
         {

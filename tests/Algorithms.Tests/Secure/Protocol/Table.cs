@@ -11,10 +11,10 @@ internal sealed class Table
     public Table(int clients, int seed = 1, int bits = 32, int neighbours = 150, int elements = 5, int least = 3)
     {
         _random = new(seed);
-        Terms = new("test", 1, 1, SHA256.HashData("model"u8), -10, new(2, elements, bits)) { MostNeighbours = neighbours };
+        Terms = new("test", 1, 1, SHA256.HashData("model"u8), -10, new(1, 1, elements, bits)) { MostNeighbours = neighbours };
         var ids = Enumerable.Range(0, 3 * clients).OrderBy(_ => _random.Next()).Take(clients).ToArray();
         Clients = new(ids.ToDictionary(id => id, id => new SumClient(Terms, id, least, Draw)));
-        Updates = ids.ToDictionary(id => id, _ => Bytes(Terms.Layout.Length));
+        Updates = ids.ToDictionary(id => id, _ => Bytes((int)Terms.Layout.Length));
         Roster = new(Terms, [.. ids.Select(id => new KeyEntry(id, Clients[id].Keys))]);
     }
 
@@ -62,7 +62,7 @@ internal sealed class Table
     /// <summary>The sum without masks, added one integer after the other.</summary>
     public byte[] Plain(IEnumerable<int> ids)
     {
-        var (numbers, elements) = (new long[Terms.Layout.Numbers], new int[Terms.Layout.Elements]);
+        var (numbers, elements) = (new long[Terms.Layout.Numbers + 1], new int[Terms.Layout.Elements]);
         foreach (var update in ids.Select(id => Terms.Layout.Decode(Updates[id])))
         {
             numbers = [.. numbers.Zip(update.Numbers, (a, b) => a + b)];

@@ -1,3 +1,4 @@
+using Starling.Algorithms.Secure;
 using Starling.Algorithms.Secure.Protocol;
 
 namespace Starling.Algorithms.Tests.Secure.Protocol;
@@ -50,7 +51,7 @@ public sealed class UnmaskingTests
     [InlineData(32, -1)]
     public void LargestElementsOf4096Clients_DoNotOverflow(int bits, int sign)
     {
-        var (layout, most) = (new SumLayout(1, 37, bits), sign * ((1 << (bits - 1 - 12)) - 1));
+        var (layout, most) = (new IntegerLayout(0, 1, 37, bits), sign * ((1 << (bits - 1 - 12)) - 1));
         var (update, sum) = (layout.Encode([sign * (1L << 50)], [.. Enumerable.Repeat(most, 37)]), new byte[layout.Length]);
 
         for (var client = 0; client < 4096; client++)
