@@ -93,7 +93,7 @@ def run(experiment: AnyPath, *, out: AnyPath = "runs", **keys: Any) -> Run:
 
 def join(
     server: str, kind: Optional[type] = None, *, client: int, data: Union[AnyPath, Dataset[Any]], state: AnyPath, experiment: str = "",
-    token_file: Optional[AnyPath] = None,
+    token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
 ) -> str:
     """
     Takes part in a server's experiment, with data that stay here, until it is over. Gives the SHA-256 of the final parameters.
@@ -105,6 +105,7 @@ def join(
     state: a folder for what it keeps between rounds; who loses it cannot go on.
     experiment: the id; "" is the only one that waits for clients.
     token_file: a file with the token that the server gave to this client; None: it is in $STARLING_TOKEN, or the server asks for none.
+    secure: takes part in secure sums of at least so many clients, 3 to 151, and in nothing else; None: does what the experiment says.
 
     RuntimeError where the experiment does not come to its end, or the server refuses the client; the reason is on the terminal.
     """
@@ -113,6 +114,8 @@ def join(
         line += ["--experiment", experiment]
     if token_file is not None:
         line += ["--token-file", os.fspath(token_file)]
+    if secure is not None:
+        line += ["--secure", str(secure)]
     with _stored(data) as path:
         return _call("join", *([_file_of(kind)] if kind else []), "--data", path, *line).split()[-1]
 

@@ -98,6 +98,17 @@ def test_a_server_with_the_file_evaluates_and_does_its_part_of_the_algorithm(fol
     assert served["test_accuracy"][-1] >= 0
 
 
+def test_a_client_that_asks_for_secure_sums_takes_part_in_nothing_else(folder, serve, starling, capfd):
+    plain = write(folder, "plain.yaml", "{ source: external, features: 64, classes: 8, external_clients: 3 }", "fedavg")
+    np.savez("1.npz", X=np.zeros((2, 64), np.float32), y=np.array([0, 1]))
+    server = serve()
+    code, text = starling("submit", plain, "--set", "model.kind=linear", "--server", server)
+    assert code == 0, text
+    with pytest.raises(RuntimeError, match="exit code 2"):
+        package.join(server, client=0, data="1.npz", state="state", secure=3)
+    assert "has no section secure_aggregation" in capfd.readouterr().err
+
+
 def test_a_client_without_data_fails(folder):
     with pytest.raises(RuntimeError, match="`starling join` ended with exit code 2"):
         package.join("http://127.0.0.1:1", client=0, data="nowhere.npz", state="state")

@@ -37,8 +37,10 @@ internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
         FederatedRuntime runtime, Order order, byte[]? state, WireBuffer message, IObjective f, CancellationToken cancellation)
     {
         var broadcast = new Broadcast((int)order.Round, message, order.Stepwise ? message : null, order.Delta ? (int)order.Follows : 0);
-        var reply = runtime.Local(Decoded(state), broadcast, client, f, cancellation);
-        return new([], reply.Row is { } row ? Bytes(runtime.Rows.Encode(row)) : [], Bytes(reply.Message), reply.Digest, reply.Steps);
+        var before = Decoded(state);
+        var reply = runtime.Local(before, broadcast, client, f, cancellation);
+        var digest = runtime is SecureRuntime ? runtime.HashOfDense(before, broadcast) : reply.Digest;
+        return new([], reply.Row is { } row ? Bytes(runtime.Rows.Encode(row)) : [], Bytes(reply.Message), digest, reply.Steps);
     }
 
     private KeptStep Send(GossipRuntime runtime, Order order, byte[]? state, IObjective f, CancellationToken cancellation)

@@ -35,7 +35,10 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         using var call = new Federation.FederationClient(channel).Join(headers, cancellationToken: cancellation);
         using var over = new CancellationTokenSource();
         var (sending, beating) = (_outbox.Run(call.RequestStream, over.Token), Task.CompletedTask);
-        _outbox.Post(new() { Hello = new() { Protocol = Protocol, Experiment = work.Experiment, Client = (uint)request.Client } });
+        _outbox.Post(new()
+        {
+            Hello = new() { Protocol = Protocol, Experiment = work.Experiment, Client = (uint)request.Client, SecureSums = 1 },
+        });
         try
         {
             while (await call.ResponseStream.MoveNext(cancellation))
@@ -133,6 +136,8 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         }
 
         await Task.Run(() => work.Prepare(_welcome!));
+        if (work.IsSecure)
+            request.Report($"updates leave with masks only, for sums of at least {request.Secure ?? SumTerms.LeastClients} clients");
         PostReady();
     }
 
@@ -143,6 +148,16 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
             var step = work.Do(order, steps => Volatile.Write(ref _steps, steps), cancellation);
             if (!cancellation.IsCancellationRequested)
                 Reply(order, step);
+        }
+        catch (SumRefusedException e)
+        {
+            Fail(order, e.Message, lostState: false, e.Unopened);
+        }
+        catch (StarlingException e) when (work.IsSecure)
+        {
+            // The message may tell of the update, such as in which step it diverged.
+            request.Report(e.Message);
+            Fail(order, "The client cannot do its work; its own terminal says why.", lostState: false);
         }
         catch (StarlingException e)
         {
@@ -156,7 +171,7 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         }
     }
 
-    private void Reply(Order order, KeptStep step)
+    private void Reply(Order order, OrderReply step)
     {
         _reply = new BlobSource(step.Message);
         var message = step.Message.Length > 0 ? _reply.Announcement : null;
@@ -166,16 +181,24 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         });
     }
 
-    private void Fail(Order order, string reason, bool lostState)
+    private void Fail(Order order, string reason, bool lostState, params IEnumerable<int> unopened)
     {
         request.Report($"round {order.Round}: {reason}");
-        _outbox.Post(new() { Failure = new() { Order = order.Number, Reason = reason, LostState = lostState } });
+        var failure = new Failure { Order = order.Number, Reason = reason, LostState = lostState };
+        failure.Unopened.AddRange(unopened.Select(client => (uint)client));
+        _outbox.Post(new() { Failure = failure });
     }
 
     // The configuration has been read, which refuses keys that this version does not know.
     private void PostReady() => _outbox.Post(new()
     {
-        Ready = new() { Samples = (uint)request.Samples.Count, KernelSignature = work.Kernels, LaterKeys = { _welcome!.LaterKeys } },
+        Ready = new()
+        {
+            Samples = (uint)request.Samples.Count,
+            KernelSignature = work.Kernels,
+            LaterKeys = { _welcome!.LaterKeys },
+            LeastSum = (uint)(request.Secure ?? 0),
+        },
     });
 
     // A server that has not been heard for three intervals is gone, even if the connection seems open.

@@ -26,6 +26,22 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     /// </summary>
     public TimeSpan Retry { get; init; } = TimeSpan.FromSeconds(300);
 
+    /// <summary>
+    /// Takes part in secure sums of at least so many clients, 3 to 151, and in nothing else. The default is null: it does what the
+    /// experiment says, and sends its update in the clear where that has no section <c>secure_aggregation</c>.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is not from 3 to 151.</exception>
+    public int? Secure
+    {
+        get;
+        init => field = value is null or (>= SumTerms.LeastClients and <= SumTerms.MostHolders)
+            ? value
+            : throw new ArgumentOutOfRangeException(nameof(Secure), value, "Ask for secure sums of at least 3 to 151 clients.");
+    }
+
+    /// <summary>Draws the secrets of secure sums. Tests that search for them put known ones here.</summary>
+    internal DrawSecret Draw { get; init; } = SystemSecrets.Draw;
+
     /// <summary>Receives progress messages, one line each, from any thread. The default ignores them.</summary>
     public Action<string> Report { get; init; } = _ => { };
 }

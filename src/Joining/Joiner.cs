@@ -25,7 +25,7 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
 
     /// <summary>Takes part until the experiment is over.</summary>
     /// <param name="cancellation">Disconnects; the state is kept, and the client can join again.</param>
-    /// <exception cref="InputException">The samples do not fit the experiment.</exception>
+    /// <exception cref="InputException">The samples do not fit the experiment, or it has no secure sums as asked for.</exception>
     /// <exception cref="StarlingException">Another process works as this client with the same state folder.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was cancelled.</exception>
     public async Task<JoinEnd> Run(CancellationToken cancellation)

@@ -7,6 +7,7 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
     private StateFolder? _folder;
     private ExternalSetup? _setup;
     private ClientAlgorithm? _algorithm;
+    private SecureWork? _secure;
 
     /// <summary>Id of the experiment; may be empty until the server has told it.</summary>
     public string Experiment { get; private set; } = request.Experiment;
@@ -19,6 +20,9 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
 
     /// <summary>Signature of the kernels that this client computes with; empty before <see cref="Prepare"/>.</summary>
     public string Kernels => _setup?.Kernels.ToString() ?? "";
+
+    /// <summary>Whether updates leave this client with masks only; known after <see cref="Prepare"/>.</summary>
+    public bool IsSecure => _secure is not null;
 
     public Downloads Downloads => Folder.Downloads;
 
@@ -40,7 +44,7 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
     }
 
     /// <summary>Sets up model, data and algorithm, once x₀ has been downloaded.</summary>
-    /// <exception cref="InputException">The samples do not fit the experiment.</exception>
+    /// <exception cref="InputException">The samples do not fit the experiment, or it has no secure sums as asked for.</exception>
     public void Prepare(Welcome welcome)
     {
         var initial = Downloads.Read(welcome.Initial);
@@ -48,13 +52,14 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
         initial.Recycle();
         var catalogue = ClientCatalogue.Of(request.Catalogue, request.ModelFile);
         _setup = ExternalSetup.Load(welcome.Configuration, x0, request.Samples, catalogue: catalogue);
+        _secure = SecureWork.Of(_setup, request, Experiment, Folder);
         _algorithm = new ClientAlgorithm(_setup, request.Client);
     }
 
-    /// <summary>The stored result of an order that has been executed already, or null.</summary>
-    public KeptStep? Kept(Order order) =>
+    /// <summary>The reply to an order that has been executed already, or null.</summary>
+    public OrderReply? Kept(Order order) =>
         Folder.Find(order.Round, order.Phase, order.Kind) is { } step && FingerprintOf(order).AsSpan().SequenceEqual(step.Fingerprint)
-            ? step
+            ? ReplyOf(order, step)
             : null;
 
     /// <summary>Whether the committed state that an order starts from is in the state folder.</summary>
@@ -63,17 +68,27 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
     /// <summary>Executes an order whose messages have been downloaded. The result is on the disk before it is returned.</summary>
     /// <param name="progress">Receives the number of gradient steps made so far.</param>
     /// <exception cref="StarlingException">The work cannot be done; the message says why.</exception>
-    public KeptStep Do(Order order, Action<int> progress, CancellationToken cancellation)
+    public OrderReply Do(Order order, Action<int> progress, CancellationToken cancellation)
     {
+        if (_secure is { } secure && order.Kind != Order.Types.Kind.Local)
+            return new(secure.Answer(order, Downloads.Read), [], 0);
         if (StartsRound(order))
             Folder.Prune(order.StateRound, order.Round);
         var step = Algorithm.Do(order, StateBefore(order)?.State, Downloads.Read, progress, cancellation);
         step = step with { Fingerprint = FingerprintOf(order) };
         Folder.Keep(order.Round, order.Phase, order.Kind, step);
-        return step;
+        return ReplyOf(order, step);
     }
 
-    public void Dispose() => _folder?.Dispose();
+    public void Dispose()
+    {
+        _secure?.Dispose();
+        _folder?.Dispose();
+    }
+
+    // With secure sums no digest either: by it, the server could confirm any guess of the client's data.
+    private OrderReply ReplyOf(Order order, KeptStep step) =>
+        _secure is { } secure ? new(secure.Keys(order, step), [], step.Steps) : new(step.Message, step.Digest, step.Steps);
 
     private static bool StartsRound(Order order) => order is { Kind: Order.Types.Kind.Local } or { Kind: Order.Types.Kind.Send, Phase: 0 };
 
@@ -91,5 +106,13 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
         ? Folder.Find(order.Round, order.Phase, Order.Types.Kind.Send)
         : Folder.Find(order.Round, order.Phase - 1, Order.Types.Kind.Mix);
 
-    private byte[] FingerprintOf(Order order) => OrderFingerprint.Of(order, StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
+    // A step of a secure sum is never taken for a plain one, whatever a server says later.
+    private byte[] FingerprintOf(Order order) =>
+        OrderFingerprint.Of(order, IsSecure ? [.. "secure"u8] : StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
 }
+
+/// <summary>What leaves the client for an order.</summary>
+/// <param name="Message">The message of the reply; may be empty.</param>
+/// <param name="Digest">Fingerprint of the state; empty if the reply needs none.</param>
+/// <param name="Steps">Number of gradient steps made.</param>
+internal sealed record OrderReply(byte[] Message, byte[] Digest, int Steps);

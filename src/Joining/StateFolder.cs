@@ -5,11 +5,13 @@ namespace Starling.Joining;
 
 /// <summary>
 /// Files of one client in one experiment, in FOLDER/EXPERIMENT-CLIENT: results of orders as ROUND-PHASE-KIND.step, from the last committed
-/// round on, and partial downloads. A step is written atomically and flushed to the disk before its reply is sent.
+/// round on, and partial downloads. A step is written atomically and flushed to the disk before its reply is sent. An empty file
+/// ROUND.masked tells the last round of which a masked update was given.
 /// </summary>
 internal sealed partial class StateFolder : IDisposable
 {
     private const string Ending = ".step";
+    private const string Masked = ".masked";
     private readonly string _home;
     private readonly FileStream _lock;
 
@@ -66,6 +68,19 @@ internal sealed partial class StateFolder : IDisposable
             if (number != state && number != round)
                 File.Delete(path);
         }
+    }
+
+    /// <summary>Notes on the disk that the masked update of a round is given.</summary>
+    /// <returns>False if one of this round or a later one has been: two sums with it would tell it.</returns>
+    public bool TryNoteMasked(uint round)
+    {
+        var notes = Directory.GetFiles(_home, "*" + Masked);
+        if (!Array.TrueForAll(notes, note => uint.TryParse(Path.GetFileNameWithoutExtension(note), out var noted) && noted < round))
+            return false;
+        using (var note = File.Create(Path.Combine(_home, string.Create(CultureInfo.InvariantCulture, $"{round}{Masked}"))))
+            note.Flush(flushToDisk: true);
+        Array.ForEach(notes, File.Delete);
+        return true;
     }
 
     public void Dispose()

@@ -89,6 +89,17 @@ public sealed class CommandLineTests
         Assert.Contains($"{option}: give a whole number from 0", error);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(152)]
+    public async Task ASecureSumThatAClientCannotAskFor_IsBadInput(int least)
+    {
+        var (code, _, error) = await Captured.RunAsync($"join --data a.csv --state state --client-id 1 --secure {least}".Split(' '));
+
+        Assert.Equal(ExitCode.BadInput, code);
+        Assert.Contains($"--secure: {least} is not from 3 to 151", error);
+    }
+
     [Fact]
     public async Task DataFetch_OfAnUnknownName_IsBadInput()
     {

@@ -103,6 +103,7 @@ internal sealed class Submissions(
         return new(files.Text, experiment.Name, experiment.Rounds, time.GetUtcNow(), [])
         {
             Resolved = setup.File.Text,
+            Version = experiment.SecureAggregation is null ? null : Submission.WithSecureSums,
             Algorithm = experiment.Algorithm.Name,
             Program = options.Catalogue.Program?.Sha256,
             Clients = setup.Clients,

@@ -131,6 +131,8 @@ internal sealed class ClientSession : IDisposable
                 $"This client does not know {string.Join(", ", keys)}, which its work depends on in this experiment; update it."));
         }
 
+        if (Slot.IsSecure)
+            SecureReplies.Admit(Slot, ready);
         Ready = ready;
         return Attach();
     }

@@ -87,7 +87,15 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         var experiment = await _silo.LoadAsync(id);
         var setup = experiment.Setup;
         if (hello.Client < setup.Clients && setup.IsExternal((int)hello.Client))
-            return new(experiment, (int)hello.Client);
+        {
+            var slot = new Slot(experiment, (int)hello.Client);
+            return !slot.IsSecure || hello.SecureSums >= 1
+                ? slot
+                : throw Error(
+                    StatusCode.FailedPrecondition,
+                    $"Experiment {id} has secure_aggregation, and this client cannot mask its updates; update the client.");
+        }
+
         var (first, last) = (setup.SimulatedClients, setup.Clients - 1);
         var found = hello.Client < first ? $"Client {hello.Client} is simulated" : $"There is no client {hello.Client}";
         var why = setup.HasExternalClients ? $"{found}; external clients are {first} to {last}." : "All its clients are simulated.";

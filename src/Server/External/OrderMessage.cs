@@ -6,9 +6,10 @@ namespace Starling.Server.External;
 internal static class OrderMessage
 {
     /// <param name="number">Number of the order in its stream, from 1.</param>
-    /// <param name="message">The broadcast; null for decentralised algorithms.</param>
+    /// <param name="message">The broadcast, or the order of a secure sum; null where there is none.</param>
     /// <param name="inbox">Messages of a node's neighbours, in the order of <see cref="RemoteOrder.Inbox"/>.</param>
-    public static Order Of(RemoteOrder order, uint number, BlobSource? message, BlobSource[] inbox) => new()
+    /// <param name="isSecure">Whether the order belongs to a secure sum.</param>
+    public static Order Of(RemoteOrder order, uint number, BlobSource? message, BlobSource[] inbox, bool isSecure) => new()
     {
         Kind = Enum.Parse<Order.Types.Kind>($"{order.Work}"),
         Number = number,
@@ -26,5 +27,6 @@ internal static class OrderMessage
         },
         DeadlineSeconds = order.DeadlineSeconds,
         WantsModel = order.WantsModel,
+        Attempt = isSecure ? (uint)order.At.Attempt : 0,
     };
 }

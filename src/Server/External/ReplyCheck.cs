@@ -5,7 +5,7 @@ internal static class ReplyCheck
 {
     /// <summary>Checks hash, form, finiteness and norm.</summary>
     /// <returns>The problem, or null if the reply is valid.</returns>
-    public static async Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteOrder order, int samples, BlobFile file)
+    public static async Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteOrder order, int samples, ReplySink file)
     {
         await silo.Uploads.WaitAsync();
         try
@@ -18,13 +18,15 @@ internal static class ReplyCheck
         }
     }
 
-    private static ApiProblem? Inspect(Slot slot, RemoteOrder order, int samples, BlobFile file)
+    private static ApiProblem? Inspect(Slot slot, RemoteOrder order, int samples, ReplySink file)
     {
         var buffer = new WireBuffer((int)file.Length);
         try
         {
             if (!file.TryRead(buffer.Bytes))
                 return new(ProblemKind.ReplyHash, "The reply does not have the SHA-256 that was announced.");
+            if (slot.IsSecure)
+                return SecureReplies.Inspect(slot, order, buffer.Bytes);
             var (norm, max) = (NormOf(slot, order, samples, buffer), slot.Setup.Experiment.Federation.MaxUpdateNorm);
             return norm <= (max ?? double.PositiveInfinity)
                 ? null

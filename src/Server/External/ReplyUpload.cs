@@ -2,16 +2,16 @@ using Starling.Protos.V1;
 
 namespace Starling.Server.External;
 
-/// <summary>Receives the message of a client's reply into a file. Not thread-safe.</summary>
+/// <summary>Receives the message of a client's reply into its sink. Not thread-safe.</summary>
 internal sealed class ReplyUpload
 {
-    private (Reply Reply, BlobFile File)? _current;
+    private (Reply Reply, ReplySink File)? _current;
     private ByteString? _previous;
 
     /// <summary>Starts receiving the message that a reply announces.</summary>
     /// <param name="file">Holds what an earlier stream has received of it.</param>
     /// <returns>The request for the missing bytes.</returns>
-    public Want Begin(Reply reply, BlobFile file)
+    public Want Begin(Reply reply, ReplySink file)
     {
         _current = (reply, file);
         return new() { Sha256 = reply.Message.Sha256, Offset = (ulong)file.Received };
@@ -36,7 +36,7 @@ internal sealed class ReplyUpload
     }
 
     /// <summary>The reply and its file once all bytes are there, else null. The caller disposes of the file.</summary>
-    public (Reply Reply, BlobFile File)? TakeComplete()
+    public (Reply Reply, ReplySink File)? TakeComplete()
     {
         if (_current is not { File.IsComplete: true } complete)
             return null;

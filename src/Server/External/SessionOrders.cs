@@ -14,6 +14,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
     private readonly Lock _gate = new();
     private readonly BlobSource _initial = session.Slot.Experiment.Invitation.Value.Initial;
     private readonly ReplyUpload _upload = new();
+    private readonly SecureReplies _secure = new(session.Slot, services);
     private BlobSource[] _blobs = [];
     private RemoteOrder? _order;
     private RemoteOrder? _coming;
@@ -127,6 +128,8 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
     {
         lock (_gate)
             _upload.Add(chunk);
+        if (_order is { Work: RemoteWork.Mask } order)
+            _secure.Heard(order);
         return Complete();
     }
 
@@ -134,8 +137,9 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
     public async Task Take(Failure failure)
     {
         var said = failure.Reason.Length <= MaxText ? failure.Reason : failure.Reason[..MaxText];
+        var problem = new ApiProblem(ProblemKind.ClientFailed, $"The client says: {said.ReplaceLineEndings(" ")}");
         if (failure.Order == _number && _order is { } order && _answer is null)
-            await Reject(order, failure.Order, new(ProblemKind.ClientFailed, $"The client says: {said.ReplaceLineEndings(" ")}"));
+            await Reject(order, failure.Order, problem, SecureReplies.Of(failure));
         if (failure.LostState)
         {
             throw new RpcException(new(
@@ -156,7 +160,8 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
         {
             var message = order.Message?.Content.Blob;
             BlobSource[] inbox = [.. order.Inbox.Select(inbound => inbound.Message.Blob)];
-            services.Silo.ReplyFiles.Prune(Slot.Experiment.Id, Slot.Client, order.At.Round);
+            if (order.ReplyLength is null)
+                services.Silo.ReplyFiles.Prune(Slot.Experiment.Id, Slot.Client, order.At.Round);
             lock (_gate)
             {
                 if (!ReferenceEquals(_coming, order))
@@ -164,7 +169,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
                 _upload.Abandon();
                 (_order, _answer) = (order, null);
                 Offer(message is null ? inbox : [message]);
-                session.Post(new() { Order = OrderMessage.Of(order, ++_number, message, inbox) });
+                session.Post(new() { Order = OrderMessage.Of(order, ++_number, message, inbox, Slot.IsSecure) });
             }
         }
         finally
@@ -182,7 +187,9 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
 
     private ApiProblem? CheckLength(RemoteOrder order, long length)
     {
-        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * Slot.Setup.Gossip.FirstModel.Length : 0 : (long?)null;
+        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * Slot.Setup.Gossip.FirstModel.Length : 0
+            : Slot.IsSecure ? order.ReplyLength ?? KeyEntry.KeyBytes
+            : (long?)null;
         var most = expected ?? Math.Min(BlobLimits.MessageBytes(Slot.Dim), Array.MaxLength);
         return length <= most && length >= (expected ?? 1)
             ? null
@@ -198,7 +205,9 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
             _upload.Abandon();
             if (_order != order)
                 return;
-            var file = services.Silo.ReplyFiles.Open(KeyOf(order), reply.Message.Sha256.Span, (long)reply.Message.Length);
+            var file = Slot.IsSecure && order.Work != RemoteWork.Mask
+                ? new ReplySink(reply.Message)
+                : new(services.Silo.ReplyFiles.Open(KeyOf(order), reply.Message.Sha256.Span, (long)reply.Message.Length));
             session.Post(new() { Want = _upload.Begin(reply, file) });
         }
 
@@ -207,7 +216,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
 
     private async Task Complete()
     {
-        (Reply Reply, BlobFile File) upload;
+        (Reply Reply, ReplySink File) upload;
         RemoteOrder order;
         lock (_gate)
         {
@@ -220,23 +229,26 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
         if (await ReplyCheck.Check(services.Silo, Slot, order, (int)session.Ready!.Samples, file) is { } problem)
             await Reject(order, upload.Reply.Order, problem);
         else
-            await Accept(order, upload.Reply, new(session.Address.Silo, KeyOf(order), (int)file.Length));
+            await Accept(order, upload.Reply, file);
     }
 
-    private Task Accept(RemoteOrder order, Reply reply, StoredReply? message)
+    // Of a secure sum no digest is kept, and only the last reply is acknowledged.
+    private Task Accept(RemoteOrder order, Reply reply, ReplySink? file)
     {
         var ready = session.Ready!;
+        var message = file is { InMemory: null } ? new StoredReply(session.Address.Silo, KeyOf(order), (int)file.Length) : null;
         var answer = new RemoteReply(
-            order.At, order.Work, order.Phase, (int)ready.Samples, message, reply.Digest.ToByteArray(),
-            ready.KernelSignature != Slot.Kernels, null);
-        return Answer(answer, new() { Accepted = new() { Order = reply.Order } });
+            order.At, order.Work, order.Phase, (int)ready.Samples, message, Slot.IsSecure ? [] : reply.Digest.ToByteArray(),
+            ready.KernelSignature != Slot.Kernels, null, Slot.IsSecure ? new(file!.InMemory ?? [], (int)ready.LeastSum, []) : null);
+        return Answer(answer, Slot.IsSecure && order.Work != RemoteWork.Unmask ? null : new() { Accepted = new() { Order = reply.Order } });
     }
 
-    private Task Reject(RemoteOrder order, uint number, ApiProblem problem)
+    private Task Reject(RemoteOrder order, uint number, ApiProblem problem, SecureReply? secure = null)
     {
         Report(problem);
         services.Silo.ReplyFiles.Remove(KeyOf(order));
-        return Answer(RemoteReply.Failed(order, problem.Message), new() { Excluded = new() { Order = number, Reason = problem.Message } });
+        var answer = RemoteReply.Failed(order, problem.Message) with { Secure = secure };
+        return Answer(answer, new() { Excluded = new() { Order = number, Reason = problem.Message } });
     }
 
     // Does nothing if the order was replaced or answered meanwhile. Notify the client first: the answer may trigger the next order.

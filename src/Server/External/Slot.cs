@@ -12,6 +12,9 @@ internal sealed record Slot(LoadedExperiment Experiment, int Client)
 
     public RunSetup Setup => Experiment.Setup;
 
+    /// <summary>Whether its updates come with masks.</summary>
+    public bool IsSecure => Setup.Experiment.SecureAggregation is not null;
+
     /// <summary>Whether another slot is of the same client and experiment.</summary>
     public bool IsSame(Slot other) => Client == other.Client && Experiment.Id == other.Experiment.Id;
 

@@ -6,29 +6,23 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private const int Shown = 10;
     private static readonly TimeSpan _pause = TimeSpan.FromSeconds(1);
 
-    // Shorter waits are not reported.
-    private static readonly TimeSpan _minReported = TimeSpan.FromSeconds(2);
-
     // Who cancels an experiment says so. Lest that is lost, it is asked for too, but not in every short round.
     private static readonly TimeSpan _askAfter = TimeSpan.FromMilliseconds(100);
 
     private readonly Attempts _attempts = new(silo.Time);
     private readonly Waiting _waiting = new();
     private readonly InterimViews _views = new(silo, log);
-
-    // Results of clients that are dispatched one by one.
-    private readonly List<ClientResult> _finished = [];
-    private Dispatcher? _dispatcher;
-    private bool _isCheckDue;
+    private ScheduledRounds? _scheduled;
     private CommittedRun? _run;
     private OpenRound? _open;
     private CommitWriter? _commits;
     private SharedRounds? _shared;
+    private ExternalSums? _sums;
+    private RoundWatch? _watch;
     private Action? _interrupt;
     private long _asked;
     private LoadedExperiment? _abandoned;
     private bool _isBusy;
-    private bool _isRetrying;
     private bool _isDeactivated;
 
     // Rounds on this silo alone make no call that would tell them.
@@ -41,9 +35,10 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     public Task GoOn()
     {
-        _isCheckDue = true;
+        _scheduled?.IsCheckDue = true;
         _ = Work();
-        return _open is { } open ? RetryLost(open) : Task.CompletedTask;
+        _watch ??= new(GrainFactory, silo, _waiting);
+        return _open is { } open && !_isBusy ? _watch.Look(_run!, open, () => _open == open) : Task.CompletedTask;
     }
 
     async Task<string> IAggregatorGrain.Waiting() =>
@@ -59,13 +54,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     public async Task Finished(ClientResult result)
     {
-        if (!await Dispatcher.Receive(result, silo.Parcels))
-            return;
-        if (result.Failure?.Kind == FailureKind.Interrupted)
-            Dispatcher.Forget(result.Client);
-        else
-            _finished.Add(result);
-        _ = Work();
+        if (await Scheduled.Receive(result))
+            _ = Work();
     }
 
     public async Task Completed(BlockResult result)
@@ -79,7 +69,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private IExperimentGrain Experiment => GrainFactory.GetGrain<IExperimentGrain>(Id);
 
-    private Dispatcher Dispatcher => _dispatcher ??= new(GrainFactory, silo.Cluster, Id, _attempts);
+    private ScheduledRounds Scheduled =>
+        _scheduled ??= new(new(GrainFactory, silo.Cluster, Id, _attempts), GrainFactory, silo.Parcels, _waiting);
 
     // One step at a time. The exception decides whether the experiment ends or is resumed at the next call of GoOn.
     private async Task Work()
@@ -114,9 +105,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private void LetGo()
     {
-        (_run, _open, _dispatcher, _shared) = (null, null, null, null);
+        (_run, _open, _scheduled, _shared, _sums) = (null, null, null, null, null);
         _interrupt?.Invoke();
-        _finished.Clear();
         _waiting.Over();
     }
 
@@ -159,7 +149,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         if (SharedRounds.CanDo(run.Experiment.Setup, silo.Cluster))
             return await Share(run, at, participants);
         var message = silo.Parcels.Sendable(await Task.Run(() => run.Open(participants)));
-        var orders = run.Orders(at, participants);
+        _sums ??= ExternalSums.Of(run.Experiment, silo, GrainFactory, _waiting, log);
+        var orders = run.Orders(at, _sums is { } sums ? await sums.Begin(at, message!, participants) : participants);
         if (_run != run)
             return true;
         _open = new(at, message, orders, silo.Time.GetTimestamp());
@@ -168,16 +159,30 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         return true;
     }
 
-    private async Task<bool> Share(CommittedRun run, RoundAddress at, Participant[] participants)
+    private Task<bool> Share(CommittedRun run, RoundAddress at, Participant[] participants) => UntilLetGo(async cancellation =>
     {
         var shared = _shared ??= new(run.Experiment.Setup, silo, GrainFactory, log);
+        _waiting.Begun();
+        var results = await Task.Run(() => shared.Do(run.Open(participants)!, run.Orders(at, participants), cancellation));
+        return _run != run || await Close(run, results);
+    });
+
+    // The local work of external clients has given keys; the phases of their secure sum follow.
+    private Task<bool> Sum(CommittedRun run, ExternalSums sums, IReadOnlyCollection<BlockResult> local) => UntilLetGo(async cancellation =>
+    {
+        var end = await sums.Finish(local, cancellation);
+        return _run != run || await (end.TooFew is var (replies, needed)
+            ? Retry(run, replies, needed, end.Block.Failures)
+            : Commit(run, [end.Block], end));
+    });
+
+    private async Task<bool> UntilLetGo(Func<CancellationToken, Task<bool>> work)
+    {
         using var working = new CancellationTokenSource();
         _interrupt = working.Cancel;
-        _waiting.Begun();
         try
         {
-            var results = await Task.Run(() => shared.Do(run.Open(participants)!, run.Orders(at, participants), working.Token));
-            return _run != run || await Close(run, results);
+            return await work(working.Token);
         }
         catch (OperationCanceledException) when (working.IsCancellationRequested)
         {
@@ -189,29 +194,12 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         }
     }
 
-    // Scheduled rounds: goes on to the next aggregation, or until the result of a client is missing.
     private async Task<bool> Advance(CommittedRun run, ScheduledState scheduled)
     {
-        _finished.ForEach(scheduled.Add);
-        _finished.Clear();
-        var (aggregation, setup) = (await Task.Run(scheduled.Next), run.Experiment.Setup);
+        var sums = await Scheduled.Advance(run, scheduled, () => _run == run);
         if (_run != run)
             return true;
-        if (scheduled.Failure is { } failure)
-            return await Handle(failure);
-        await Dispatcher.Drop(scheduled.TakeAbandoned());
-        await Dispatcher.Send(setup, scheduled.TakeBegun());
-        if (aggregation is not null && await scheduled.Sum(aggregation, reply => reply.Read(GrainFactory, silo.Parcels)) is { } sums)
-            return _run != run || await Commit(run, sums);
-        if (_finished.Count == 0 && _isCheckDue)
-        {
-            _isCheckDue = false;
-            await Dispatcher.Send(setup, await Dispatcher.Lost(setup, [.. scheduled.AtWork]));
-            if (setup.HasExternalClients)
-                _waiting.For(run.NextRound, await Dispatcher.Awaited(scheduled.AtWork), needed: 1);
-        }
-
-        return _finished.Count > 0;
+        return scheduled.Failure is { } failure ? await Handle(failure) : sums is null ? Scheduled.HasResults : await Commit(run, sums);
     }
 
     private async Task<bool> Close(CommittedRun run, IReadOnlyCollection<BlockResult> results)
@@ -219,7 +207,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         _open = null;
         ClientResult[] failures = [.. results.SelectMany(block => block.Failures).OrderBy(failure => failure.Client)];
         if (Array.Find(failures, failure => failure.Failure!.Kind != FailureKind.Dropped) is not { Failure: { } fatal })
-            return await Settle(run, results, failures);
+            return await (_sums is { } sums ? Sum(run, sums, results) : Settle(run, results, failures));
         return !await IsAhead(run, _commits?.Flush()) || await Handle(fatal);
     }
 
@@ -256,8 +244,11 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
             run.LeaveOut(dropped);
         var replies = isRetried ? run.Participants().Length : results.Sum(block => block.Results.Length);
         var needed = run.Needed();
-        if (replies >= needed)
-            return isRetried || await Commit(run, results);
+        return replies >= needed ? isRetried || await Commit(run, results) : await Retry(run, replies, needed, dropped);
+    }
+
+    private async Task<bool> Retry(CommittedRun run, int replies, int needed, ClientResult[] dropped)
+    {
         var reasons = string.Join(" ", dropped.Take(Shown).Select(client => $"Client {client.Client}: {client.Failure!.Reason}"));
         if (_waiting.TooFew(run.NextRound, replies, needed, reasons))
             log.RoundHasTooFew(Id, run.NextRound, replies, needed, reasons);
@@ -266,14 +257,14 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         return true;
     }
 
-    private async Task<bool> Commit(CommittedRun run, IReadOnlyCollection<BlockResult> results)
+    private async Task<bool> Commit(CommittedRun run, IReadOnlyCollection<BlockResult> results, SumEnd? secure = null)
     {
         _waiting.Over();
         var id = Id;
         var commits = _commits ??= new(silo.Store, id, run.MayGather, silo.Time, commit => Committed(id, commit));
         if (!await IsAhead(run, commits.Room()))
             return true;
-        var (commit, state) = await Task.Run(() => run.Finish(results));
+        var (commit, state) = await Task.Run(() => run.Finish(results, secure));
         commits.Add(commit, state);
         var areViewsDue = _views.AreDue(run);
         if ((!run.MayTrail || run.IsOver || areViewsDue) && await IsAhead(run, commits.Flush()) && areViewsDue)
@@ -307,33 +298,6 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         foreach (var (client, reason) in commit.Dropped)
             log.ClientDropped(id, round.Round, client, reason);
         log.RoundDone(id, round.Round, round.Participants, commit.Dropped.Count, round.WallSeconds);
-    }
-
-    // Retry only the blocks whose activation or silo is lost.
-    private async Task RetryLost(OpenRound open)
-    {
-        if (_isBusy || _isRetrying)
-            return;
-        _isRetrying = true;
-        try
-        {
-            var blocks = new BlockOrders(GrainFactory, silo.Cluster, open);
-            await blocks.SendLost(() => _open == open);
-            if (_run is { Experiment.Setup.HasExternalClients: true } run && silo.Time.GetElapsedTime(open.Begun) >= _minReported
-                && await blocks.Awaited() is var awaited && _open == open)
-            {
-                _waiting.For(open.At.Round, awaited, run.Needed());
-            }
-        }
-        catch (Exception e) when (e is OrleansException or TimeoutException)
-        {
-            _waiting.Paused("a silo does not respond; its blocks restart on another one.");
-            throw;
-        }
-        finally
-        {
-            _isRetrying = false;
-        }
     }
 }
 

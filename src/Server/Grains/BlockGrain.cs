@@ -135,7 +135,7 @@ internal sealed class BlockSum(LoadedExperiment experiment, SiloResources silo, 
 
     private PartialSum? InMemory(BlockResult block)
     {
-        foreach (var result in block.Results)
+        foreach (var result in block.Results.Where(result => result.Secure is null))
             Add(result, result.Message!.Buffer);
         return _sum is null ? null : new(_runtime.Sums, _sum);
     }

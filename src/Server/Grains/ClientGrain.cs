@@ -25,8 +25,8 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
         return reply.Failure is { } failure
             ? ClientResult.Of(order, new(FailureKind.Dropped, failure))
             : new(
-                order.At, order.Who.Client, reply.Samples, null, reply.Message!.Length, message.Content.Length, reply.Digest, null,
-                reply.Message, reply.IsForeign);
+                order.At, order.Who.Client, reply.Samples, null, reply.Message?.Length ?? reply.Secure!.Content.Length,
+                message.Content.Length, reply.Digest, null, reply.Message, reply.IsForeign, Secure: reply.Secure);
     }
 }
 

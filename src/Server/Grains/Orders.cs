@@ -121,6 +121,7 @@ internal sealed record InboxMessage([property: Id(0)] int From, [property: Id(1)
 /// <param name="Inbox">What a node mixes; else empty.</param>
 /// <param name="DeadlineSeconds">Time in seconds after which the client is dropped.</param>
 /// <param name="WantsModel">Whether the reply to a mixing shall carry the node's parameters.</param>
+/// <param name="ReplyLength">In the phases of a secure sum, whose orders stand in place of the broadcast: bytes of the reply.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.RemoteOrder")]
@@ -132,7 +133,8 @@ internal sealed record RemoteOrder(
     [property: Id(4)] ClientBroadcast? Message,
     [property: Id(5)] InboxMessage[] Inbox,
     [property: Id(6)] double DeadlineSeconds,
-    [property: Id(7)] bool WantsModel)
+    [property: Id(7)] bool WantsModel,
+    [property: Id(8)] int? ReplyLength = null)
 {
     /// <summary>What the client gets: the broadcast, or the messages of a node's neighbours.</summary>
     public IEnumerable<Payload?> Payloads => [Message?.Content, .. Inbox.Select(inbound => inbound.Message)];
@@ -155,6 +157,15 @@ internal enum RemoteWork
 
     /// <summary>A node's mixing.</summary>
     Mix,
+
+    /// <summary>Of a secure sum: shares of its secrets, sealed for its neighbours.</summary>
+    Share,
+
+    /// <summary>Of a secure sum: its masked update.</summary>
+    Mask,
+
+    /// <summary>Of a secure sum: one share of each neighbour.</summary>
+    Unmask,
 }
 
 /// <summary>A broadcast in the form for one client.</summary>

@@ -45,6 +45,14 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
         return Task.CompletedTask;
     }
 
+    public async Task<PhaseProgress> Exchange(int client, RemoteOrder order) => new(await Remote.Poll(order), Remote.Awaited(client));
+
+    public Task Heard(RoundAddress at, double mostSeconds)
+    {
+        Remote.Heard(at, mostSeconds);
+        return Task.CompletedTask;
+    }
+
     protected abstract Task<ClientResult> Do(ClientOrder order);
 
     private async Task Work(ClientOrder order)
@@ -102,4 +110,13 @@ internal interface IParticipantGrain : IGrainWithStringKey
 
     [Alias("Return")]
     Task Return(RemoteReply reply);
+
+    /// <summary>Gives the order of a phase of a secure sum, unless it is pending, and waits two seconds at most for the answer.</summary>
+    [Alias("Exchange")]
+    Task<PhaseProgress> Exchange(int client, RemoteOrder order);
+
+    /// <inheritdoc cref="RemoteEnd.Heard"/>
+    [Alias("Heard")]
+    [OneWay]
+    Task Heard(RoundAddress at, double mostSeconds);
 }

@@ -6,10 +6,12 @@ namespace Starling.Server.Grains;
 internal sealed class RemoteEnd(IGrainFactory grains, TimeProvider time)
 {
     private const double MaxSeconds = 30 * 86400;
+    private static readonly TimeSpan _shortCall = TimeSpan.FromSeconds(2);
     private StreamAddress? _stream;
     private bool _hasJoined;
     private long _absentSince = time.GetTimestamp();
     private Pending? _pending;
+    private (RemoteOrder Order, Task<RemoteReply> Reply)? _polled;
 
     /// <summary>Attaches a stream, replacing a previous one, and sends the pending order over it.</summary>
     public async Task Attach(StreamAddress stream)
@@ -64,12 +66,40 @@ internal sealed class RemoteEnd(IGrainFactory grains, TimeProvider time)
         return await pending.Answer.Task;
     }
 
+    /// <summary>Sends an order, unless it is pending, and awaits the reply for no longer than a call between grains may take.</summary>
+    /// <returns>As <see cref="Do"/>; null while there is no answer.</returns>
+    public async Task<RemoteReply?> Poll(RemoteOrder order)
+    {
+        if (_polled?.Order.IsSame(order) != true)
+            _polled = (order, Do(order));
+        var reply = _polled!.Value.Reply;
+        using var waiting = new CancellationTokenSource();
+        await Task.WhenAny(reply, Task.Delay(_shortCall, time, waiting.Token));
+        await waiting.CancelAsync();
+        if (!reply.IsCompleted)
+            return null;
+        _polled = _polled?.Reply == reply ? null : _polled;
+        return await reply;
+    }
+
+    /// <summary>Bytes of a masked update have come: the deadline begins again.</summary>
+    /// <param name="mostSeconds">It does not once the order is so old, or a client could keep the round open for ever.</param>
+    public void Heard(RoundAddress at, double mostSeconds)
+    {
+        if (_pending is { Order.Work: RemoteWork.Mask } pending && pending.Order.At == at
+            && time.GetElapsedTime(pending.Since).TotalSeconds < mostSeconds)
+        {
+            pending.Heard = time.GetTimestamp();
+        }
+    }
+
     private string Lateness(RemoteOrder order) => _stream is null
         ? $"It is not connected; the deadline is {order.DeadlineSeconds} seconds."
         : $"It did not answer within {order.DeadlineSeconds} seconds.";
 
     // A client that was disconnected for a whole deadline gets no further deadline.
-    private long Since(Pending pending) => _stream is null && _absentSince < pending.Since ? _absentSince : pending.Since;
+    private long Since(Pending pending) =>
+        pending.Heard ?? (_stream is null && _absentSince < pending.Since ? _absentSince : pending.Since);
 
     private static TimeSpan Patience(Pending pending) => TimeSpan.FromSeconds(Math.Min(pending.Order.DeadlineSeconds, MaxSeconds));
 
@@ -104,6 +134,8 @@ internal sealed class RemoteEnd(IGrainFactory grains, TimeProvider time)
 
     private sealed record Pending(RemoteOrder Order, long Since, DateTimeOffset SinceUtc)
     {
+        public long? Heard { get; set; }
+
         public TaskCompletionSource<RemoteReply> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -13,6 +13,7 @@ namespace Starling.Server.Grains;
 /// <param name="IsForeign">Whether the client's kernel signature is another than the server's.</param>
 /// <param name="Lengths">Of a node: encoded bytes of its message to each neighbour, by phase; else null.</param>
 /// <param name="ErrorNorm">Of a client with DiceSGD: length of what it is yet to feed back; else null.</param>
+/// <param name="Secure">Of an external client in a secure sum: its keys, in place of an upload; else null.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.ClientResult")]
@@ -28,7 +29,8 @@ internal sealed record ClientResult(
     [property: Id(8)] StoredReply? Stored = null,
     [property: Id(9)] bool IsForeign = false,
     [property: Id(10)] int[]? Lengths = null,
-    [property: Id(11)] double? ErrorNorm = null)
+    [property: Id(11)] double? ErrorNorm = null,
+    [property: Id(12)] SecureReply? Secure = null)
 {
     public static ClientResult Of(ClientOrder order, WorkFailure failure) => new(order.At, order.Who.Client, 0, null, 0, 0, [], failure);
 }
@@ -122,6 +124,7 @@ internal enum Presence
 /// <param name="Digest">Fingerprint of its state, as the client reports it.</param>
 /// <param name="IsForeign">Whether its kernel signature is another than the server's.</param>
 /// <param name="Failure">Why there is no reply, else null.</param>
+/// <param name="Secure">In a secure sum: what the reply says beside its file; else null.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.RemoteReply")]
@@ -133,7 +136,8 @@ internal sealed record RemoteReply(
     [property: Id(4)] StoredReply? Message,
     [property: Id(5)] byte[] Digest,
     [property: Id(6)] bool IsForeign,
-    [property: Id(7)] string? Failure)
+    [property: Id(7)] string? Failure,
+    [property: Id(8)] SecureReply? Secure = null)
 {
     public static RemoteReply Failed(RemoteOrder order, string reason) =>
         new(order.At, order.Work, order.Phase, 0, null, [], false, reason);

@@ -143,8 +143,9 @@ internal sealed class CommittedRun
 
     /// <summary>Ends and evaluates the next round, in memory.</summary>
     /// <param name="results">One per block that had participants.</param>
+    /// <param name="secure">The secure sum of its external clients; null where there was none.</param>
     /// <returns>What is to be committed: the round, and the server's state after it where there is one.</returns>
-    public (Commit Commit, WireBuffer? State) Finish(IReadOnlyCollection<BlockResult> results)
+    public (Commit Commit, WireBuffer? State) Finish(IReadOnlyCollection<BlockResult> results, SumEnd? secure = null)
     {
         var round = NextRound;
         var replies = results.SelectMany(block => block.Results).OrderBy(result => result.Client).ToArray();
@@ -153,6 +154,7 @@ internal sealed class CommittedRun
             results);
         if (replies.Any(reply => reply.ErrorNorm is not null))
             outcome = outcome with { Reports = Array.ConvertAll(replies, ReportOf) };
+        outcome = secure?.Counted(outcome) ?? outcome;
         outcome = _clock?.Timed(outcome) ?? outcome;
         LeaveOut(results.SelectMany(block => block.Failures));
         var dropped = _leftOut.Select(client => new DroppedClient(client.Key, client.Value)).ToArray();
@@ -172,7 +174,10 @@ internal sealed class CommittedRun
         return new(
             record, outcome.Participants, outcome.BytesUp, outcome.BytesDown, dropped, isMixed, details,
             ReferenceEquals(outcome.Receivers, outcome.Participants) ? null : outcome.Receivers,
-            Scheduled is null ? null : [.. outcome.Timing!.Updates], _clock is null ? null : outcome.Lengths);
+            Scheduled is null ? null : [.. outcome.Timing!.Updates], _clock is null ? null : outcome.Lengths)
+        {
+            Unsummed = outcome.Secure?.Unsummed.Select(one => new UnsummedClient(one.Client, one.BytesUp)).ToArray(),
+        };
     }
 
     private static Dictionary<string, ClientReport>? ReportOf(ClientResult reply) =>

@@ -4,7 +4,7 @@ namespace Starling.Server.Rounds;
 internal sealed class FederatedState(LoadedExperiment experiment, ExperimentStore store, ReplyFiles replyFiles) : IRoundState
 {
     private readonly FederatedRuntime _runtime = experiment.Setup.Federated;
-    private readonly FederatedServer _server = new(experiment.Setup.Federated);
+    private readonly FederatedServer _server = FederatedServer.Of(experiment.Setup);
 
     public IModels Models => WholeModels.Of(_runtime, _server);
 

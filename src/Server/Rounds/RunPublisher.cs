@@ -24,6 +24,7 @@ internal static class RunPublisher
         })]);
         foreach (var round in silo.Store.Broadcasts(id))
             silo.Store.DeleteBroadcast(id, round);
+        silo.Store.SecureSums(id).DeleteBefore(run.NextRound);
         return result;
     });
 

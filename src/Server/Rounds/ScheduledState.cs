@@ -149,12 +149,7 @@ internal sealed class ScheduledState(LoadedExperiment experiment, ExperimentStor
         var received = _received.GroupBy(message => message.Client, message => message.Bytes).OrderBy(messages => messages.Key).ToArray();
         _received.Clear();
         _closed = null;
-        return outcome with
-        {
-            Receivers = Array.ConvertAll(received, messages => messages.Key),
-            BytesDown = Array.ConvertAll(received, messages => messages.Sum()),
-            Timing = RoundTiming.Of(aggregation),
-        };
+        return outcome.Scheduled(aggregation, Array.ConvertAll(received, messages => (messages.Key, messages.Sum())));
     }
 
     public WireBuffer? Encode()

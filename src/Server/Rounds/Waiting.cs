@@ -36,7 +36,8 @@ internal sealed class Waiting
     /// <param name="round">Round, 1-based.</param>
     /// <param name="clients">Ascending; none: the message is cleared.</param>
     /// <param name="needed">Minimum number of replies.</param>
-    public void For(int round, IReadOnlyList<AwaitedClient> clients, int needed)
+    /// <param name="phase">The phase of its secure sum; null: the local work.</param>
+    public void For(int round, IReadOnlyList<AwaitedClient> clients, int needed, string? phase = null)
     {
         if (clients.Count == 0)
         {
@@ -47,7 +48,8 @@ internal sealed class Waiting
         var groups = clients.GroupBy(client => client.Presence).OrderBy(group => group.Key)
             .Select(group => $"{Names([.. group])} {Word(group.Key)}");
         var until = clients.Max(client => client.Until).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
-        Text = $"Round {round} waits until {until} at the latest for {string.Join(", ", groups)}; it needs {needed} replies.";
+        var where = phase is null ? "" : $" in phase {phase} of its secure sum";
+        Text = $"Round {round} waits{where} until {until} at the latest for {string.Join(", ", groups)}; it needs {needed} replies.";
         _isPause = false;
     }
 

@@ -27,13 +27,22 @@ internal sealed record Commit(
     [JsonIgnore]
     public bool IsOfFirstKernels { get; init; }
 
+    /// <summary>With a secure sum: who sent bytes and is not in it, ascending; else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UnsummedClient[]? Unsummed { get; init; }
+
     /// <summary>What the round did, without its timing.</summary>
     public RoundOutcome ToOutcome() => new(Participants, BytesUp, BytesDown, Record.StateHash)
     {
         Receivers = Receivers ?? Participants,
         Lengths = Lengths,
+        Secure = Unsummed is null ? null : new(null) { Unsummed = Array.ConvertAll(Unsummed, one => (one.Client, one.BytesUp)) },
     };
 }
+
+/// <summary>A client that gave keys for a secure sum and is not in it.</summary>
+/// <param name="BytesUp">Bytes that it sent.</param>
+internal sealed record UnsummedClient(int Client, long BytesUp);
 
 /// <summary>A client that was left out of a round.</summary>
 /// <param name="Client">Client, 0-based.</param>

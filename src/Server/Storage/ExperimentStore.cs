@@ -175,6 +175,8 @@ internal sealed class ExperimentStore(IRowStore rows)
         return last == 0 ? null : rows.Read(new(id, Table.Client, client, last));
     }
 
+    public SumRows SecureSums(string id) => new(rows, id);
+
     /// <summary>The files of a complete run, or null.</summary>
     public IReadOnlyList<StoredFile>? RunFiles(string id) => Read<IReadOnlyList<StoredFile>>(new(id, Table.Run));
 
@@ -204,7 +206,7 @@ internal sealed class ExperimentStore(IRowStore rows)
             return null;
         try
         {
-            return DocumentVersion.IsNewer(row.Bytes)
+            return DocumentVersion.IsNewer(row.Bytes, key.Table == Table.Submission ? Storage.Submission.WithSecureSums : 1)
                 ? throw new NewerVersionException(key)
                 : JsonSerializer.Deserialize<T>(row.Bytes, _json);
         }

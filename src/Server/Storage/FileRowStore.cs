@@ -3,7 +3,7 @@ namespace Starling.Server.Storage;
 /// <summary>
 /// Rows as files DIRECTORY/EXPERIMENT/TABLE/OWNER/ROUND.row; those of <see cref="Table.Active"/> are in a folder by themselves. A file gets
 /// its name when it is complete. It is not flushed to disk: after a power loss, the checksum reveals a torn row, and an earlier round is
-/// loaded.
+/// loaded. Rows of <see cref="Table.SecureSum"/> are, since what they record must not be done again otherwise.
 /// </summary>
 /// <param name="directory">Created if it is missing.</param>
 internal sealed class FileRowStore(string directory) : IRowStore
@@ -27,7 +27,7 @@ internal sealed class FileRowStore(string directory) : IRowStore
         {
             if (File.Exists(path))
                 return false;
-            file.Commit(toDisk: false);
+            file.Commit(toDisk: key.Table == Table.SecureSum);
             return true;
         }
     }

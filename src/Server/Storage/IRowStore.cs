@@ -93,4 +93,7 @@ internal enum Table
 
     /// <summary>What the page shows of an experiment that goes on, beside its curves.</summary>
     Details,
+
+    /// <summary>The secure sum of a round that is not committed yet: <see cref="SumRows"/>.</summary>
+    SecureSum,
 }

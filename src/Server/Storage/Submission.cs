@@ -7,6 +7,14 @@ namespace Starling.Server.Storage;
 /// <param name="Inputs">The files that it refers to.</param>
 internal sealed record Submission(string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
+    /// <summary>The newest <see cref="Version"/>: that of experiments with secure sums, which earlier servers must leave alone.</summary>
+    public const int WithSecureSums = 2;
+
+    /// <summary>Version of the document; null, and not written, for 1.</summary>
+    [JsonPropertyOrder(-1)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Version { get; init; }
+
     public string Algorithm { get; init; } = "";
 
     /// <summary>The experiment file as resolved, with all defaults; empty where an earlier version stored it.</summary>

@@ -82,4 +82,12 @@ internal static partial class Log
 
     [LoggerMessage(33, LogLevel.Warning, "Checking the sessions of external clients failed; retrying")]
     public static partial void SessionsNotChecked(this ILogger log, Exception e);
+
+    [LoggerMessage(36, LogLevel.Information, "Experiment {Experiment}: round {Round} has a secure sum of {Clients} clients: "
+        + "LOCAL {Local:F2} s, SHARE {Share:F2} s, MASK {Mask:F2} s, UNMASK {Unmask:F2} s")]
+    public static partial void SumDone(
+        this ILogger log, string experiment, int round, int clients, double local, double share, double mask, double unmask);
+
+    [LoggerMessage(37, LogLevel.Warning, "Experiment {Experiment}: round {Round} has no participants, since its secure sum is void: {Why}")]
+    public static partial void SumVoid(this ILogger log, string experiment, int round, string why);
 }

@@ -117,6 +117,24 @@ public sealed class RemoteEndTests
         await reply;
     }
 
+    [Fact]
+    public async Task AMaskedUpdateThatKeepsComing_IsWaitedFor_ButNotForEver()
+    {
+        await _end.Attach(_stream);
+        var began = _time.GetUtcNow();
+        var reply = _end.Do(Order() with { Work = RemoteWork.Mask });
+
+        foreach (var until in (int[])[18, 26, 26])
+        {
+            _time.Advance(TimeSpan.FromSeconds(8));
+            _end.Heard(_at, mostSeconds: 20);
+            Assert.Equal(began.AddSeconds(until), _end.Awaited(5)!.Until);
+        }
+
+        _end.Return(Reply(Order() with { Work = RemoteWork.Mask }));
+        Assert.Null((await reply).Failure);
+    }
+
     private static RemoteOrder Order(int round = 1, int phase = 0) => new(_at with { Round = round }, RemoteWork.Local, phase, 0, null, [], 10, false);
 
     private static RemoteReply Reply(RemoteOrder order) => new(order.At, order.Work, order.Phase, 3, null, [], false, null);

@@ -43,6 +43,11 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         Description = "For how long a server that is away, or an experiment that waits for clients, is sought.",
         DefaultValueFactory = _ => 300,
     };
+    private readonly Option<int?> _secure = new("--secure")
+    {
+        Description = "Take part in secure sums of at least N clients, 3 to 151, and in nothing else.",
+        HelpName = "N",
+    };
 
     public Command Create()
     {
@@ -54,7 +59,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
             "starling join --server https://example.org:5080 --token-file token --client-id 5 --data mine.npz --state state",
             "starling join net.py --client-id 5 --data mine.npz --state state")
         {
-            _experiment, _client, _data, _label, _model, _state, _retry, _server.All,
+            _experiment, _client, _data, _label, _model, _state, _secure, _retry, _server.All,
         }.Does(ExecuteAsync);
     }
 
@@ -73,6 +78,8 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
 
     private JoinRequest Read(ParseResult parsed)
     {
+        if (parsed.GetValue(_secure) is { } least and (< 3 or > 151))
+            throw new InputException($"--secure: {least} is not from 3 to 151. A sum of fewer hides nobody, and a client sees no more.");
         var path = parsed.GetValue(_data)!;
         var samples = Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
             ? DataLoader.LoadOwn(CsvSource.Kind, ("path", path), ("label", parsed.GetValue(_label)))
@@ -87,6 +94,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
             Catalogue = catalogue,
             ModelFile = model is null ? null : Path.GetFullPath(model),
             Retry = TimeSpan.FromSeconds(parsed.GetValue(_retry)),
+            Secure = parsed.GetValue(_secure),
             Report = terminal.Error.WriteLine,
         };
     }

@@ -1,0 +1,47 @@
+using Starling.Protos.V1;
+
+namespace Starling.Server.External;
+
+/// <summary>What a session does differently in an experiment with secure sums.</summary>
+internal sealed class SecureReplies(Slot slot, SessionServices services)
+{
+    private long? _told;
+
+    /// <exception cref="RpcException">The client cannot take part.</exception>
+    public static void Admit(Slot slot, Ready ready)
+    {
+        if (ready.LeastSum is not (0 or (>= SumTerms.LeastClients and <= SumTerms.MostHolders)))
+            throw Incoming.Violation($"Ready.least_sum is {ready.LeastSum}; 0 and 3 to 151 are allowed.");
+        var grid = ((SecureRuntime)slot.Setup.Runtime).Grid;
+        var most = Math.Min(grid.Participants, slot.Setup.Clients - slot.Setup.SimulatedClients);
+        var why = ready.Samples > grid.MaxSamples
+            ? SecureRuntime.TooManySamples(slot.Client, (int)ready.Samples, grid.MaxSamples.Value).Message
+            : ready.LeastSum > most
+            ? $"This client asks for sums of at least {ready.LeastSum} clients, and a round of this experiment has at most {most} "
+                + "from outside."
+            : null;
+        if (why is not null)
+            throw new RpcException(new(StatusCode.FailedPrecondition, why));
+    }
+
+    /// <summary>Looks into a reply of the right length. Only keys show anything: one that is no key would make all others refuse.</summary>
+    public static ApiProblem? Inspect(Slot slot, RemoteOrder order, ReadOnlySpan<byte> reply) =>
+        order.Work != RemoteWork.Local || new KeyEntry(slot.Client, reply.ToArray()).IsSound
+            ? null
+            : new(ProblemKind.ReplyContent, "The reply is not two different points of the curve P-256.");
+
+    /// <summary>Whose shares a client could not open; null where it names none.</summary>
+    public static SecureReply? Of(Failure failure) => failure.Unopened.Count == 0
+        ? null
+        : new([], 0, [.. failure.Unopened.Take(SumTerms.MostHolders).Select(client => (int)client).Distinct()]);
+
+    /// <summary>Bytes of a masked update have come: tells the client's grain, ten times within the deadline at most.</summary>
+    public void Heard(RemoteOrder order)
+    {
+        var time = services.Silo.Time;
+        if (_told is { } told && time.GetElapsedTime(told).TotalSeconds < order.DeadlineSeconds / 10)
+            return;
+        _told = time.GetTimestamp();
+        slot.Grain(services.Grains).Heard(order.At, slot.Setup.Experiment.Federation.RoundDeadlineSeconds).Ignore();
+    }
+}

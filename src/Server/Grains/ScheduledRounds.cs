@@ -1,0 +1,50 @@
+namespace Starling.Server.Grains;
+
+/// <summary>Rounds whose clients are dispatched one by one. Used within the aggregator's turns.</summary>
+internal sealed class ScheduledRounds(Dispatcher dispatcher, IGrainFactory grains, Parcels parcels, Waiting waiting)
+{
+    private readonly List<ClientResult> _finished = [];
+
+    /// <summary>Whether the next wait for a result is to look for dispatches that were lost.</summary>
+    public bool IsCheckDue { get; set; } = true;
+
+    /// <summary>Whether results have come that the schedule has not seen.</summary>
+    public bool HasResults => _finished.Count > 0;
+
+    /// <returns>Whether the result is of what its client was sent last.</returns>
+    public async Task<bool> Receive(ClientResult result)
+    {
+        if (!await dispatcher.Receive(result, parcels))
+            return false;
+        if (result.Failure?.Kind == FailureKind.Interrupted)
+            dispatcher.Forget(result.Client);
+        else
+            _finished.Add(result);
+        return true;
+    }
+
+    /// <summary>Goes on to the next aggregation, or until the result of a client is missing or has failed.</summary>
+    /// <param name="isCurrent">Whether the run still is the one to go on with.</param>
+    /// <returns>The sums of the aggregation, or null.</returns>
+    public async Task<BlockResult[]?> Advance(CommittedRun run, ScheduledState scheduled, Func<bool> isCurrent)
+    {
+        _finished.ForEach(scheduled.Add);
+        _finished.Clear();
+        var (aggregation, setup) = (await Task.Run(scheduled.Next), run.Experiment.Setup);
+        if (!isCurrent() || scheduled.Failure is not null)
+            return null;
+        await dispatcher.Drop(scheduled.TakeAbandoned());
+        await dispatcher.Send(setup, scheduled.TakeBegun());
+        if (aggregation is not null && await scheduled.Sum(aggregation, reply => reply.Read(grains, parcels)) is { } sums)
+            return sums;
+        if (!HasResults && IsCheckDue)
+        {
+            IsCheckDue = false;
+            await dispatcher.Send(setup, await dispatcher.Lost(setup, [.. scheduled.AtWork]));
+            if (setup.HasExternalClients)
+                waiting.For(run.NextRound, await dispatcher.Awaited(scheduled.AtWork), needed: 1);
+        }
+
+        return null;
+    }
+}

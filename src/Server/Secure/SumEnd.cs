@@ -1,0 +1,61 @@
+namespace Starling.Server.Secure;
+
+/// <summary>How an attempt at a round with a secure sum has ended.</summary>
+/// <param name="Block">Who is in the sum and who is not, as if all were of one block.</param>
+/// <param name="TooFew">Where the round is to be tried again: how many replies there were, and how many it needs; else null.</param>
+/// <param name="Ring">The external clients that gave keys.</param>
+internal sealed record SumEnd(BlockResult Block, (int Replies, int Needed)? TooFew, Seat[] Ring)
+{
+    /// <summary>Those of some seats that have fallen silent, and why.</summary>
+    public static IEnumerable<DroppedClient> Silent(IEnumerable<Seat> seats) =>
+        seats.Where(seat => seat.Silence is not null).Select(seat => new DroppedClient(seat.Client, seat.Silence!));
+
+    public static SumEnd Retry(RoundAddress at, int replies, int needed, DroppedClient[] dropped) =>
+        new(new(at, 0, null, [], Failures(at, dropped)), (replies, needed), []);
+
+    /// <summary>A round without participants: nor do simulated clients count in it.</summary>
+    public static SumEnd Void(RoundAddress at, SumAttempt attempt, IEnumerable<BlockResult> local, DroppedClient[] dropped)
+    {
+        var others = attempt.Staying.Select(seat => seat.Client).Concat(Simulated(local).Select(result => result.Client))
+            .Select(client => new DroppedClient(client, $"The secure sum is void: {attempt.Void}."));
+        return new(new(at, 0, null, [], Failures(at, [.. dropped, .. Silent(attempt.Ring), .. others])), null, attempt.Ring);
+    }
+
+    /// <param name="sum">Of external and simulated clients.</param>
+    public static SumEnd Summed(
+        RoundAddress at, SumAttempt attempt, IEnumerable<BlockResult> local, DroppedClient[] dropped, PartialSum sum)
+    {
+        var seats = attempt.Ring.ToLookup(seat => Array.BinarySearch(attempt.InSum, seat.Client) >= 0);
+        var external = seats[true].Select(seat =>
+            new ClientResult(at, seat.Client, seat.Samples, null, seat.BytesUp, seat.BytesDown, [], null, null, seat.IsForeign));
+        var failures = Failures(at, [.. dropped, .. Silent(seats[false])]);
+        return new(new(at, 0, sum, [.. Simulated(local), .. external], failures), null, attempt.Ring);
+    }
+
+    /// <summary>The closed round, with the bytes of those who gave keys and are not in the sum.</summary>
+    public RoundOutcome Counted(RoundOutcome outcome)
+    {
+        Seat[] unsummed = [.. Ring.Where(seat => Array.BinarySearch(outcome.Participants, seat.Client) < 0).OrderBy(seat => seat.Client)];
+        (int Client, long Bytes)[] received =
+            [.. outcome.Receivers.Zip(outcome.BytesDown).Concat(unsummed.Select(seat => (seat.Client, seat.BytesDown))).Order()];
+        return outcome with
+        {
+            Receivers = Array.ConvertAll(received, message => message.Client),
+            BytesDown = Array.ConvertAll(received, message => message.Bytes),
+            Secure = outcome.Secure! with
+            {
+                Silent = Silent(Ring).Count(),
+                Unsummed = Array.ConvertAll(unsummed, seat => (seat.Client, seat.BytesUp)),
+            },
+        };
+    }
+
+    private static IEnumerable<ClientResult> Simulated(IEnumerable<BlockResult> local) =>
+        local.SelectMany(block => block.Results).Where(result => result.Secure is null);
+
+    private static ClientResult[] Failures(RoundAddress at, DroppedClient[] dropped) =>
+    [
+        .. dropped.OrderBy(one => one.Client)
+            .Select(one => new ClientResult(at, one.Client, 0, null, 0, 0, [], new(FailureKind.Dropped, one.Reason))),
+    ];
+}
