@@ -12,8 +12,8 @@ passed=0 failed=0 skipped=0
 
 # pytest and its kin for the package in Python; NumPy for the file formats; gRPC, torch and YAML for the client in Python; a data set of the examples; a database; kill and network namespaces;
 # what reads compose files, metrics and dashboards; a browser and a proxy; the C++ loops that benchmarks compare with.
-packages=(procps python3-numpy python3-grpcio python3-protobuf python3-torch python3-yaml dataset-fashion-mnist postgresql iproute2
-  docker-compose prometheus chromium nginx g++ libtorch-dev libopenblas-dev python3-pytest python3-venv python3-pip mypy flake8)
+packages=(procps python3-numpy python3-grpcio python3-protobuf python3-torch python3-yaml python3-cryptography dataset-fashion-mnist postgresql
+  iproute2 docker-compose prometheus chromium nginx g++ libtorch-dev libopenblas-dev python3-pytest python3-venv python3-pip mypy flake8)
 
 say() { echo "starling test: $*" >&2; }
 

@@ -1,6 +1,7 @@
 """Large values: announced by hash and length, sent in chunks, resumed at the byte."""
 
 import hashlib
+from typing import Sequence
 
 import federation_pb2 as wire
 
@@ -10,6 +11,14 @@ PIECE_BYTES = 1 << 16  # of those that are sent here
 
 class ProtocolError(Exception):
     """The server sent what the protocol does not allow."""
+
+
+class Refused(Exception):
+    """The client does not answer an order of a secure sum. unopened: the neighbours whose shares did not open."""
+
+    def __init__(self, why: str, unopened: Sequence[int] = ()) -> None:
+        super().__init__(f"the client takes no further part in this secure sum: {why}")
+        self.unopened = unopened
 
 
 class Download:

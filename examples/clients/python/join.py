@@ -47,13 +47,17 @@ def parse_arguments():
     parser.add_argument("--data", required=True, metavar="FILE", help=".npz with X and y, or .csv with a header row")
     parser.add_argument("--label", default="label", metavar="COLUMN", help="column of a .csv that holds the labels (%(default)s)")
     parser.add_argument("--state", required=True, metavar="DIR", help="folder for what the client remembers between rounds")
+    parser.add_argument("--secure", type=int, metavar="N", help="take part in secure sums of at least N clients, 3 to 151, and in nothing else")
     parser.add_argument("--retry-seconds", type=float, default=300, metavar="S", help="for how long a server and an experiment are sought (%(default)s)")
     return parser.parse_args()
 
 
 async def take_part(arguments):
     """Joins, and joins again after a broken connection, until the experiment is over."""
-    member = Member(arguments.experiment, arguments.client_id, *samples.load(arguments.data, arguments.label), arguments.state)
+    if arguments.secure is not None and not (3 <= arguments.secure <= 151 and Member.can_mask):
+        raise ValueError("--secure takes a number from 3 to 151, and needs the library cryptography")
+    x, y = samples.load(arguments.data, arguments.label)
+    member = Member(arguments.experiment, arguments.client_id, x, y, arguments.state, arguments.secure or 0)
     away, pause, has_joined = time.monotonic(), FIRST_PAUSE, False
     while True:
         async with open_channel(arguments) as channel:

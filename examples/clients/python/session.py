@@ -5,12 +5,12 @@ import asyncio
 import grpc
 
 import federation_pb2 as wire
-from blobs import Download, ProtocolError, Upload
+from blobs import Download, ProtocolError, Refused, Upload
 from training import Stopped, Work
 
 PROTOCOL = 1
 METHOD = "/starling.v1.Federation/Join"
-KNOWN = {"data.normalise", "data.augment"}  # the keys that came later, of those that change a client's work
+KNOWN = {"data.normalise", "data.augment", "secure_aggregation"}  # the keys that came later, of those that change a client's work
 
 
 class Session:
@@ -32,7 +32,8 @@ class Session:
     async def run(self):
         """How the experiment ended. Raises AioRpcError or TimeoutError where only the connection did."""
         writing = asyncio.create_task(self._write())
-        self._send(hello=wire.Hello(protocol=PROTOCOL, experiment=self._member.experiment, client=self._member.client))
+        self._send(hello=wire.Hello(
+            protocol=PROTOCOL, experiment=self._member.experiment, client=self._member.client, secure_sums=int(self._member.can_mask)))
         try:
             while True:
                 message = await asyncio.wait_for(self._call.read(), 3 * self._heartbeat)
@@ -74,12 +75,17 @@ class Session:
         # Where the experiment has others, the server refuses this client.
         later = sorted(KNOWN.intersection(welcome.later_keys))
         self._send(ready=wire.Ready(
-            samples=self._member.sample_count, kernel_signature=self._member.kernel_signature, later_keys=later))
+            samples=self._member.sample_count, kernel_signature=self._member.kernel_signature, later_keys=later, least_sum=self._member.least))
 
     async def _take_order(self, order):
         await self._give_up()
         self._order, self._upload = order, None
-        if order.kind != wire.Order.KIND_LOCAL or order.delta:
+        if self._member.secure and self._member.secure.is_phase(order):
+            if order.message.length:
+                await self._fetch(order.message)
+            else:
+                self._begin(b"")
+        elif order.kind != wire.Order.KIND_LOCAL or order.delta:
             self._fail("this client knows local work on whole models only")
         elif kept := self._member.kept_for(order):
             self._reply(kept)
@@ -104,9 +110,11 @@ class Session:
 
     def _begin_if_complete(self):
         if self._member.download.is_complete:
-            message = self._member.download.content()
-            self._work = Work()
-            self._working = asyncio.create_task(self._do(self._order, message, self._work))
+            self._begin(self._member.download.content())
+
+    def _begin(self, message):
+        self._work = Work()
+        self._working = asyncio.create_task(self._do(self._order, message, self._work))
 
     async def _do(self, order, message, work):
         try:
@@ -115,8 +123,14 @@ class Session:
                 self._reply(kept)
         except Stopped:
             pass
+        except Refused as refusal:
+            self._fail(str(refusal), unopened=refusal.unopened)
         except Exception as error:  # whatever it is, the server need not wait until the deadline
-            self._fail(f"{type(error).__name__}: {error}")
+            reason = f"{type(error).__name__}: {error}"
+            if self._member.secure:  # the text may tell of the update
+                self._report(reason)
+                reason = "the client cannot do its work; its own terminal says why"
+            self._fail(reason)
 
     async def _give_up(self):
         if self._work:
@@ -128,9 +142,9 @@ class Session:
         self._upload = Upload(kept.message)
         self._send(reply=wire.Reply(order=self._order.number, message=self._upload.blob, steps=kept.steps))
 
-    def _fail(self, reason, lost_state=False):
+    def _fail(self, reason, lost_state=False, unopened=()):
         self._report(f"round {self._order.round}: {reason}")
-        self._send(failure=wire.Failure(order=self._order.number, reason=reason[:1000], lost_state=lost_state))
+        self._send(failure=wire.Failure(order=self._order.number, reason=reason[:1000], lost_state=lost_state, unopened=unopened))
 
     async def _take_want(self, want):
         if self._upload and want.sha256 == self._upload.blob.sha256:

@@ -61,6 +61,17 @@ class StateFolder:
             if int(path.stem) not in rounds:
                 path.unlink()
 
+    def note_masked(self, round: int) -> bool:
+        """Notes on the disk that the masked update of a round is given; False if one of this round or a later one has been."""
+        notes = list(self.path.glob("*.masked"))
+        if any(int(note.stem) >= round for note in notes):
+            return False
+        (self.path / f"{round}.masked").touch()
+        self._sync()
+        for note in notes:
+            note.unlink()
+        return True
+
     def _sync(self):
         folder = os.open(self.path, os.O_RDONLY)
         try:

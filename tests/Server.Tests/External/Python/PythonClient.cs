@@ -9,7 +9,7 @@ internal sealed class PythonClient : IDisposable
     private const string Interpreter = "/usr/bin/python3";
     private const string Libraries = "/usr/lib/python3/dist-packages";
 
-    private static readonly string[] _needed = ["grpc", "google/protobuf", "torch", "yaml"];
+    private static readonly string[] _needed = ["grpc", "google/protobuf", "torch", "yaml", "cryptography"];
 
     private readonly Process _process;
     private readonly Task<string> _output;
@@ -31,7 +31,7 @@ internal sealed class PythonClient : IDisposable
     /// <summary>Why the client cannot run here, or null.</summary>
     public static string? Missing { get; } = Needs.Tool(
         File.Exists(Interpreter) && _needed.All(name => Directory.Exists(Path.Combine(Libraries, name))),
-        "Python's libraries are not installed: apt-get install python3-grpcio python3-protobuf python3-torch python3-yaml");
+        "Python's libraries are not installed: apt-get install python3-grpcio python3-protobuf python3-torch python3-yaml python3-cryptography");
 
     /// <summary>Lets a client join.</summary>
     public static PythonClient Join(Uri server, int client, string data, string state, params string[] more) =>

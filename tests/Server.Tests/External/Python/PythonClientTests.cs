@@ -59,6 +59,47 @@ public sealed class PythonClientTests : IDisposable
         Assert.Contains(status.FinalHash!, output);
     }
 
+    // Full batches, so that its updates are those of a simulated client but for rounding. A wrong mask would make the sum random.
+    [PythonTheory(Timeout = 120_000)]
+    [InlineData("fedavg", "bits: 32", 1e-4)]
+    [InlineData("fedau", "bits: 16, range: 0.25", 1e-3)]
+    public async Task InSecureSums_ItTakesPartBesideStarlingsOwnClients(string algorithm, string grid, double tolerance)
+    {
+        var yaml = Digits.Of(algorithm, more: $"secure_aggregation: {{ max_samples: 1000, {grid} }}").Replace("batch_size: 16", "batch_size: full");
+        var data = ExternalDigits.Export(yaml, _folder.FullName);
+        await using var host = await FederationHost.Start(Folder("server"));
+        var id = host.Submit(ExternalDigits.Of(yaml));
+
+        using var client = PythonClient.Join(host.Address, 2, data[2], Folder("state"), "--secure", "4");
+        await Task.WhenAll(Enumerable.Range(0, data.Length).Except([2])
+            .Select(own => new Joiner(new(host.Address, id, own, ExternalDigits.Read(data[own]), Folder("state"))).Run(default)));
+
+        var (code, _, errors) = await client.End();
+        var commits = Enumerable.Range(1, 4).Select(round => host.Store.Commit(id, round)!).ToArray();
+        Assert.True(code == 0 && Array.TrueForAll(commits, commit => commit.Dropped.Count == 0), errors);
+        Assert.Contains(commits, commit => commit.Participants.Contains(2));
+        Assert.Equal(Digits.InProcess(yaml).Records[^1].TestLoss!.Value, commits[^1].Record.TestLoss!.Value, tolerance);
+    }
+
+    [PythonFact(Timeout = 60_000)]
+    public async Task ItsEndOfASecureSum_GivesTheRecordedReplies_AndAnswersNoSecondList() => Assert.Equal("8 8", await PythonClient.Evaluate($$"""
+        import json, numpy as np, masking
+        round = json.load(open({{System.Text.Json.JsonSerializer.Serialize(SourceTree.Path("tests/golden/data/secure-rounds/full.json"))}}))
+        s, same, refused = round["settings"], 0, 0
+        terms = masking.Terms(s["experiment"], s["round"], s["attempt"], s["bits"], s["exponent"], bytes.fromhex(s["model"]))
+        for c in (c for c in round["clients"] if c["gone"] in (None, "unmask")):
+            drawn = iter([*map(c["secrets"].get, ("channel", "mask", "seed")), *c["coefficients"]["seed"], *c["coefficients"]["mask"]])
+            masking._draw = lambda: int(next(drawn), 16)
+            end = masking.SecureSum(terms, c["client"], 3, lambda: (np.array(c["integers"][:2], "<i8"), np.array(c["integers"][2:], "<i4")))
+            replies = [end.answer(turn, bytes.fromhex(c["orders"][phase])).hex() for turn, phase in enumerate(("share", "mask", "unmask"))]
+            same += [end.keys.hex(), *replies] == [c["keys"], c["shares"], c["masked"], c.get("unmask") or replies[2]]
+            try:
+                end.answer(2, b"")
+            except masking.Refused:
+                refused += end.is_over
+        print(same, refused)
+        """));
+
     [PythonTheory(Timeout = 120_000)]
     [InlineData("linear", 2)]
     [InlineData("mlp", 3)]
