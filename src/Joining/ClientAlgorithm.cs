@@ -39,7 +39,7 @@ internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
         var broadcast = new Broadcast((int)order.Round, message, order.Stepwise ? message : null, order.Delta ? (int)order.Follows : 0);
         var before = Decoded(state);
         var reply = runtime.Local(before, broadcast, client, f, cancellation);
-        var digest = runtime is SecureRuntime ? runtime.HashOfDense(before, broadcast) : reply.Digest;
+        var digest = runtime is SecureRuntime secure ? secure.HashOfDense(before, broadcast) : reply.Digest;
         return new([], reply.Row is { } row ? Bytes(runtime.Rows.Encode(row)) : [], Bytes(reply.Message), digest, reply.Steps);
     }
 

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Starling.Algorithms.Runtime;
 
 /// <summary>The bridge between a federated algorithm's records and bytes.</summary>
@@ -174,16 +172,10 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
         }
     }
 
-    internal override byte[] HashOfDense(object? row, Broadcast broadcast)
-    {
-        if (row is not ClientRow<TClient> before || !IsInStep(before, broadcast))
-            return SHA256.HashData(broadcast.Dense.Bytes);
-        using var scope = new VectorScope();
-        var dense = _down.Encode(Receive(before, broadcast.Delta!, inStep: true, broadcast.Round).Message);
-        var hash = SHA256.HashData(dense.Bytes);
-        dense.Recycle();
-        return hash;
-    }
+    internal override WireBuffer? DenseInStep(object? row, Broadcast broadcast) =>
+        row is ClientRow<TClient> before && IsInStep(before, broadcast)
+            ? _down.Encode(Receive(before, broadcast.Delta!, inStep: true, broadcast.Round).Message)
+            : null;
 
     public override double Inspect(Upload<WireBuffer> upload, int round)
     {

@@ -94,10 +94,10 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="broadcast">The round's message.</param>
     public abstract int Received(object? row, Broadcast broadcast);
 
-    /// <summary>SHA-256 of the broadcast's dense form, which a client in step makes of the difference.</summary>
+    /// <summary>The broadcast's dense form as a client in step makes it of the difference; null for other clients.</summary>
     /// <param name="row">The client's row before its work; null: the initial one.</param>
     /// <param name="broadcast">The round's message.</param>
-    internal abstract byte[] HashOfDense(object? row, Broadcast broadcast);
+    internal abstract WireBuffer? DenseInStep(object? row, Broadcast broadcast);
 
     /// <summary>A participant's work.</summary>
     /// <param name="row">The client's row, which is not changed; null: the initial one.</param>

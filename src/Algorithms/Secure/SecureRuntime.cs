@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace Starling.Algorithms.Secure;
 
 /// <summary>
@@ -81,6 +83,18 @@ internal sealed class SecureRuntime : FederatedRuntime
         return reply with { Message = integers };
     }
 
+    /// <summary>SHA-256 of the broadcast's dense form, which is the same for clients in step and for others.</summary>
+    /// <param name="row">The client's row before its work; null: the initial one.</param>
+    /// <param name="broadcast">The round's message.</param>
+    public byte[] HashOfDense(object? row, Broadcast broadcast)
+    {
+        using var scope = new VectorScope();
+        var made = DenseInStep(row, broadcast);
+        var hash = SHA256.HashData((made ?? broadcast.Dense).Bytes);
+        made?.Recycle();
+        return hash;
+    }
+
     /// <summary>What is said of a client with more samples than the grid has room for.</summary>
     public static InputException TooManySamples(int client, int samples, int most) => new(
         $"secure_aggregation.max_samples: it is {most}, and client {client} has {samples} samples; use at least {samples}.");
@@ -159,7 +173,7 @@ internal sealed class SecureRuntime : FederatedRuntime
 
     public override int Received(object? row, Broadcast broadcast) => _inner.Received(row, broadcast);
 
-    internal override byte[] HashOfDense(object? row, Broadcast broadcast) => _inner.HashOfDense(row, broadcast);
+    internal override WireBuffer? DenseInStep(object? row, Broadcast broadcast) => _inner.DenseInStep(row, broadcast);
 
     public override object FinishEmpty(object server, int round) => _inner.FinishEmpty(server, round);
 
