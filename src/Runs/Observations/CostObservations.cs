@@ -17,6 +17,12 @@ internal static class CostObservations
         if (last.Length == 0 || idle < Most || run.Experiment.Network?.AllReduce is not null || run.Mixing is not null
             || run.Experiment.Schedule is { Kind: not "rounds" })
             return null;
+        if (run.Records.Count(r => r.ExtraOf(ExtraColumns.Silent.Name) > 0) is > 0 and var silent)
+        {
+            return $"Clients in use are idle for {Percent(idle)} of the simulated time: rounds wait for the slowest, and {silent} of "
+                + $"{run.Records.Count} for clients that fell silent. Lower secure_aggregation.phase_seconds to give these up sooner.";
+        }
+
         var (slowest, count) = last.CountBy(client => client).MaxBy(pair => pair.Value);
         return $"Clients in use are idle for {Percent(idle)} of the simulated time, since rounds wait for the slowest, most often for "
             + $"client {slowest} ({count} of {run.Records.Count} rounds)."
@@ -48,7 +54,9 @@ internal static class CostObservations
                     ? "Set compression.down to make those fewer."
                     : "Compare algorithms by the bytes of both directions.")
             : $"Only downloads are compressed, and {Percent(up / (up + down))} of all bytes went up, from the clients to the server. "
-                + "Set compression.up to make those fewer.";
+                + (run.Experiment.SecureAggregation is null ? "Set compression.up to make those fewer."
+                    : run.Experiment.SecureAggregation.Bits == 32 ? "With secure_aggregation.bits: 16 they are half as many."
+                    : "Those of a secure sum cannot be fewer.");
     });
 
     // Over the whole time, so that a long round counts more than a short one.
@@ -67,7 +75,9 @@ internal static class CostObservations
 
     private static string Shorter(ObservedRun run) => run.Algorithm switch
     {
-        { Compression: not CompressionUse.None } when !IsCompressed(run.Experiment.Compression.Up) =>
+        _ when run.Experiment.SecureAggregation is { Bits: 32 } => "With secure_aggregation.bits: 16 updates are half as long.",
+        { Compression: not CompressionUse.None }
+            when run.Experiment.SecureAggregation is null && !IsCompressed(run.Experiment.Compression.Up) =>
             "Set compression to make messages shorter.",
         { Kind: AlgorithmKind.Federated } => "With more local steps in a round (local.steps) fewer messages are needed.",
         _ => "See with `starling time FILE` what faster links would change.",
