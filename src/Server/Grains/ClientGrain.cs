@@ -14,7 +14,7 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
 
         // It may wait for a thread for long.
         return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Order, order)
-            ? SimulatedClient.Work(experiment, order, objective, CancellationToken.None)
+            ? SimulatedClient.Work(experiment, order, objective, batch: null, CancellationToken.None)
             : throw new OperationCanceledException("Another order has replaced this one."));
     }
 

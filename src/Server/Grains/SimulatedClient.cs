@@ -5,13 +5,17 @@ internal static class SimulatedClient
 {
     /// <summary>Does it, on a thread that trains, and stores the client's next state.</summary>
     /// <param name="objective">That thread's.</param>
+    /// <param name="batch">Takes the state; null: it is written at once.</param>
     /// <param name="cancellation">Observed before each local step.</param>
-    public static ClientResult Work(LoadedExperiment experiment, ClientOrder order, ClientObjective objective, CancellationToken cancellation)
+    public static ClientResult Work(
+        LoadedExperiment experiment, ClientOrder order, ClientObjective objective, StateBatch? batch, CancellationToken cancellation)
     {
         var (setup, client) = (experiment.Setup, order.Who.Client);
         var reply = setup.Federated.Local(
             experiment.States.Of(order.Who), order.Message!.ToBroadcast(), client, setup.ObjectiveOf(objective, client), cancellation);
-        if (reply.Row is { } row)
+        if (reply.Row is not null && batch is not null)
+            experiment.States.Store(client, order.At.Round, reply.Row, batch);
+        else if (reply.Row is { } row)
             experiment.States.Store(client, order.At.Round, row, order.Block == ClientOrder.Scheduled ? order.Who.StateRound : null);
         var samples = setup.Data.Partition.Count(client);
         return new(order.At, client, samples, new(reply.Message), reply.Message.Length, reply.BytesDown, reply.Digest, null)

@@ -30,9 +30,18 @@ internal sealed class ClientStates(string experiment, AlgorithmRuntime runtime, 
         var encoded = runtime.Rows.Encode(row);
         store.SetClient(experiment, client, round, encoded, from);
         encoded.Recycle();
-        _known.AddOrUpdate(
-            client,
-            _ => ((round, row), default),
-            (_, known) => ((round, row), known.Last.Round == round ? known.Before : known.Last));
+        Remember(client, round, row);
     }
+
+    /// <summary>The same, with the next batch that is written.</summary>
+    public void Store(int client, int round, object row, StateBatch batch)
+    {
+        batch.Add(client, runtime.Rows.Encode(row));
+        Remember(client, round, row);
+    }
+
+    private void Remember(int client, int round, object row) => _known.AddOrUpdate(
+        client,
+        _ => ((round, row), default),
+        (_, known) => ((round, row), known.Last.Round == round ? known.Before : known.Last));
 }

@@ -10,15 +10,18 @@ internal sealed class Share
     private readonly BlockOrder[] _branches;
     private readonly BlockReduction[] _reductions;
     private readonly RunSetup _setup;
+    private readonly StateBatch? _states;
 
     // Ascending, and by the same places: who they are, in which branch, and what became of them.
     private readonly int[] _clients;
     private readonly (Participant Who, int Branch)[] _participants;
     private readonly ClientResult[] _results;
 
-    private Share(SiloOrder order, RunSetup setup)
+    private Share(SiloOrder order, LoadedExperiment experiment, ExperimentStore store)
     {
-        (_message, _branches, _setup) = (order.Message!, order.Blocks, setup);
+        var setup = _setup = experiment.Setup;
+        (_message, _branches) = (order.Message!, order.Blocks);
+        _states = store.AddsTogether && !experiment.IsLarge ? new(store, experiment.Id, _message.Round) : null;
         _reductions = Array.ConvertAll(_branches, branch => new BlockReduction(
             setup.Federated, _message.Round, Array.ConvertAll(branch.Participants, who => who.Client), setup.Clients));
         _participants = [.. _branches.SelectMany((branch, number) => branch.Participants.Select(who => (who, number)))];
@@ -32,13 +35,14 @@ internal sealed class Share
     public static async Task<ShareResult> Do(SiloOrder order, SiloResources silo, CancellationToken cancellation)
     {
         var id = order.Blocks[0].At.Experiment;
-        var share = new Share(order, (await silo.LoadAsync(id)).Setup);
+        var share = new Share(order, await silo.LoadAsync(id), silo.Store);
         var devices = new List<(Trainers Trainers, LoadedExperiment Experiment, int[] Clients)>();
         foreach (var clients in share._clients.GroupBy(silo.Trainers.Of))
             devices.Add((clients.Key, await silo.Experiments.Get(id, clients.Key.Target), [.. clients]));
         var begin = silo.Time.GetTimestamp();
         await Task.WhenAll(devices.Select(device => device.Trainers.Run(
             device.Experiment, device.Clients, (client, objective) => share.Train(device.Experiment, client, objective, cancellation))));
+        share._states?.Write();
         return new(share.Reports(), silo.Trainers.Threads, silo.Time.GetElapsedTime(begin).TotalSeconds);
     }
 
@@ -49,7 +53,7 @@ internal sealed class Share
         var order = new ClientOrder(_branches[branch].At, _branches[branch].Block, who, _message, false, 0, []);
         try
         {
-            var result = SimulatedClient.Work(experiment, order, objective, cancellation);
+            var result = SimulatedClient.Work(experiment, order, objective, _states, cancellation);
             _results[place] = result with { Message = null };
             _reductions[branch].Add(_setup.UploadOf(client, result.Samples, _message.Round, result.Message!.Buffer));
         }

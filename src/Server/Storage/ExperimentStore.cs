@@ -98,7 +98,7 @@ internal sealed class ExperimentStore(IRowStore rows)
         return true;
     }
 
-    /// <summary>Whether several rounds can be committed at once: all of them, or none.</summary>
+    /// <summary>Whether several rounds or states can be written at once: all of them, or none.</summary>
     public bool AddsTogether => rows is PostgresRowStore;
 
     /// <summary>Commits rounds that follow each other, all or none; several only where <see cref="AddsTogether"/>.</summary>
@@ -150,6 +150,10 @@ internal sealed class ExperimentStore(IRowStore rows)
         foreach (var old in kept.Where(old => old > start && old < round).Concat(kept.Where(old => old <= start).SkipLast(KeptStates)))
             rows.Delete(key with { Round = old });
     }
+
+    /// <summary>Writes the states of several clients after a round, of which none is large; only where <see cref="AddsTogether"/>.</summary>
+    public void SetClients(string id, int round, IEnumerable<(int Client, WireBuffer State)> states) =>
+        ((PostgresRowStore)rows).Write(new(id, Table.Client, 0, round), states, KeptStates);
 
     /// <summary>The message of a version on which clients work.</summary>
     /// <param name="round">The round of their dispatches, 1-based.</param>

@@ -47,6 +47,21 @@ public sealed class CommitWriterTests(SharedPostgres postgres) : IClassFixture<S
         Assert.Equal([2], rows.Rows.Rounds(Id, Table.Server));
     }
 
+    [PostgresFact]
+    public void StatesThatAreWrittenTogether_ReplaceThoseOfTheirRound_AndLeaveEachClientItsLastThree()
+    {
+        using var rows = new StoreUnderTest("postgres", postgres);
+        var store = new ExperimentStore(rows.Rows);
+        for (var round = 1; round <= 4; round++)
+            store.SetClients(Id, round, [(7, WireBuffer.Of([7])), (round % 2, WireBuffer.Of([(byte)round]))]);
+
+        store.SetClients(Id, 4, [(7, WireBuffer.Of([8, 9]))]);
+
+        Assert.Equal([[2, 4], [1, 3], [2, 3, 4]], new[] { 0, 1, 7 }.Select(client => rows.Rows.Rounds(Id, Table.Client, client).ToArray()));
+        Assert.Equal([8, 9], store.Client(Id, 7, 4).Bytes.ToArray());
+        Assert.Equal([3], store.Client(Id, 1, 3).Bytes.ToArray());
+    }
+
     [Fact]
     public async Task AfterARoundThatAnotherProcessHasCommitted_ThereIsNoRoomForMore()
     {

@@ -78,6 +78,34 @@ internal sealed class PostgresRowStore(
         Write(connection, key, Content(value));
     }
 
+    /// <summary>Adds or replaces the rows of several owners for one round, and removes their oldest, in one transaction. None is large.</summary>
+    /// <param name="key">Of all of them; its owner does not count.</param>
+    /// <param name="kept">Rows that each owner has afterwards, at most.</param>
+    public void Write(RowKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept)
+    {
+        // In one order for all, so that two silos with the same rows do not wait for each other.
+        var sorted = rows.OrderBy(row => row.Owner).ToArray();
+        var owners = Array.ConvertAll(sorted, row => row.Owner);
+        using var batch = source.CreateBatch();
+        Add(
+            $"{Into}SELECT $1, $2, owner, $4, value FROM unnest($3, $5) AS given (owner, value){OnConflict}{Replace}",
+            key.Round, Array.ConvertAll(sorted, row => Content(row.Value.Bytes)));
+        Add(
+            "DELETE FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = ANY($3) AND (owner, round) IN (SELECT owner, round "
+            + "FROM (SELECT owner, round, row_number() OVER (PARTITION BY owner ORDER BY round DESC) AS age FROM starling_row "
+            + "WHERE experiment = $1 AND kind = $2 AND owner = ANY($3)) AS aged WHERE age > $4)",
+            kept);
+        batch.ExecuteNonQuery();
+
+        void Add(string sql, params object[] more)
+        {
+            var command = new NpgsqlBatchCommand(sql);
+            foreach (var value in (object[])[ExperimentId.Require(key.Experiment), (short)key.Table, owners, .. more])
+                command.Parameters.Add(new() { Value = value });
+            batch.BatchCommands.Add(command);
+        }
+    }
+
     /// <summary>Adds or replaces a row whose content is complete with its head.</summary>
     internal static void Write(NpgsqlConnection connection, RowKey key, byte[] content)
     {
