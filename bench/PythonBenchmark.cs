@@ -39,7 +39,8 @@ internal static class PythonBenchmark
         ];
         foreach (var (_, hidden) in _models)
         {
-            var times = Cores.OnOne(() => Enumerable.Range(0, runs).Chunk(RunsOfProcess).SelectMany(some => Alone(hidden, some.Length, cancellation)).ToArray());
+            var times = Cores.OnOne(() =>
+                Enumerable.Range(0, runs).Chunk(RunsOfProcess).SelectMany(some => Alone(hidden, some.Length, cancellation)).ToArray());
             var two = SideBySide(hidden, runs, cancellation);
             var ways = Enumerable.Range(0, times[0].Length).ToArray();
             columns.Add([

@@ -16,7 +16,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private CommittedRun? _run;
     private OpenRound? _open;
     private CommitWriter? _commits;
-    private SharedRounds? _shared;
+    private AssignedRounds? _assigned;
     private ExternalSums? _sums;
     private RoundWatch? _watch;
     private Action? _interrupt;
@@ -105,7 +105,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private void LetGo()
     {
-        (_run, _open, _scheduled, _shared, _sums) = (null, null, null, null, null);
+        (_run, _open, _scheduled, _assigned, _sums) = (null, null, null, null, null);
         _interrupt?.Invoke();
         _waiting.Over();
     }
@@ -146,8 +146,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         var at = new RoundAddress(Id, run.NextRound, _attempts.Next(run.NextRound));
         if (participants.Length == 0)
             return await Commit(run, []);
-        if (SharedRounds.CanDo(run.Experiment.Setup, silo.Cluster))
-            return await Share(run, at, participants);
+        if (AssignedRounds.CanDo(run.Experiment.Setup, silo.Cluster))
+            return await Assign(run, at, participants);
         var message = silo.Parcels.Sendable(await Task.Run(() => run.Open(participants)));
         _sums ??= ExternalSums.Of(run.Experiment, silo, GrainFactory, _waiting, log);
         var orders = run.Orders(at, _sums is { } sums ? await sums.Begin(at, message!, participants) : participants);
@@ -159,11 +159,11 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         return true;
     }
 
-    private Task<bool> Share(CommittedRun run, RoundAddress at, Participant[] participants) => UntilLetGo(async cancellation =>
+    private Task<bool> Assign(CommittedRun run, RoundAddress at, Participant[] participants) => UntilLetGo(async cancellation =>
     {
-        var shared = _shared ??= new(run.Experiment.Setup, silo, GrainFactory, log);
+        var assigned = _assigned ??= new(run.Experiment.Setup, silo, GrainFactory, log);
         _waiting.Begun();
-        var results = await Task.Run(() => shared.Do(run.Open(participants)!, run.Orders(at, participants), cancellation));
+        var results = await Task.Run(() => assigned.Do(run.Open(participants)!, run.Orders(at, participants), cancellation));
         return _run != run || await Close(run, results);
     });
 

@@ -1,7 +1,7 @@
 namespace Starling.Server.Grains;
 
-/// <summary>Brings the orders of an open round to its blocks, and again to those that are lost. Used within the aggregator's turns.</summary>
-internal sealed class BlockOrders(IGrainFactory grains, Cluster cluster, OpenRound open)
+/// <summary>Brings the orders of an open round to its blocks, and again to those that are lost, in the aggregator's turns.</summary>
+internal sealed class BlockOrders(IGrainFactory grains, ClusterView cluster, OpenRound open)
 {
     /// <summary>Sends the broadcast once to each silo, with the orders of its blocks.</summary>
     public Task Send(IEnumerable<BlockOrder> orders)

@@ -4,7 +4,7 @@ namespace Starling.Server.Grains;
 /// Brings the dispatches of scheduled rounds to clients, each message once to a silo, and again to clients that know nothing of it.
 /// </summary>
 /// <param name="experiment">Its id.</param>
-internal sealed class Dispatcher(IGrainFactory grains, Cluster cluster, string experiment, Attempts attempts)
+internal sealed class Dispatcher(IGrainFactory grains, ClusterView cluster, string experiment, Attempts attempts)
 {
     // By client: what it was sent last.
     private readonly Dictionary<int, RoundAddress> _sent = [];

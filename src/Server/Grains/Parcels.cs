@@ -7,7 +7,7 @@ namespace Starling.Server.Grains;
 /// fetches them piece by piece, so that other messages, and the probes by which silos know that they are alive, pass in between.
 /// </summary>
 /// <param name="piece">Bytes that go within a message, or are fetched at a time.</param>
-internal sealed class Parcels(IGrainFactory grains, Cluster cluster, TimeProvider time, int piece = Parcels.PieceBytes) : IDisposable
+internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimeProvider time, int piece = Parcels.PieceBytes) : IDisposable
 {
     /// <summary>
     /// Orleans' own limit for a message, which silos of earlier versions have. They cannot fetch parcels: while there is one, all that it

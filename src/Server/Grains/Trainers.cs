@@ -61,7 +61,8 @@ internal sealed class Trainers : IDisposable
     /// <returns>Ends when no thread works for it any more, with an exception of the work if there was one.</returns>
     public Task Run(LoadedExperiment experiment, int[] clients, Action<int, ClientObjective> work)
     {
-        var (done, partition) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), experiment.Setup.Data.Partition);
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var partition = experiment.Setup.Data.Partition;
         var portions = Portions.Of(clients, partition.Count, Threads);
         var (left, failure) = (portions.Count, default(Exception));
         Enqueue(portions.ConvertAll(portion => (partition.Count(portion[0]), new Piece(experiment, model => Do(portion, model)))));

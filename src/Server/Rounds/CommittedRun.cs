@@ -35,7 +35,7 @@ internal sealed class CommittedRun
     /// <summary>Whether all rounds are finished.</summary>
     public bool IsOver => Commits.Count > 0 && _evaluation.IsLast(Commits[^1].Record);
 
-    /// <summary>Whether a round may start before the one before is committed: no client from outside is told that its update counts.</summary>
+    /// <summary>Whether a round may start before the last is committed: no external client is told that its update counts.</summary>
     public bool MayTrail => _state is FederatedState && !Experiment.Setup.HasExternalClients;
 
     /// <summary>

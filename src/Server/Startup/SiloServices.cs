@@ -39,7 +39,7 @@ internal static class SiloServices
             catalogue ?? Catalogue.BuiltIn));
         services.AddSingleton(_ => new DeviceTrainers(devices));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
-        services.AddSingleton<Cluster>();
+        services.AddSingleton<ClusterView>();
         services.AddSingleton<Parcels>();
         services.AddSingleton<ParcelHooks>();
         silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Parcels.MostWithContent);

@@ -116,7 +116,7 @@ internal sealed class ExperimentStore(IRowStore rows)
         return true;
     }
 
-    /// <summary>The last round before another that may be loaded, 0 for none: of rounds that were committed together, the last one.</summary>
+    /// <summary>The last loadable round before another, 0 for none. Of rounds committed together, only the last is one.</summary>
     public int LoadableBefore(string id, int round) =>
         rows.Rounds(id, Table.Server) is { Count: > 0 } states ? states.LastOrDefault(state => state < round) : round - 1;
 
@@ -151,7 +151,7 @@ internal sealed class ExperimentStore(IRowStore rows)
             rows.Delete(key with { Round = old });
     }
 
-    /// <summary>Writes the states of several clients after a round, of which none is large; only where <see cref="AddsTogether"/>.</summary>
+    /// <summary>Writes several clients' states after a round, none of them large; only where <see cref="AddsTogether"/>.</summary>
     public void SetClients(string id, int round, IEnumerable<(int Client, WireBuffer State)> states) =>
         ((PostgresRowStore)rows).Write(new(id, Table.Client, 0, round), states, KeptStates);
 

@@ -61,8 +61,8 @@ internal static partial class Log
     [LoggerMessage(19, LogLevel.Debug, "The server could not start")]
     public static partial void StartFailed(this ILogger log, Exception e);
 
-    [LoggerMessage(20, LogLevel.Warning, "Experiment {Experiment}: this silo does the share of {Silo} in round {Round}: {Reason}")]
-    public static partial void ShareTakenOver(this ILogger log, string experiment, int round, string silo, string reason);
+    [LoggerMessage(20, LogLevel.Warning, "Experiment {Experiment}: this silo does the assignment of {Silo} in round {Round}: {Reason}")]
+    public static partial void AssignmentTakenOver(this ILogger log, string experiment, int round, string silo, string reason);
 
     [LoggerMessage(13, LogLevel.Error, "Experiment {Experiment} is skipped: {Reason}")]
     public static partial void StatusDamaged(this ILogger log, string experiment, string reason);

@@ -5,21 +5,21 @@ using Orleans.Metadata;
 
 namespace Starling.Server.Tests.Grains;
 
-/// <summary>What a silo sees of a cluster in which another one is of a version that knows no shares.</summary>
+/// <summary>What a silo sees of a cluster in which another one is of a version that knows no assignments.</summary>
 internal sealed class EarlierSilo(IClusterManifestProvider real) : IClusterManifestProvider
 {
     public ClusterManifest Current => new(
         real.Current.Version,
         real.Current.Silos.Add(
             SiloAddress.New(new IPEndPoint(IPAddress.Loopback, 1), 1),
-            new(LocalGrainManifest.Grains, LocalGrainManifest.Interfaces.Where(known => !IsOfShares(known.Key)).ToImmutableDictionary())));
+            new(LocalGrainManifest.Grains, LocalGrainManifest.Interfaces.Where(known => !IsOfAssignments(known.Key)).ToImmutableDictionary())));
 
     public IAsyncEnumerable<ClusterManifest> Updates => real.Updates;
 
     public GrainManifest LocalGrainManifest => real.LocalGrainManifest;
 
     public static void AddTo(ISiloBuilder silo) => silo.Services.AddSingleton(provider =>
-        ActivatorUtilities.CreateInstance<Cluster>(provider, new EarlierSilo(provider.GetRequiredService<IClusterManifestProvider>())));
+        ActivatorUtilities.CreateInstance<ClusterView>(provider, new EarlierSilo(provider.GetRequiredService<IClusterManifestProvider>())));
 
-    private static bool IsOfShares(GrainInterfaceType type) => type.ToString()!.Contains(nameof(IShareGrain), StringComparison.Ordinal);
+    private static bool IsOfAssignments(GrainInterfaceType type) => type.ToString()!.Contains(nameof(IAssignmentGrain), StringComparison.Ordinal);
 }

@@ -78,7 +78,7 @@ internal sealed class PostgresRowStore(
         Write(connection, key, Content(value));
     }
 
-    /// <summary>Adds or replaces the rows of several owners for one round, and removes their oldest, in one transaction. None is large.</summary>
+    /// <summary>Adds or replaces small rows of several owners for one round, and removes their oldest, in one transaction.</summary>
     /// <param name="key">Of all of them; its owner does not count.</param>
     /// <param name="kept">Rows that each owner has afterwards, at most.</param>
     public void Write(RowKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept)

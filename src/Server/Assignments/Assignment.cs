@@ -1,10 +1,10 @@
-namespace Starling.Server.Shares;
+namespace Starling.Server.Assignments;
 
 /// <summary>
-/// A silo's share of a round whose clients are all simulated. Its threads train them and add up their uploads as in one process, with no
-/// message in between.
+/// A silo's assignment in a round whose clients are all simulated. Its threads train them and add up their uploads as in one
+/// process, with no message in between.
 /// </summary>
-internal sealed class Share
+internal sealed class Assignment
 {
     private readonly BroadcastMessage _message;
     private readonly BlockOrder[] _branches;
@@ -17,7 +17,7 @@ internal sealed class Share
     private readonly (Participant Who, int Branch)[] _participants;
     private readonly ClientResult[] _results;
 
-    private Share(SiloOrder order, LoadedExperiment experiment, ExperimentStore store)
+    private Assignment(SiloOrder order, LoadedExperiment experiment, ExperimentStore store)
     {
         var setup = _setup = experiment.Setup;
         (_message, _branches) = (order.Message!, order.Blocks);
@@ -29,21 +29,22 @@ internal sealed class Share
         _results = new ClientResult[_clients.Length];
     }
 
-    /// <summary>Does a share.</summary>
+    /// <summary>Does an assignment.</summary>
     /// <param name="order">One order per <see cref="Branch"/>, ascending, under the number of one of its blocks.</param>
     /// <param name="cancellation">Observed before each local step; clients fail as interrupted.</param>
-    public static async Task<ShareResult> Do(SiloOrder order, SiloResources silo, CancellationToken cancellation)
+    public static async Task<AssignmentResult> Do(SiloOrder order, SiloResources silo, CancellationToken cancellation)
     {
         var id = order.Blocks[0].At.Experiment;
-        var share = new Share(order, await silo.LoadAsync(id), silo.Store);
+        var assignment = new Assignment(order, await silo.LoadAsync(id), silo.Store);
         var devices = new List<(Trainers Trainers, LoadedExperiment Experiment, int[] Clients)>();
-        foreach (var clients in share._clients.GroupBy(silo.Trainers.Of))
+        foreach (var clients in assignment._clients.GroupBy(silo.Trainers.Of))
             devices.Add((clients.Key, await silo.Experiments.Get(id, clients.Key.Target), [.. clients]));
         var begin = silo.Time.GetTimestamp();
         await Task.WhenAll(devices.Select(device => device.Trainers.Run(
-            device.Experiment, device.Clients, (client, objective) => share.Train(device.Experiment, client, objective, cancellation))));
-        share._states?.Write();
-        return new(share.Reports(), silo.Trainers.Threads, silo.Time.GetElapsedTime(begin).TotalSeconds);
+            device.Experiment, device.Clients,
+            (client, objective) => assignment.Train(device.Experiment, client, objective, cancellation))));
+        assignment._states?.Write();
+        return new(assignment.Reports(), silo.Trainers.Threads, silo.Time.GetElapsedTime(begin).TotalSeconds);
     }
 
     private void Train(LoadedExperiment experiment, int client, ClientObjective objective, CancellationToken cancellation)
@@ -80,7 +81,7 @@ internal sealed class Share
     }
 }
 
-/// <summary>What a silo has made of its share.</summary>
+/// <summary>What a silo has made of its assignment.</summary>
 /// <param name="Branches">One per order.</param>
 /// <param name="Threads">Clients that the silo trains at a time.</param>
 /// <param name="WorkSeconds">From the first client's start to the last sum.</param>
@@ -88,8 +89,8 @@ internal sealed class Share
 /// <param name="Sums">From another silo: the encoded sums of the branches, which then have none; null for one with a failure.</param>
 [GenerateSerializer]
 [Immutable]
-[Alias("starling.ShareResult")]
-internal sealed record ShareResult(
+[Alias("starling.AssignmentResult")]
+internal sealed record AssignmentResult(
     [property: Id(0)] BlockResult[] Branches,
     [property: Id(1)] int Threads,
     [property: Id(2)] double WorkSeconds,

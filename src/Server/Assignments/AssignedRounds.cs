@@ -1,10 +1,10 @@
-namespace Starling.Server.Shares;
+namespace Starling.Server.Assignments;
 
 /// <summary>
-/// The local work of an experiment whose clients are all simulated: each silo gets one <see cref="Share"/> of a round, and this one does
-/// that of a silo that fails to. One round at a time, outside the turns of grains.
+/// The local work of an experiment whose clients are all simulated: each silo gets one <see cref="Assignment"/> in a round, and this
+/// one does that of a silo that fails to. One round at a time, outside the turns of grains.
 /// </summary>
-internal sealed class SharedRounds(RunSetup setup, SiloResources silo, IGrainFactory grains, ILogger log)
+internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainFactory grains, ILogger log)
 {
     // A silo is asked so often whether it is still at work. At the first "no" its answer may be under way.
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
@@ -14,8 +14,8 @@ internal sealed class SharedRounds(RunSetup setup, SiloResources silo, IGrainFac
     private readonly int _blocks = new Blocks(setup.Clients).Count;
 
     /// <summary>Whether an experiment's next round may be done this way.</summary>
-    public static bool CanDo(RunSetup setup, Cluster cluster) =>
-        setup is { IsGossip: false, HasExternalClients: false } && cluster.AllKnow(typeof(IShareGrain));
+    public static bool CanDo(RunSetup setup, ClusterView cluster) =>
+        setup is { IsGossip: false, HasExternalClients: false } && cluster.AllKnow(typeof(IAssignmentGrain));
 
     /// <summary>Has the participants of a round work.</summary>
     /// <param name="message">The broadcast; recycled.</param>
@@ -29,15 +29,15 @@ internal sealed class SharedRounds(RunSetup setup, SiloResources silo, IGrainFac
             work[order.Block] = WorkOf(order.Participants);
 
         // The other silos first: their orders leave before this one's threads take its cores.
-        var shares = await Task.WhenAll(_placement.Divide(work, silo.Cluster.Silos).GroupBy(branch => branch.Silo)
+        var assignments = await Task.WhenAll(_placement.Divide(work, silo.Cluster.Silos).GroupBy(branch => branch.Silo)
             .OrderBy(branches => branches.Key == silo.Cluster.Here)
             .Select(branches => Do(branches.Key, new(message, [.. branches.Select(branch => OrderOf(branch, orders))]), cancellation)));
-        Array.ForEach(shares, Learn);
+        Array.ForEach(assignments, Learn);
 
         // An order that got no answer may still wait to be sent.
-        if (!Array.Exists(shares, share => share.HasFailed))
+        if (!Array.Exists(assignments, assignment => assignment.HasFailed))
             message.ToBroadcast().Recycle();
-        return [.. shares.SelectMany(share => share.Result.Branches)];
+        return [.. assignments.SelectMany(assignment => assignment.Result.Branches)];
     }
 
     private static BlockOrder OrderOf(Branch branch, BlockOrder[] orders)
@@ -51,35 +51,35 @@ internal sealed class SharedRounds(RunSetup setup, SiloResources silo, IGrainFac
         .Select(who => setup.Experiment.Local.Epochs is null ? 1L : setup.Data.Partition.Count(who.Client) + 1L)
         .Aggregate(default(Work), (sum, samples) => sum + new Work(samples, samples));
 
-    private void Learn(DoneShare share)
+    private void Learn(Done assignment)
     {
-        var (pace, result) = (_placement.Pace(share.Silo), share.Result);
-        var work = WorkOf(share.Order.Blocks.SelectMany(branch => branch.Participants));
-        if (share.HasFailed)
+        var (pace, result) = (_placement.Pace(assignment.Silo), assignment.Result);
+        var work = WorkOf(assignment.Order.Blocks.SelectMany(branch => branch.Participants));
+        if (assignment.HasFailed)
             pace.Failed();
         else
-            pace.Measured(work, result.Threads, result.WorkSeconds, share.MessageSeconds / (1 + result.Branches.Length));
+            pace.Measured(work, result.Threads, result.WorkSeconds, assignment.MessageSeconds / (1 + result.Branches.Length));
     }
 
-    private async Task<DoneShare> Do(string at, SiloOrder order, CancellationToken cancellation)
+    private async Task<Done> Do(string at, SiloOrder order, CancellationToken cancellation)
     {
         var isHere = at == silo.Cluster.Here;
         try
         {
             var begin = silo.Time.GetTimestamp();
-            if (!isHere && await Decoded(await Ask(grains.GetGrain<IShareGrain>(at), order, cancellation)) is var result)
+            if (!isHere && await Decoded(await Ask(grains.GetGrain<IAssignmentGrain>(at), order, cancellation)) is var result)
                 return new(at, order, result, Math.Max(0, silo.Time.GetElapsedTime(begin).TotalSeconds - result.Seconds), false);
         }
         catch (Exception e) when (!cancellation.IsCancellationRequested)
         {
-            log.ShareTakenOver(order.Blocks[0].At.Experiment, order.Message!.Round, at, e.Message);
+            log.AssignmentTakenOver(order.Blocks[0].At.Experiment, order.Message!.Round, at, e.Message);
         }
 
-        return new(at, order, await Share.Do(order, silo, cancellation), 0, HasFailed: !isHere);
+        return new(at, order, await Assignment.Do(order, silo, cancellation), 0, HasFailed: !isHere);
     }
 
     // A connection that breaks may take the order or the answer along, while both silos live.
-    private async Task<ShareResult> Ask(IShareGrain grain, SiloOrder order, CancellationToken cancellation)
+    private async Task<AssignmentResult> Ask(IAssignmentGrain grain, SiloOrder order, CancellationToken cancellation)
     {
         var answer = grain.Do(order);
         answer.Ignore();
@@ -94,7 +94,7 @@ internal sealed class SharedRounds(RunSetup setup, SiloResources silo, IGrainFac
         return answer.IsCompleted ? await answer : throw new OrleansException("Its order or its answer was lost.");
     }
 
-    private async Task<ShareResult> Decoded(ShareResult result)
+    private async Task<AssignmentResult> Decoded(AssignmentResult result)
     {
         var (codec, branches) = (setup.Federated.Sums, result.Branches.ToArray());
         foreach (var (number, sum) in result.Sums!.Index())
@@ -111,5 +111,5 @@ internal sealed class SharedRounds(RunSetup setup, SiloResources silo, IGrainFac
 
     /// <param name="MessageSeconds">What the order and the answer took.</param>
     /// <param name="HasFailed">Whether this silo did it in place of the other.</param>
-    private sealed record DoneShare(string Silo, SiloOrder Order, ShareResult Result, double MessageSeconds, bool HasFailed);
+    private sealed record Done(string Silo, SiloOrder Order, AssignmentResult Result, double MessageSeconds, bool HasFailed);
 }

@@ -3,7 +3,7 @@ using Orleans.Metadata;
 namespace Starling.Server.Grains;
 
 /// <summary>The silos of the cluster, as this one knows them without asking anybody.</summary>
-internal sealed class Cluster(
+internal sealed class ClusterView(
     ILocalSiloDetails silo, IClusterMembershipService members, IClusterManifestProvider manifests, GrainInterfaceTypeResolver types)
 {
     /// <summary>This silo's address.</summary>

@@ -1,8 +1,8 @@
-namespace Starling.Server.Shares;
+namespace Starling.Server.Assignments;
 
 /// <summary>
-/// How fast a silo has been with the shares of one experiment. One that is left out is not measured, and may only have been busy or new: after
-/// some rounds, each time twice as many, it is tried as if nothing were known of it.
+/// How fast a silo has been with the assignments of one experiment. One that is left out is not measured, and may only have been busy or
+/// new: after some rounds, each time twice as many, it is tried as if nothing were known of it.
 /// </summary>
 internal sealed class SiloPace
 {
@@ -16,7 +16,7 @@ internal sealed class SiloPace
     private int _rest = LeastRest;
     private int _rested;
 
-    /// <summary>Whether it may get a share of the next round; asked once per round.</summary>
+    /// <summary>Whether it may get an assignment in the next round; asked once per round.</summary>
     public bool IsWorthAsking()
     {
         if (++_rested > _rest)
@@ -27,7 +27,7 @@ internal sealed class SiloPace
     /// <summary>Its speed; where that is unknown the other's, with messages that take no time.</summary>
     public Speed Or(SiloPace other) => _speed ?? other._speed ?? new(1, 1, 0);
 
-    /// <summary>Whether it got a share of the next round.</summary>
+    /// <summary>Whether it got an assignment in the next round.</summary>
     public void Placed(bool isUsed)
     {
         if (isUsed)
@@ -37,7 +37,7 @@ internal sealed class SiloPace
     /// <summary>It has not answered.</summary>
     public void Failed() => _hasFailed = true;
 
-    /// <summary>It has done a share.</summary>
+    /// <summary>It has done an assignment.</summary>
     /// <param name="seconds">From the first client's start to the last sum.</param>
     /// <param name="secondsPerMessage">The rest of the time that the aggregator waited, per broadcast or sum.</param>
     public void Measured(Work work, int threads, double seconds, double secondsPerMessage)

@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Starling.Server.Tests.Shares;
+namespace Starling.Server.Tests.Assignments;
 
 public sealed class PlacementTests
 {

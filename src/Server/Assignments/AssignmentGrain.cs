@@ -1,15 +1,15 @@
-namespace Starling.Server.Shares;
+namespace Starling.Server.Assignments;
 
 [SiloPlacement]
 [Reentrant]
-internal sealed class ShareGrain(SiloResources silo, IHostApplicationLifetime lifetime) : Grain, IShareGrain
+internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifetime lifetime) : Grain, IAssignmentGrain
 {
     private readonly HashSet<RoundAddress> _atWork = [];
 
     // The sums that were sent last. They are recycled at their experiment's next order, which shows that they have arrived.
     private (RoundAddress At, Payload?[] Sums)? _sent;
 
-    public async Task<ShareResult> Do(SiloOrder order)
+    public async Task<AssignmentResult> Do(SiloOrder order)
     {
         var at = order.Blocks[0].At;
         if (_sent is var (last, sums) && last.Experiment == at.Experiment && last.Round < at.Round)
@@ -32,13 +32,13 @@ internal sealed class ShareGrain(SiloResources silo, IHostApplicationLifetime li
 
     public Task<bool> IsAt(RoundAddress round) => Task.FromResult(_atWork.Contains(round));
 
-    private async Task<ShareResult> Encoded(SiloOrder order, string id)
+    private async Task<AssignmentResult> Encoded(SiloOrder order, string id)
     {
         await silo.Parcels.Open(order.Message!.Payloads);
         var begin = silo.Time.GetTimestamp();
-        var result = await Share.Do(order, silo, lifetime.ApplicationStopping);
+        var result = await Assignment.Do(order, silo, lifetime.ApplicationStopping);
 
-        // The aggregator then does the share itself.
+        // The aggregator then does the assignment itself.
         lifetime.ApplicationStopping.ThrowIfCancellationRequested();
         order.Message.ToBroadcast().Recycle();
         var codec = (await silo.LoadAsync(id)).Setup.Federated.Sums;
@@ -60,16 +60,16 @@ internal sealed class ShareGrain(SiloResources silo, IHostApplicationLifetime li
     }
 }
 
-/// <summary>Does the shares that aggregators of other silos give to this one. Key: the silo's address.</summary>
-[Alias("starling.IShareGrain")]
-internal interface IShareGrain : IGrainWithStringKey
+/// <summary>Does the assignments that aggregators of other silos give to this one. Key: the silo's address.</summary>
+[Alias("starling.IAssignmentGrain")]
+internal interface IAssignmentGrain : IGrainWithStringKey
 {
-    /// <summary>Does a <see cref="Share"/>, however long it takes: who waits asks <see cref="IsAt"/> meanwhile.</summary>
+    /// <summary>Does an <see cref="Assignment"/>, however long it takes: who waits asks <see cref="IsAt"/> meanwhile.</summary>
     [Alias("Do")]
     [ResponseTimeout("20.00:00:00")]
-    Task<ShareResult> Do(SiloOrder order);
+    Task<AssignmentResult> Do(SiloOrder order);
 
-    /// <summary>Whether it is working on its share of a round.</summary>
+    /// <summary>Whether it is working on its assignment in a round.</summary>
     [Alias("IsAt")]
     Task<bool> IsAt(RoundAddress round);
 }

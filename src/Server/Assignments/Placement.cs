@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Starling.Server.Shares;
+namespace Starling.Server.Assignments;
 
 /// <summary>
 /// Divides the blocks of a round among silos so that the round ends soonest, by what the silos have shown in the rounds before. Neighbours

@@ -1,7 +1,8 @@
-namespace Starling.Server.Shares;
+namespace Starling.Server.Assignments;
 
 /// <summary>
-/// The states of a share's clients on their way into a database, which takes a hundred small ones hardly longer than one. Thread-safe.
+/// The states of an assignment's clients on their way into a database, which takes a hundred small ones hardly longer than one.
+/// Thread-safe.
 /// </summary>
 /// <param name="id">The experiment's.</param>
 /// <param name="round">The round that they are the states after, 1-based.</param>

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
-namespace Starling.Server.Tests.Shares;
+namespace Starling.Server.Tests.Assignments;
 
-/// <summary>Two silos. Nothing is known of their speeds in the first round, so both get a share of it.</summary>
+/// <summary>Two silos. Nothing is known of their speeds in the first round, so both get an assignment in it.</summary>
 [Slow]
-public sealed class SharedRoundsTests : IAsyncLifetime
+public sealed class AssignedRoundsTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
     private readonly CallLog _log = new();
@@ -27,7 +27,7 @@ public sealed class SharedRoundsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Shares_GiveTheHashesAndBytesOfOneProcess_WithNoCallToAClient()
+    public async Task Assignments_GiveTheHashesAndBytesOfOneProcess_WithNoCallToAClient()
     {
         string[] files =
         [
@@ -52,7 +52,7 @@ public sealed class SharedRoundsTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task AShareThatFailsOrIsNeverAnswered_IsDoneByTheAggregatorsSilo(bool fails)
+    public async Task AnAssignmentThatFailsOrIsNeverAnswered_IsDoneByTheAggregatorsSilo(bool fails)
     {
         var (yaml, never) = (Digits.Of("scaffold"), new TaskCompletionSource());
         _log.Before = call => call.Argument is not SiloOrder ? Task.CompletedTask : fails ? throw new OrleansException("lost in a test") : never.Task;
@@ -75,7 +75,7 @@ public sealed class SharedRoundsTests : IAsyncLifetime
         Assert.Equal((ExperimentPhase.Diverged, expected.Message), (status.Phase, status.Message));
     }
 
-    private IEnumerable<SiloOrder> Orders => _log.Calls.Where(call => call.Grain is IShareGrain).Select(call => call.Argument).OfType<SiloOrder>();
+    private IEnumerable<SiloOrder> Orders => _log.Calls.Where(call => call.Grain is IAssignmentGrain).Select(call => call.Argument).OfType<SiloOrder>();
 
     private static (string, long, long, double?) Facts(RoundRecord record) => (record.StateHash, record.BytesUp, record.BytesDown, record.TestLoss);
 
