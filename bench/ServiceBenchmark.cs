@@ -9,7 +9,7 @@ internal static class ServiceBenchmark
     public const string Name = "service";
 
     private const int QuickStarts = 10;
-    private static readonly TimeSpan _rest = TimeSpan.FromMinutes(1), _watched = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan _rest = TimeSpan.FromMinutes(1), _watched = TimeSpan.FromSeconds(40);
     private static readonly string[] _experiments = ["w1", "w2", "w3", "empty"];
 
     // Places among the contenders.
@@ -75,7 +75,7 @@ internal static class ServiceBenchmark
     private static async Task<string> IdleAsync(CancellationToken cancellation)
     {
         using var silo = await Silos.StartAsync([Cores.PinTwo()], null, cancellation);
-        await Task.Delay(_watched, cancellation);
+        await Task.Delay(_rest / 4, cancellation);
         var fresh = silo.First.WorkingSet64;
         for (var i = 0; i < QuickStarts; i++)
             await silo.RunAsync(Path.Combine(Checkout.Root, "examples/quickstart.yaml"), cancellation);
@@ -83,7 +83,7 @@ internal static class ServiceBenchmark
         var (idle, before) = (silo.First.WorkingSet64, silo.First.TotalProcessorTime);
         await Task.Delay(_watched, cancellation);
         return $"A silo with files has {Cells.Megabytes(fresh)} when it is fresh, and {Cells.Megabytes(idle)} a minute after {QuickStarts} "
-            + $"quick-starts; it then takes {Cells.Percent((silo.First.TotalProcessorTime - before) / _watched)} of a core.";
+            + $"quick-starts; it then takes {SignificantDigits.Percent((silo.First.TotalProcessorTime - before) / _watched, 2)} of a core.";
     }
 
     private static IEnumerable<IReadOnlyList<string>> Ratios(List<IReadOnlyList<Score>> scores)

@@ -16,6 +16,9 @@ internal sealed class Placement(string here, bool keepsRanges)
     // Blocks that are moved one by one, at most, after the round was divided as a whole.
     private const int MostMoves = 4;
 
+    // Pairs of blocks that are tried in each other's place, at most. Where there are more, single blocks are small enough.
+    private const int MostExchanges = 49;
+
     private readonly Dictionary<string, SiloPace> _paces = [];
 
     /// <summary>The branches of the next round, ascending, each with its silo.</summary>
@@ -82,30 +85,36 @@ internal sealed class Placement(string here, bool keepsRanges)
         return owners;
     }
 
-    // Moves the block from the last silo to end to the first that helps most, while one does.
+    // Between the last silo to end and the first, makes the move or exchange that helps most, while one does.
     private static int[] Improved(int[] owners, Work[] blocks, Speed[] speeds)
     {
         for (var moves = 0; moves < MostMoves; moves++)
         {
             var ends = Ends(owners, blocks, speeds);
             var (from, to) = (Array.IndexOf(ends, ends.Max()), Array.IndexOf(ends, ends.Min()));
-            var (moved, seconds) = (Nobody, ends[from]);
-            for (var block = 0; block < owners.Length; block++)
+            var (given, taken) = (BlocksOf(from), BlocksOf(to));
+            var (best, seconds) = (owners, ends[from]);
+            foreach (var back in given.Length * taken.Length <= MostExchanges ? taken.Prepend(Nobody) : [Nobody])
             {
-                if (owners[block] != from)
-                    continue;
-                owners[block] = to;
-                if (Seconds(owners, blocks, speeds) is var then && then < seconds)
-                    (moved, seconds) = (block, then);
-                owners[block] = from;
+                foreach (var block in given)
+                {
+                    int[] tried = [.. owners];
+                    tried[block] = to;
+                    if (back != Nobody)
+                        tried[back] = from;
+                    if (Seconds(tried, blocks, speeds) is var then && then < seconds)
+                        (best, seconds) = (tried, then);
+                }
             }
 
-            if (moved == Nobody)
+            if (best == owners)
                 break;
-            owners[moved] = to;
+            owners = best;
         }
 
         return owners;
+
+        int[] BlocksOf(int silo) => [.. Enumerable.Range(0, owners.Length).Where(block => owners[block] == silo)];
     }
 
     private static double Seconds(int[] owners, Work[] blocks, Speed[] speeds) => Ends(owners, blocks, speeds).Max();

@@ -49,11 +49,11 @@ internal sealed class Supervisor(
     }
 
     // Null while storage is unavailable.
-    private async Task<string[]?> Active(CancellationToken stopping)
+    private string[]? Active(CancellationToken stopping)
     {
         try
         {
-            return await Task.Run(Active, stopping);
+            return Active();
         }
         catch (Exception e) when (!stopping.IsCancellationRequested)
         {
@@ -64,10 +64,9 @@ internal sealed class Supervisor(
 
     private async Task TouchAll(CancellationToken stopping)
     {
-        if (await Active(stopping) is not { } active)
+        if (Active(stopping) is not { } active)
             return;
-        if (active.Length > 0 || !_isTidy)
-            await Task.Run(() => LetGo(active), stopping);
+        await LetGo(active);
         foreach (var id in active)
         {
             try

@@ -1,12 +1,12 @@
 namespace Starling.Server.Startup;
 
 /// <summary>
-/// The clock by which a silo without a cluster watches its own health, ten times as slow as the real one. Nobody probes such a silo, and
+/// The clock by which a silo without a cluster watches its own health, 40 times as slow as the real one. Nobody probes such a silo, and
 /// Orleans' ten looks a second at the thread pool are half of all that it does while it is idle.
 /// </summary>
 internal sealed class SlowClock : TimeProvider
 {
-    private const int Factor = 10;
+    private const int Factor = 40;
     private readonly DateTimeOffset _start = System.GetUtcNow();
 
     public override long GetTimestamp() => System.GetTimestamp() / Factor;

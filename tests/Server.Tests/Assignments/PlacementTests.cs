@@ -30,6 +30,14 @@ public sealed class PlacementTests
     }
 
     [Fact]
+    public void BlocksThatNoSingleMoveBalances_AreExchanged()
+    {
+        Work[] blocks = [new(3, 3), new(2, 2), new(2, 2), new(3, 3), new(2, 2)];
+
+        Assert.Equal([6, 6], Loads(Known(1, 1, 1e-3).Divide(blocks, _two), blocks));
+    }
+
+    [Fact]
     public void ARoundThatIsShorterThanItsMessages_StaysHere_AndTheOtherIsTriedEverMoreRarely()
     {
         var (placement, tried) = (Known(1, 1, 100), new List<int>());
