@@ -38,8 +38,10 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
         var begin = silo.Time.GetTimestamp();
         var result = await Assignment.Do(order, silo, lifetime.ApplicationStopping);
 
-        // The aggregator then does the assignment itself.
-        lifetime.ApplicationStopping.ThrowIfCancellationRequested();
+        // This silo stops, or does not reach the database: the aggregator's then does the assignment itself.
+        var failures = result.Branches.SelectMany(branch => branch.Failures).Select(client => client.Failure!);
+        if (failures.FirstOrDefault(failure => failure.Kind == FailureKind.Interrupted) is { } interruption)
+            throw new OrleansException(interruption.Reason);
         order.Message.ToBroadcast().Recycle();
         var codec = (await silo.LoadAsync(id)).Setup.Federated.Sums;
         var sums = Array.ConvertAll(result.Branches, branch => branch.Sum is { } sum ? Encoded(sum.Take(codec), codec) : null);

@@ -65,6 +65,23 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ASiloThatCannotStoreStates_GivesItsAssignmentBack()
+    {
+        await using var cut = await _one.StartAnother(
+            Path.Combine(_folder.FullName, "cut"), silo => silo.Services.AddSingleton<IRowStore>(new NoStates(_one.Of<IRowStore>())));
+        var (yaml, here) = (Digits.Of("scaffold"), cut.Resources.Cluster.Here);
+        var id = _one.Submit(yaml);
+        _one.Store.SetStatus(id, new(ExperimentPhase.Cancelled, "", null));
+        var run = CommittedRun.Load(await cut.Resources.LoadAsync(id), cut.Store, cut.Resources.ReplyFiles, _ => { });
+        Participant[] first = [run.Participants()[0]];
+
+        var failure = await Assert.ThrowsAsync<OrleansException>(() =>
+            cut.Grains.GetGrain<IAssignmentGrain>(here).Do(new(run.Open(first), run.Orders(new(id, 1, 1), first))));
+
+        Assert.Contains("no room", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ADivergence_NamesTheClientThatOneProcessNames()
     {
         var yaml = Digits.Of("fedavg").Replace("learning_rate: 0.05", "learning_rate: 1e30");
@@ -80,4 +97,10 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     private static (string, long, long, double?) Facts(RoundRecord record) => (record.StateHash, record.BytesUp, record.BytesDown, record.TestLoss);
 
     private void WithLog(ISiloBuilder silo) => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
+
+    private sealed class NoStates(IRowStore rows) : ForwardingRows(rows)
+    {
+        public override void Write(RowKey key, ReadOnlySpan<byte> value) =>
+            base.Write(key.Table == Table.Client ? throw new IOException("no room") : key, value);
+    }
 }
