@@ -17,6 +17,9 @@ internal static unsafe class TiledProduct<L, V, T>
     // Rows of B this far apart share the places of the first cache: they drive each other out of it.
     private const int ConflictBytes = 1024;
 
+    // Products with so many rows, columns and terms use each copy of an operand often enough to pay for it.
+    private const int Large = 128;
+
     private static int Wide => 2 * L.Count;
 
     /// <inheritdoc cref="ScalarProduct.Multiply"/>
@@ -38,7 +41,7 @@ internal static unsafe class TiledProduct<L, V, T>
         var x = s.TransposeA ? new Matrix(a, 1, s.M) : new(a, s.K, 1);
         var y = s.TransposeB ? new Matrix(b, 1, s.K) : new(b, s.N, 1);
         // x·Wᵀ is found as (W·xᵀ)ᵀ where that is less to transpose: a mini-batch is smaller than the weights.
-        var turned = s.TransposeB && (long)s.M * (s.K + s.N) <= (long)s.N * s.K;
+        var turned = s.TransposeB && s.M < Large && (long)s.M * (s.K + s.N) <= (long)s.N * s.K;
         if (!turned && s.K <= ScalarProduct.MaxChain)
         {
             Multiply(s.M, s.N, s.K, alpha, x, y, beta, new(c, s.N, 1));
@@ -67,7 +70,8 @@ internal static unsafe class TiledProduct<L, V, T>
     private static void Multiply(int m, int n, int k, T alpha, Matrix a, Matrix b, T beta, Matrix c)
     {
         var conflicts = b.Row * sizeof(T) % ConflictBytes == 0 && m > 2 * L.Rows && k > 16;
-        if (b.Column == 1 && !conflicts && (n >= Wide || n % L.Count == 0))
+        var isLarge = m >= Large && n >= Large && k >= Large;
+        if (b.Column == 1 && !conflicts && !isLarge && (n >= Wide || n % L.Count == 0))
         {
             MultiplyTiles(m, n, k, alpha, a, b, beta, c);
             return;
@@ -80,7 +84,26 @@ internal static unsafe class TiledProduct<L, V, T>
         {
             var columns = Math.Min(group, n - start);
             Pack(b.Start + (start * b.Column), b, k, columns, panels.Start);
-            MultiplyTiles(m, hasRoom ? Padded(columns) : columns, k, alpha, a, panels, beta, c with { Start = c.Start + start });
+            var (width, part) = (hasRoom ? Padded(columns) : columns, c with { Start = c.Start + start });
+            if (isLarge)
+                MultiplyBands(m, width, k, alpha, a, panels, beta, part);
+            else
+                MultiplyTiles(m, width, k, alpha, a, panels, beta, part);
+        }
+    }
+
+    // A band of A, as high as a tile, stays in the first cache while the panels pass it in the second. Of a transposed A it has a few
+    // numbers in each of k distant lines, and is copied.
+    private static void MultiplyBands(int m, int n, int k, T alpha, Matrix a, Matrix panels, T beta, Matrix c)
+    {
+        var copy = new Matrix(Scratch.Band<T>((nint)k * L.Rows), 1, L.Rows);
+        for (var top = 0; top < m; top += L.Rows)
+        {
+            var (rows, band) = (Math.Min(L.Rows, m - top), a with { Start = a.Start + (top * a.Row) });
+            var isCopied = a.Column != 1 && rows == L.Rows;
+            for (var p = 0; isCopied && p < k; p++)
+                Unsafe.CopyBlockUnaligned(copy.Start + (p * L.Rows), band.Start + (p * a.Column), (uint)(L.Rows * sizeof(T)));
+            MultiplyTiles(rows, n, k, alpha, isCopied ? copy : band, panels, beta, c with { Start = c.Start + (top * c.Row) });
         }
     }
 
@@ -184,31 +207,5 @@ internal static unsafe class TiledProduct<L, V, T>
         public nint Column { get; } = column;
 
         public Matrix Turned => new(Start, Column, Row);
-    }
-}
-
-/// <summary>Buffers of the calling thread that are kept.</summary>
-internal static unsafe class Scratch
-{
-    [ThreadStatic]
-    private static FloatBlock _operand;
-
-    [ThreadStatic]
-    private static FloatBlock _result;
-
-    /// <summary>Room for a copy of an operand.</summary>
-    public static T* Operand<T>(nint count)
-        where T : unmanaged => (T*)Grow(ref _operand, count * sizeof(T));
-
-    /// <summary>Room for sums.</summary>
-    public static T* Result<T>(nint count)
-        where T : unmanaged => (T*)Grow(ref _result, count * sizeof(T));
-
-    private static void* Grow(ref FloatBlock block, nint bytes)
-    {
-        if (block.Length < bytes / sizeof(float))
-            block = FloatBlock.Allocate(checked((int)(bytes / sizeof(float))));
-        // The block is pinned.
-        return Unsafe.AsPointer(ref MemoryMarshal.GetReference(block.Span));
     }
 }

@@ -24,14 +24,16 @@ public sealed unsafe class MatrixProductsTests
         var shape = new ProductShape(Size(random), Size(random), k, random.Next(2) == 0, random.Next(2) == 0);
         if (random.Next(50) == 0)
             shape = shape with { M = random.Next(900), N = random.Next(900), K = random.Next(100) };
-        // Vectors wider than the processor's are made of its own.
-        Check<float>(
-            random, shape, TiledProduct<Float512, Vector512<float>, float>.Multiply,
-            TiledProduct<Float256, Vector256<float>, float>.Multiply, TiledProduct<Float128, Vector128<float>, float>.Multiply);
-        Check<double>(
-            random, shape, TiledProduct<Double512, Vector512<double>, double>.Multiply,
-            TiledProduct<Double256, Vector256<double>, double>.Multiply, TiledProduct<Double128, Vector128<double>, double>.Multiply);
+        CheckAllWidths(random, shape);
     });
+
+    // Bands and panels that end short, several groups of panels, and sums that begin anew.
+    [Theory]
+    [InlineData(128, 128, 128)]
+    [InlineData(131, 157, 129)]
+    [InlineData(133, 135, 1153)]
+    public void LargeProducts_AreThoseOfTheDefinition(int m, int n, int k) => Parallel.For(0, MatrixProducts.IsFast ? 4 : 0, i =>
+        CheckAllWidths(new Random(i + k), new ProductShape(m, n, k, i % 2 == 0, i < 2)));
 
     [Theory]
     [InlineData(false, false)]
@@ -56,6 +58,17 @@ public sealed unsafe class MatrixProductsTests
     [Fact]
     public void OperandsThatAreTooSmall_AreRefused() => Assert.Throws<ArgumentException>(
         () => MatrixProducts.Multiply(new ProductShape(2, 3, 4), 1, new float[8], new float[11], 0, new float[6]));
+
+    // Vectors wider than the processor's are made of its own.
+    private static void CheckAllWidths(Random random, in ProductShape shape)
+    {
+        Check<float>(
+            random, shape, TiledProduct<Float512, Vector512<float>, float>.Multiply,
+            TiledProduct<Float256, Vector256<float>, float>.Multiply, TiledProduct<Float128, Vector128<float>, float>.Multiply);
+        Check<double>(
+            random, shape, TiledProduct<Double512, Vector512<double>, double>.Multiply,
+            TiledProduct<Double256, Vector256<double>, double>.Multiply, TiledProduct<Double128, Vector128<double>, double>.Multiply);
+    }
 
     private static void Check<T>(Random random, in ProductShape s, params Product<T>[] widths)
         where T : unmanaged, IBinaryFloatingPointIeee754<T>
