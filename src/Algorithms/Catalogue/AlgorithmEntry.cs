@@ -53,6 +53,9 @@ public sealed record AlgorithmEntry(
     /// <summary>The option that says <see cref="Passes"/>, where it depends on one; else null.</summary>
     public string? PassesOption { get; init; }
 
+    /// <summary>Whether each of the <see cref="Passes"/> takes the next batch, which may be the short last one of an epoch.</summary>
+    internal bool TakesBatchPerPass { get; init; }
+
     /// <summary>The option with the number of further steps in a round, one gradient per sample each; null: none are made.</summary>
     public string? MoreStepsOption { get; init; }
 

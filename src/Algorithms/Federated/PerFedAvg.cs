@@ -15,6 +15,7 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
         (o, s) => FederatedRuntime.Of(new PerFedAvg(o.Number("alpha"), o.Choice<Weighting>("weighting")), s))
     {
         Passes = 2,
+        TakesBatchPerPass = true,
         HasOwnSteps = true,
         AdaptationOption = "alpha",
         Implementation = typeof(PerFedAvg),

@@ -140,12 +140,13 @@ public sealed class TimeSetup
     {
         var (entry, options, sum) = (AlgorithmSetup.EntryOf(experiment), experiment.Algorithm.Options, 0L);
         var more = entry.MoreStepsOption is { } name ? options.Integer(name) : 0;
+        var (batches, passes) = entry.TakesBatchPerPass ? (entry.PassesOf(options), 1) : (1, entry.PassesOf(options));
         foreach (var count in samples)
-            sum += experiment.Local.SamplesFor(count, more);
+            sum += experiment.Local.SamplesFor(count, more + ((batches - 1) * experiment.Local.StepsFor(count)));
         var looksTwice = (experiment.Local.Optimizer?["sam"] ?? experiment.Local.Optimizer?["extragradient"]) is not null;
         var eachTime = experiment.Bilevel is not { Direction.Kind: var direction } ? 1 : direction == "penalty" ? 3 : 4;
         var moves = experiment.Local.Adversarial?.Integer("steps") ?? 0;
-        sum *= entry.PassesOf(options) * (looksTwice ? 2L : 1) * eachTime;
+        sum *= passes * (looksTwice ? 2L : 1) * eachTime;
         if (PartsSetup.PersonalSteps(experiment) is > 0 and var steps)
         {
             var alone = experiment.Local with { Steps = steps };
