@@ -18,7 +18,7 @@ public sealed record SecureAggregationSection(double Range, int Bits, int? MaxSa
         {
             Min = 1e-20, MinExclusive = false, Max = 1e20,
         },
-        Option.Count("bits", 32, "Width of an element of the sum: 16 or 32.", min: 16) with { Max = 32 },
+        new("bits", OptionKind.Integer, "Width of an element of the sum: 16 or 32.") { Default = 32 },
         Option.Count("max_samples", null, "Most samples of a client, where they weigh its update; needed with external clients.") with
         {
             Required = false, Max = 1 << 24, DefaultText = "those of the largest simulated client",

@@ -56,6 +56,7 @@ public sealed class SecureRulesTests
     [InlineData("participation.count: 2 clients are fewer than the 3", "participation={ kind: uniform, count: 2 }")]
     [InlineData("participation: 2 clients are fewer than the 3", "participation={ kind: uniform, fraction: 0.3 }")]
     [InlineData("participation: a round may have 4097 participants", "data.external_clients=4091", "algorithm.weighting=uniform")]
+    [InlineData("secure_aggregation.bits: 8 is not allowed; use 16 or 32", "secure_aggregation.bits=8")]
     [InlineData("secure_aggregation.bits: 24 is not allowed", "secure_aggregation.bits=24")]
     [InlineData("secure_aggregation.max_samples: missing", Outside)]
     [InlineData("secure_aggregation.max_samples: it is 10, and client", "secure_aggregation.max_samples=10")]
