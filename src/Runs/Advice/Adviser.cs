@@ -48,6 +48,9 @@ internal sealed class Adviser
     public LinkAdvice Run(Action<string> training, CancellationToken cancellation)
     {
         Directory.CreateDirectory(_folder);
+
+        // An earlier advice would read the links that are written now, as if it had been found for them.
+        File.Delete(Path.Combine(_folder, BestFile));
         if (_links is not null)
             AtomicFile.Write(Path.Combine(_folder, Choices.LinkFile), _links.Edges());
         List<string> notes = [.. _links?.Notes ?? [], .. _task.Notes];

@@ -72,8 +72,10 @@ public sealed class AdviseCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task ATargetThatNobodyReaches_IsSaid()
+    public async Task ATargetThatNobodyReaches_IsSaid_AndLeavesNoAdviceForOtherLinks()
     {
+        await AdviseAsync("--links", Links(2), "--steps", "16");
+        Assert.True(File.Exists(_folder["advice/best.yaml"]));
         var (code, text, error) = await RunAsync("--links", Links(1), "--steps", "16", "--target-loss", "0");
         Assert.Equal(ExitCode.Failed, code);
         Assert.Contains("only 0.", text);
