@@ -121,6 +121,9 @@ public sealed class Dataset
     public Dataset AsTargets() =>
         new(_features, Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, asTargets: true);
 
+    /// <summary>A sample's class, 0 where it has none, and its target; for one look into memory instead of two.</summary>
+    internal (int Label, float Target) AnswerOf(int row) => Classes > 0 ? (_labels![row], _labels[row]) : (0, Targets[row]);
+
     /// <summary>Samples with classes, whatever their features are kept as.</summary>
     internal static Dataset Of(IFeatures features, int width, int[] labels, int classes, ImageShape? image) =>
         new(features, width, labels, classes, targets: null, image);

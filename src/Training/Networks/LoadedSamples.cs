@@ -35,9 +35,6 @@ internal sealed class LoadedSamples(int features)
 
         data.Gather(rows, _inputs.Span[..(Count * features)]);
         for (var i = 0; i < rows.Length; i++)
-        {
-            // The target of a sample with a class is its class: one look into memory instead of two.
-            (_labels[i], _targets[i]) = data.Classes > 0 ? (data.Labels[rows[i]], data.Labels[rows[i]]) : (0, data.Targets[rows[i]]);
-        }
+            (_labels[i], _targets[i]) = data.AnswerOf(rows[i]);
     }
 }

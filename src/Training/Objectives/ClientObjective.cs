@@ -126,7 +126,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         var (inputs, labels) = (GC.AllocateUninitializedArray<float>(checked(rows.Length * samples.Features)), new float[rows.Length]);
         samples.Gather(rows, inputs);
         for (var i = 0; i < rows.Length; i++)
-            labels[i] = samples.Classes > 0 ? samples.Labels[rows[i]] : samples.Targets[rows[i]];
+            labels[i] = samples.AnswerOf(rows[i]).Target;
         return new(inputs, labels);
     }
 
