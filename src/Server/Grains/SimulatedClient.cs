@@ -13,10 +13,8 @@ internal static class SimulatedClient
         var (setup, client) = (experiment.Setup, order.Who.Client);
         var reply = setup.Federated.Local(
             experiment.States.Of(order.Who), order.Message!.ToBroadcast(), client, setup.ObjectiveOf(objective, client), cancellation);
-        if (reply.Row is not null && batch is not null)
-            experiment.States.Store(client, order.At.Round, reply.Row, batch);
-        else if (reply.Row is { } row)
-            experiment.States.Store(client, order.At.Round, row, order.Block == ClientOrder.Scheduled ? order.Who.StateRound : null);
+        if (reply.Row is { } row)
+            experiment.States.Store(client, order.At.Round, row, order.Block == ClientOrder.Scheduled ? order.Who.StateRound : null, batch);
         var samples = setup.Data.Partition.Count(client);
         return new(order.At, client, samples, new(reply.Message), reply.Message.Length, reply.BytesDown, reply.Digest, null)
         {

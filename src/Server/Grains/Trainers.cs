@@ -10,7 +10,7 @@ namespace Starling.Server.Grains;
 internal sealed class Trainers : IDisposable
 {
     private readonly SemaphoreSlim _queued = new(0);
-    private readonly PriorityQueue<Piece, (int MinusSamples, long Order)> _queue = new();
+    private readonly PriorityQueue<Action<ResidentModels>, (int MinusSamples, long Order)> _queue = new();
     private readonly Thread[] _threads;
     private long _order;
     private volatile bool _isOver;
@@ -37,21 +37,11 @@ internal sealed class Trainers : IDisposable
     /// <param name="samples">The client's number of samples: clients with more start earlier.</param>
     /// <param name="work">Gets the thread's objective.</param>
     /// <returns>The result or exception of the work.</returns>
-    public Task<T> Run<T>(LoadedExperiment experiment, int samples, Func<ClientObjective, T> work)
+    public async Task<T> Run<T>(LoadedExperiment experiment, int samples, Func<ClientObjective, T> work)
     {
-        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Enqueue([(samples, new(experiment, model =>
-        {
-            try
-            {
-                done.SetResult(work(model()));
-            }
-            catch (Exception e)
-            {
-                done.SetException(e);
-            }
-        }))]);
-        return done.Task;
+        var result = default(T);
+        await Run(experiment, [new(samples, objective => result = work(objective))]).ConfigureAwait(false);
+        return result!;
     }
 
     /// <summary>Does a piece of work per client, in <see cref="Portions"/>.</summary>
@@ -61,28 +51,14 @@ internal sealed class Trainers : IDisposable
     /// <returns>Ends when no thread works for it any more, with an exception of the work if there was one.</returns>
     public Task Run(LoadedExperiment experiment, int[] clients, Action<int, ClientObjective> work)
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var partition = experiment.Setup.Data.Partition;
-        var portions = Portions.Of(clients, partition.Count, Threads);
-        var (left, failure) = (portions.Count, default(Exception));
-        Enqueue(portions.ConvertAll(portion => (partition.Count(portion[0]), new Piece(experiment, model => Do(portion, model)))));
-        return done.Task;
+        return Run(experiment, Portions.Of(clients, partition.Count, Threads).ConvertAll(portion => new Piece(
+            partition.Count(portion[0]), objective => Do(portion, objective))));
 
-        void Do(ArraySegment<int> portion, Func<ClientObjective> model)
+        void Do(ArraySegment<int> portion, ClientObjective objective)
         {
-            try
-            {
-                var objective = model();
-                foreach (var client in portion)
-                    work(client, objective);
-            }
-            catch (Exception e)
-            {
-                failure = e;
-            }
-
-            if (Interlocked.Decrement(ref left) == 0)
-                _ = failure is null ? done.TrySetResult() : done.TrySetException(failure);
+            foreach (var client in portion)
+                work(client, objective);
         }
     }
 
@@ -96,11 +72,29 @@ internal sealed class Trainers : IDisposable
         _queued.Dispose();
     }
 
-    private void Enqueue(List<(int Samples, Piece Piece)> pieces)
+    private Task Run(LoadedExperiment experiment, List<Piece> pieces)
     {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (left, failure) = (pieces.Count, default(Exception));
         lock (_queue)
-            pieces.ForEach(next => _queue.Enqueue(next.Piece, (-next.Samples, _order++)));
+            pieces.ForEach(piece => _queue.Enqueue(models => Do(piece, models), (-piece.Samples, _order++)));
         _queued.Release(pieces.Count);
+        return done.Task;
+
+        void Do(Piece piece, ResidentModels models)
+        {
+            try
+            {
+                piece.Work(models.Of(experiment));
+            }
+            catch (Exception e)
+            {
+                failure = e;
+            }
+
+            if (Interlocked.Decrement(ref left) == 0)
+                _ = failure is null ? done.TrySetResult() : done.TrySetException(failure);
+        }
     }
 
     private void Run()
@@ -117,13 +111,13 @@ internal sealed class Trainers : IDisposable
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void DoNext(ResidentModels models)
     {
-        Piece piece;
+        Action<ResidentModels> next;
         lock (_queue)
-            piece = _queue.Dequeue();
-        piece.Do(() => models.Of(piece.Experiment));
+            next = _queue.Dequeue();
+        next(models);
     }
 
-    private sealed record Piece(LoadedExperiment Experiment, Action<Func<ClientObjective>> Do);
+    private sealed record Piece(int Samples, Action<ClientObjective> Work);
 }
 
 /// <summary>Cache of one thread's models, for the last 4 experiments that are still in memory.</summary>

@@ -25,18 +25,20 @@ internal sealed class ClientStates(string experiment, AlgorithmRuntime runtime, 
     /// <summary>Stores the state after a round; it is valid once the round is committed.</summary>
     /// <param name="from">The round whose state it started from, where others may have been stored since that nobody needs; else
     /// null.</param>
-    public void Store(int client, int round, object row, int? from = null)
+    /// <param name="batch">Writes it later, with others; null: it is written at once.</param>
+    public void Store(int client, int round, object row, int? from = null, StateBatch? batch = null)
     {
         var encoded = runtime.Rows.Encode(row);
-        store.SetClient(experiment, client, round, encoded, from);
-        encoded.Recycle();
-        Remember(client, round, row);
-    }
+        if (batch is null)
+        {
+            store.SetClient(experiment, client, round, encoded, from);
+            encoded.Recycle();
+        }
+        else
+        {
+            batch.Add(client, encoded);
+        }
 
-    /// <summary>The same, with the next batch that is written.</summary>
-    public void Store(int client, int round, object row, StateBatch batch)
-    {
-        batch.Add(client, runtime.Rows.Encode(row));
         Remember(client, round, row);
     }
 
