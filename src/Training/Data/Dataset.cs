@@ -122,6 +122,7 @@ public sealed class Dataset
         new(_features, Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, asTargets: true);
 
     /// <summary>A sample's class, 0 where it has none, and its target; for one look into memory instead of two.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal (int Label, float Target) AnswerOf(int row) => Classes > 0 ? (_labels![row], _labels[row]) : (0, Targets[row]);
 
     /// <summary>Samples with classes, whatever their features are kept as.</summary>

@@ -40,20 +40,25 @@ internal static class Activations
     /// <param name="factor">Factor of the sum.</param>
     /// <param name="beta">Factor of b; 0 only writes it.</param>
     /// <param name="sums">Scratch, at least (width).</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void AddColumnSums(Span<float> b, ReadOnlySpan<float> delta, float factor, float beta, Span<float> sums)
     {
         if (b.IsEmpty)
             return;
         sums = sums[..b.Length];
         delta[..b.Length].CopyTo(sums);
+        var whole = b.Length & -Vector256<float>.Count;
         for (var start = b.Length; start < delta.Length; start += b.Length)
-            TensorPrimitives.Add(sums, delta.Slice(start, b.Length), sums);
-        if (beta == 0)
         {
-            TensorPrimitives.Multiply(sums, factor, b);
-            return;
+            // Rows may be as short as a model has classes: a call for each would take longer than the additions.
+            var row = delta.Slice(start, b.Length);
+            for (var j = 0; j < whole; j += Vector256<float>.Count)
+                (Vector256.LoadUnsafe(in sums[j]) + Vector256.LoadUnsafe(in row[j])).StoreUnsafe(ref sums[j]);
+            for (var j = whole; j < row.Length; j++)
+                sums[j] += row[j];
         }
 
-        TensorPrimitives.MultiplyAdd(sums, factor, b, b);
+        for (var j = 0; j < b.Length; j++)
+            b[j] = beta == 0 ? sums[j] * factor : (sums[j] * factor) + b[j];
     }
 }

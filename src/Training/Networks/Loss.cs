@@ -76,6 +76,8 @@ internal static class Loss
         }
     }
 
+    // Compiled ahead, each maximum would be a call.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Softmax(Span<float> z, int width, float scale)
     {
         for (var start = 0; start < z.Length; start += width)
