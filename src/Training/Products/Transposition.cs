@@ -21,12 +21,19 @@ internal static unsafe class Transposition
         where T : unmanaged, IBinaryFloatingPointIeee754<T>
     {
         var (a, b) = (float.CreateTruncating(alpha), float.CreateTruncating(beta));
-        var (wholeRows, wholeColumns) = typeof(T) == typeof(float) ? (rows & ~3, columns & ~3) : (0, 0);
+        var (wholeRows, wholeColumns) = typeof(T) == typeof(float) || Fma.IsSupported ? (rows & ~3, columns & ~3) : (0, 0);
         for (var strip = 0; strip < wholeRows; strip += Strip)
         {
             for (var c = 0; c < wholeColumns; c += 4)
             {
                 var (r, end) = (strip, Math.Min(wholeRows, strip + Strip));
+                for (; typeof(T) == typeof(double) && r < end; r += 4)
+                {
+                    AddSquare(
+                        (double*)(from + (r * line) + c), line, (double*)(to + (c * toLine) + r), toLine,
+                        double.CreateTruncating(alpha), double.CreateTruncating(beta));
+                }
+
                 for (; Fma.IsSupported && r + 8 <= end; r += 8)
                     AddTwoSquares((float*)(from + (r * line) + c), line, (float*)(to + (c * toLine) + r), toLine, a, b);
                 for (; r < end; r += 4)
@@ -65,6 +72,18 @@ internal static unsafe class Transposition
         Add(alpha, d, beta, to + (3 * toLine));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void AddSquare(double* from, nint line, double* to, nint toLine, double alpha, double beta)
+    {
+        for (var half = 0; half < 2; half++, from += 2, to += 2 * toLine)
+        {
+            var ac = Vector256.Create(Vector128.Load(from), Vector128.Load(from + (2 * line)));
+            var bd = Vector256.Create(Vector128.Load(from + line), Vector128.Load(from + (3 * line)));
+            Add(alpha, Avx.UnpackLow(ac, bd), beta, to);
+            Add(alpha, Avx.UnpackHigh(ac, bd), beta, to + toLine);
+        }
+    }
+
     // One square in each half of the vectors.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void AddTwoSquares(float* from, nint line, float* to, nint toLine, float alpha, float beta)
@@ -83,6 +102,10 @@ internal static unsafe class Transposition
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Add(float alpha, Vector256<float> x, float beta, float* to) =>
+        (beta == 0 ? x * alpha : Fma.MultiplyAdd(x, Vector256.Create(alpha), Vector256.Load(to) * beta)).Store(to);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Add(double alpha, Vector256<double> x, double beta, double* to) =>
         (beta == 0 ? x * alpha : Fma.MultiplyAdd(x, Vector256.Create(alpha), Vector256.Load(to) * beta)).Store(to);
 
     /// <summary>to ← α·x for β = 0, else to ← fma(α, x, β·to).</summary>
