@@ -30,6 +30,8 @@ benchmarks.Add(GptBenchmark.Name, GptBenchmark.RunAsync);
 benchmarks.Add(PythonBenchmark.Name, PythonBenchmark.RunAsync);
 benchmarks.Add(PageBenchmark.Name, PageBenchmark.RunAsync);
 benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
+benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);
+benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => [.. benchmarks.Keys] };
 names.AcceptOnlyFromAmong([.. benchmarks.Keys]);

@@ -29,6 +29,9 @@ internal sealed class Silos : IDisposable
         }
     }
 
+    /// <summary>What the first silo has logged.</summary>
+    public string Log => File.ReadAllText(Path.Combine(_folder.FullName, "0.log"));
+
     /// <summary>Starts silos, and waits until they are ready.</summary>
     /// <param name="prefixes">What the command of each begins with.</param>
     /// <param name="database">Connection string of an empty database; null: one silo with files.</param>
@@ -49,13 +52,17 @@ internal sealed class Silos : IDisposable
     }
 
     /// <summary>Submits an experiment and waits for its end.</summary>
+    /// <param name="experiment">The experiment file.</param>
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="clients">Runs its external clients to their end, given the address of gRPC; null: it has none.</param>
     /// <exception cref="StarlingException">It was refused, or did not end well within five minutes.</exception>
-    public async Task<Measurement> RunAsync(string experiment, CancellationToken cancellation)
+    public async Task<Measurement> RunAsync(string experiment, CancellationToken cancellation, Func<string, Task>? clients = null)
     {
         var clock = Stopwatch.StartNew();
         var sent = await Programs.RunAsync([Checkout.Tool, "submit", experiment, "--quiet", "--server", _urls!.Value.Grpc], cancellation);
         if (sent.ExitCode != 0)
             throw new StarlingException($"{experiment} was refused: {sent.Error}");
+        await (clients?.Invoke(_urls.Value.Grpc) ?? Task.CompletedTask);
         var (url, state) = ($"{_urls.Value.Http}/v1/experiments/{sent.Output.Trim()}", default(JsonElement));
         await UntilAsync($"the end of {experiment}", async () =>
             (state = await _http.GetFromJsonAsync<JsonElement>(url, cancellation)).GetProperty("state").GetString() == "complete", cancellation);

@@ -1,0 +1,71 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Starling.Bench;
+
+/// <summary>A server with many external clients, with large updates, and with secure sums.</summary>
+internal static partial class LoadBenchmark
+{
+    /// <summary>The benchmark's name and its folder in <c>bench</c>.</summary>
+    public const string Name = "load";
+
+    private static readonly string[] _phases = ["LOCAL", "SHARE", "MASK", "UNMASK"];
+
+    private static readonly Load[] _loads =
+    [
+        new("many", "500 clients, 650 parameters", 500, Trains: false),
+        new("large", "64 clients, updates of 26 MB", 64, Trains: false),
+        new("plain", "100 clients that train, 10⁶ parameters", 100, Trains: true),
+        new("secure", "the same with secure sums of 32 bits", 100, Trains: true),
+    ];
+
+    /// <summary>Runs the experiments of the folder, each time on a new server, and describes the result.</summary>
+    /// <exception cref="StarlingException">A client was lost, or a reply was not accepted.</exception>
+    public static async Task<string> RunAsync(int runs, CancellationToken cancellation)
+    {
+        var (folder, sums) = (Path.Combine(Checkout.Data, Name), new List<Match>());
+        await RequireAsync(["dotnet", "build", Path.Combine(Checkout.Root, "tests/Load"), "-c", "Release", "-o", folder], cancellation);
+        var clients = Path.Combine(folder, "Starling.Load.dll");
+        var scores = await Contest.RunAsync(
+            [.. _loads.Select(load => new Contender(load.What, (_, token) => MeasureAsync(load, clients, sums, token)))], runs, cancellation);
+        var rows = scores.Select(IReadOnlyList<string> (score) =>
+            [score.Name, Cells.Seconds(score.SecondsPerRound), Cells.Megabytes(score.PeakBytes)]);
+        return $"""
+            ## Server under load
+
+            The experiments of `bench/{Name}`: FedAvg on one server, and on the same cores its external clients (`tests/Load`), each on a connection
+            of its own. Those that train are Starling's own and make one step of 8 samples; the others answer at once. Every reply was accepted.
+
+            {Cells.Table(["", "seconds per round", "peak memory of the server"], rows)}
+
+            The phases of a [secure sum](security.md#secure-aggregation), with the work of all clients that a real federation spreads over 100 machines:
+            {string.Join(", ", _phases.Select((phase, i) => $"{phase} {Score.Median(sums.Select(sum => Seconds(sum, i))):f1} s"))}.
+            """;
+
+        static double Seconds(Match sum, int phase) => double.Parse(sum.Groups[phase + 1].Value, CultureInfo.InvariantCulture);
+    }
+
+    private static async Task<Measurement> MeasureAsync(Load load, string clients, List<Match> sums, CancellationToken cancellation)
+    {
+        using var server = await Silos.StartAsync([[]], null, cancellation);
+        string[] samples = load.Trains ? [Path.Combine(Checkout.Root, "deploy/client/samples.csv")] : [];
+        var measured = await server.RunAsync(
+            Checkout.Source($"{Name}/{load.File}.yaml"), cancellation,
+            url => RequireAsync(["dotnet", clients, url, "0", $"{load.Clients}", .. samples], cancellation));
+
+        // The first round waits for the clients to join.
+        sums.AddRange(Phases().Matches(server.Log).Skip(1));
+        return measured;
+    }
+
+    private static async Task RequireAsync(string[] command, CancellationToken cancellation)
+    {
+        if (await Programs.RunAsync(command, cancellation) is { ExitCode: not 0 } ended)
+            throw new StarlingException($"`{string.Join(' ', command)}` failed with exit code {ended.ExitCode}: {ended.Error}{ended.Output}");
+    }
+
+    [GeneratedRegex(@"LOCAL ([\d.]+) s, SHARE ([\d.]+) s, MASK ([\d.]+) s, UNMASK ([\d.]+) s")]
+    private static partial Regex Phases();
+
+    private sealed record Load(string File, string What, int Clients, bool Trains);
+}
