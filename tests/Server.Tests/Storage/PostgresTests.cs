@@ -18,6 +18,28 @@ public sealed class PostgresTests
         Assert.Equal([1], new PostgresRowStore(source).Read(new("x", Table.Input))!.Bytes.ToArray());
     }
 
+    [PostgresFact]
+    public void ASiloThatStarts_DoesNotWaitForThoseThatWrite()
+    {
+        using var server = new PostgresServer();
+        using var source = NpgsqlDataSource.Create(server.ConnectionString + ";Options=-c lock_timeout=1000");
+        PostgresSchema.Migrate(source);
+        using var writer = source.OpenConnection();
+        using var writing = writer.BeginTransaction();
+        Ask("LOCK starling_row, starling_piece, starling_token, starling_silo, starling_cluster IN ROW EXCLUSIVE MODE");
+
+        PostgresSchema.Migrate(source);
+
+        Assert.Equal(2L, Ask("SELECT count(*) FROM pg_attribute WHERE attname = 'content' AND attstorage = 'e'"));
+        Assert.Equal(2L, Ask("SELECT count(*) FROM pg_indexes WHERE indexname IN ('starling_row_submissions', 'starling_row_active')"));
+
+        object? Ask(string sql)
+        {
+            using var command = new NpgsqlCommand(sql, writer, writing);
+            return command.ExecuteScalar();
+        }
+    }
+
     [PostgresTheory]
     [InlineData("scaffold")]
     [InlineData("dfedsam")]

@@ -9,6 +9,14 @@ CREATE TABLE IF NOT EXISTS starling_row (
 );
 
 -- Float32 parameters do not compress; this spares the attempt.
-ALTER TABLE starling_row ALTER COLUMN content SET STORAGE EXTERNAL;
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'starling_row'::regclass AND attname = 'content' AND attstorage <> 'e') THEN
+        ALTER TABLE starling_row ALTER COLUMN content SET STORAGE EXTERNAL;
+    END IF;
+END $$;
 
-CREATE INDEX IF NOT EXISTS starling_row_submissions ON starling_row (experiment) WHERE kind = 0;
+DO $$ BEGIN
+    IF NOT EXISTS (SELECT FROM pg_indexes WHERE schemaname = current_schema() AND indexname = 'starling_row_submissions') THEN
+        CREATE INDEX starling_row_submissions ON starling_row (experiment) WHERE kind = 0;
+    END IF;
+END $$;

@@ -10,4 +10,8 @@ CREATE TABLE IF NOT EXISTS starling_piece (
     PRIMARY KEY (experiment, kind, owner, round, number)
 );
 
-ALTER TABLE starling_piece ALTER COLUMN content SET STORAGE EXTERNAL;
+DO $$ BEGIN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'starling_piece'::regclass AND attname = 'content' AND attstorage <> 'e') THEN
+        ALTER TABLE starling_piece ALTER COLUMN content SET STORAGE EXTERNAL;
+    END IF;
+END $$;

@@ -1,6 +1,10 @@
 namespace Starling.Server.Storage.Postgres;
 
 /// <summary>The database schema. Migrations are idempotent, and safe from several servers at once.</summary>
+/// <remarks>
+/// ALTER TABLE and CREATE INDEX IF NOT EXISTS lock their table even where they change nothing, and so deadlock with the silos that are
+/// running. Scripts ask the catalogue first.
+/// </remarks>
 internal static class PostgresSchema
 {
     // One advisory lock for all servers: its holder migrates, the others wait.
