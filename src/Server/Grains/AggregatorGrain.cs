@@ -70,7 +70,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private IExperimentGrain Experiment => GrainFactory.GetGrain<IExperimentGrain>(Id);
 
     private ScheduledRounds Scheduled =>
-        _scheduled ??= new(new(GrainFactory, silo.Cluster, Id, _attempts), GrainFactory, silo.Parcels, _waiting);
+        _scheduled ??= new(new(GrainFactory, silo, Id, _attempts), GrainFactory, silo.Parcels, _waiting);
 
     // One step at a time. The exception decides whether the experiment ends or is resumed at the next call of GoOn.
     private async Task Work()
@@ -155,7 +155,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
             return true;
         _open = new(at, message, orders, silo.Time.GetTimestamp());
         _waiting.Begun();
-        await new BlockOrders(GrainFactory, silo.Cluster, _open).Send(orders);
+        await new BlockOrders(GrainFactory, silo, _open).Send(orders);
         return true;
     }
 

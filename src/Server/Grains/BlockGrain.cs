@@ -75,7 +75,8 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
         GrainFactory.Participant(order.At.Experiment, who.Client, isNode: order.Message is null);
 
     private Task Ask(BlockOrder order, Participant who) => GrainOf(order, who)
-        .Begin(new(order.At, order.Block, who, order.Message, order.WantsModels, order.DeadlineSeconds, order.Absent));
+        .Begin(new(order.At, order.Block, who, order.Message, order.WantsModels, order.DeadlineSeconds, order.Absent))
+        .UntilOverdue(order.Message?.Payloads, silo.Time);
 
     private async Task Report(BlockOrder order)
     {

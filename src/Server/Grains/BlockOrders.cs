@@ -1,14 +1,15 @@
 namespace Starling.Server.Grains;
 
 /// <summary>Brings the orders of an open round to its blocks, and again to those that are lost, in the aggregator's turns.</summary>
-internal sealed class BlockOrders(IGrainFactory grains, ClusterView cluster, OpenRound open)
+internal sealed class BlockOrders(IGrainFactory grains, SiloResources silo, OpenRound open)
 {
     /// <summary>Sends the broadcast once to each silo, with the orders of its blocks.</summary>
     public Task Send(IEnumerable<BlockOrder> orders)
     {
-        var silos = cluster.Silos;
+        var silos = silo.Cluster.Silos;
         return Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(open.At.Experiment, order.Block, silos))
-            .Select(blocks => grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks]))));
+            .Select(blocks => grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks]))))
+            .UntilOverdue(open.Message?.Payloads, silo.Time);
     }
 
     /// <summary>Orders again the blocks whose activation or silo is gone.</summary>

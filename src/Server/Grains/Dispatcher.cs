@@ -4,7 +4,7 @@ namespace Starling.Server.Grains;
 /// Brings the dispatches of scheduled rounds to clients, each message once to a silo, and again to clients that know nothing of it.
 /// </summary>
 /// <param name="experiment">Its id.</param>
-internal sealed class Dispatcher(IGrainFactory grains, ClusterView cluster, string experiment, Attempts attempts)
+internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, string experiment, Attempts attempts)
 {
     // By client: what it was sent last.
     private readonly Dictionary<int, RoundAddress> _sent = [];
@@ -41,7 +41,7 @@ internal sealed class Dispatcher(IGrainFactory grains, ClusterView cluster, stri
         // Where a silo cannot be reached, its clients are found to be lost.
         foreach (var (who, _) in dispatches)
             Forget(who.Client);
-        var (silos, deadline) = (cluster.Silos, setup.Experiment.Federation.RoundDeadlineSeconds);
+        var (silos, deadline) = (silo.Cluster.Silos, setup.Experiment.Federation.RoundDeadlineSeconds);
         foreach (var version in dispatches.GroupBy(dispatch => dispatch.Message))
         {
             var at = new RoundAddress(experiment, version.Key.Round, attempts.Next(version.Key.Round));
@@ -49,7 +49,8 @@ internal sealed class Dispatcher(IGrainFactory grains, ClusterView cluster, stri
             {
                 ClientOrder[] orders =
                     [.. clients.Select(dispatch => new ClientOrder(at, ClientOrder.Scheduled, dispatch.Who, null, false, deadline, []))];
-                await grains.GetGrain<ISiloGrain>(clients.Key).Dispatch(new(version.Key, orders));
+                await grains.GetGrain<ISiloGrain>(clients.Key).Dispatch(new(version.Key, orders))
+                    .UntilOverdue(version.Key.Payloads, silo.Time);
                 foreach (var order in orders)
                     _sent[order.Who.Client] = at;
             }
@@ -69,13 +70,13 @@ internal sealed class Dispatcher(IGrainFactory grains, ClusterView cluster, stri
     /// <summary>Of clients that are at work, those that know nothing of it.</summary>
     public async Task<IReadOnlyList<SentVersion>> Lost(RunSetup setup, SentVersion[] atWork)
     {
-        var (silos, lost) = (cluster.Silos, new List<SentVersion>());
-        foreach (var silo in atWork.GroupBy(dispatch => SiloOf(setup, dispatch.Who.Client, silos)))
+        var (silos, lost) = (silo.Cluster.Silos, new List<SentVersion>());
+        foreach (var clients in atWork.GroupBy(dispatch => SiloOf(setup, dispatch.Who.Client, silos)))
         {
-            var known = silo.Where(dispatch => _sent.ContainsKey(dispatch.Who.Client)).ToArray();
-            var working = await grains.GetGrain<ISiloGrain>(silo.Key)
+            var known = clients.Where(dispatch => _sent.ContainsKey(dispatch.Who.Client)).ToArray();
+            var working = await grains.GetGrain<ISiloGrain>(clients.Key)
                 .AtWork([.. known.Select(dispatch => new ClientAddress(dispatch.Who.Client, _sent[dispatch.Who.Client]))]);
-            lost.AddRange(silo.Where(dispatch => !working.Contains(dispatch.Who.Client) && !_coming.Contains(dispatch.Who.Client)));
+            lost.AddRange(clients.Where(dispatch => !working.Contains(dispatch.Who.Client) && !_coming.Contains(dispatch.Who.Client)));
         }
 
         return lost;

@@ -109,8 +109,9 @@ internal sealed class RemoteEnd(IGrainFactory grains, TimeProvider time)
     {
         if (_stream is not { } stream)
             return;
-        var isThere = false;
-        await Tell(stream, async gateway => isThere = await gateway.Deliver(stream.Session, pending.Order));
+        var isThere = true;
+        await Tell(stream, async gateway => isThere = await gateway.Deliver(stream.Session, pending.Order))
+            .UntilOverdue(pending.Order.Payloads, time);
         if (!isThere)
             Detach(stream);
     }

@@ -16,7 +16,7 @@ internal sealed class RoundWatch(IGrainFactory grains, SiloResources silo, Waiti
         _isLooking = true;
         try
         {
-            var blocks = new BlockOrders(grains, silo.Cluster, open);
+            var blocks = new BlockOrders(grains, silo, open);
             await blocks.SendLost(isOpen);
             if (run.Experiment.Setup.HasExternalClients && silo.Time.GetElapsedTime(open.Begun) >= _minReported
                 && await blocks.Awaited() is var awaited && isOpen())

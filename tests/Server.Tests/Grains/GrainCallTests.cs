@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
@@ -48,6 +49,35 @@ public sealed class GrainCallTests : IDisposable
 
         Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(yaml).FinalHash), (status.Phase, status.FinalHash));
         Assert.Equal(silo.Store.Commit(id, 2)!.Participants.Length + 1, sent);
+    }
+
+    // Such calls may take half an hour, for the parcels that their receivers fetch.
+    [Fact]
+    public async Task AnOrderThatNeverArrives_IsGivenAgain()
+    {
+        const string Schedule = "devices: { kind: durations, seconds: [3, 1, 4, 1, 5, 9] }\nschedule: { kind: asynchronous }";
+        string[] files =
+        [
+            Digits.Of("fedavg"), Digits.Of("dfedsam"),
+            Digits.Of("fedasync", more: Schedule).Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal),
+        ];
+        var (lost, never) = (new ConcurrentDictionary<string, bool>(), new TaskCompletionSource());
+        _log.Before = call => ExperimentOf(call) is { } id && lost.TryAdd(id, true) ? never.Task : Task.CompletedTask;
+        await using var silo = await Start();
+
+        var ends = await Task.WhenAll(Array.ConvertAll(files, silo.Submit).Select(id => silo.End(id)));
+        never.SetCanceled();
+
+        Assert.Equal(files.Select(yaml => Digits.InProcess(yaml).FinalHash), ends.Select(status => status.FinalHash));
+        Assert.Equal(files.Length, lost.Count);
+
+        static string? ExperimentOf(Call call) => call switch
+        {
+            { Argument: SiloOrder { Message: not null } order } => order.Blocks[0].At.Experiment,
+            { Argument: SiloDispatch dispatch } => dispatch.Clients[0].At.Experiment,
+            { Grain: INodeGrain, Order.At: { Round: 2 } at } => at.Experiment,
+            _ => null,
+        };
     }
 
     [Theory]

@@ -97,6 +97,18 @@ public sealed class RemoteEndTests
     }
 
     [Fact]
+    public async Task AnOrderThatIsLostOnItsWayToTheStream_DoesNotOutlastTheDeadline()
+    {
+        await _end.Attach(_stream);
+        _gateway.IsSilent = true;
+        var reply = _end.Do(Order());
+
+        _time.Advance(TimeSpan.FromSeconds(11));
+
+        Assert.Equal("It did not answer within 10 seconds.", (await reply.WaitAsync(TimeSpan.FromSeconds(30))).Failure);
+    }
+
+    [Fact]
     public async Task WhoIsAwaited_IsKnownWithTheDeadline()
     {
         Assert.Null(_end.Awaited(5));
@@ -143,6 +155,8 @@ public sealed class RemoteEndTests
     {
         public bool IsGone { get; set; }
 
+        public bool IsSilent { get; set; }
+
         public List<(long Session, RemoteOrder Order)> Delivered { get; } = [];
 
         public List<long> Excluded { get; } = [];
@@ -152,6 +166,8 @@ public sealed class RemoteEndTests
         public Task<bool> Deliver(long session, RemoteOrder order)
         {
             Delivered.Add((session, order));
+            if (IsSilent)
+                return new TaskCompletionSource<bool>().Task;
             return IsGone ? Task.FromException<bool>(new OrleansException("The silo is gone.")) : Task.FromResult(true);
         }
 
