@@ -13,10 +13,10 @@ internal static partial class LoadBenchmark
 
     private static readonly Load[] _loads =
     [
-        new("many", "500 clients, 650 parameters", 500, Trains: false),
-        new("large", "64 clients, updates of 26 MB", 64, Trains: false),
-        new("plain", "100 clients that train, 10⁶ parameters", 100, Trains: true),
-        new("secure", "the same with secure sums of 32 bits", 100, Trains: true),
+        new("many", "500 clients, 650 parameters", Trains: false),
+        new("large", "64 clients, updates of 26 MB", Trains: false),
+        new("plain", "100 clients that train, 10⁶ parameters", Trains: true),
+        new("secure", "the same with secure sums of 32 bits", Trains: true),
     ];
 
     /// <summary>Runs the experiments of the folder, each time on a new server, and describes the result.</summary>
@@ -24,7 +24,7 @@ internal static partial class LoadBenchmark
     public static async Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
         var (folder, sums) = (Path.Combine(Checkout.Data, Name), new List<Match>());
-        await RequireAsync(["dotnet", "build", Path.Combine(Checkout.Root, "tests/Load"), "-c", "Release", "-o", folder], cancellation);
+        await Programs.RequireAsync(["dotnet", "build", Path.Combine(Checkout.Root, "tests/Load"), "-c", "Release", "-o", folder], cancellation);
         var clients = Path.Combine(folder, "Starling.Load.dll");
         var scores = await Contest.RunAsync(
             [.. _loads.Select(load => new Contender(load.What, (_, token) => MeasureAsync(load, clients, sums, token)))], runs, cancellation);
@@ -49,23 +49,18 @@ internal static partial class LoadBenchmark
     {
         using var server = await Silos.StartAsync([[]], null, cancellation);
         string[] samples = load.Trains ? [Path.Combine(Checkout.Root, "deploy/client/samples.csv")] : [];
+        var file = Checkout.Source($"{Name}/{load.File}.yaml");
+        var count = ExperimentFile.Load(file).Data.ExternalClients;
         var measured = await server.RunAsync(
-            Checkout.Source($"{Name}/{load.File}.yaml"), cancellation,
-            url => RequireAsync(["dotnet", clients, url, "0", $"{load.Clients}", .. samples], cancellation));
+            file, cancellation, url => Programs.RequireAsync(["dotnet", clients, url, "0", $"{count}", .. samples], cancellation));
 
         // The first round waits for the clients to join.
         sums.AddRange(Phases().Matches(server.Log).Skip(1));
         return measured;
     }
 
-    private static async Task RequireAsync(string[] command, CancellationToken cancellation)
-    {
-        if (await Programs.RunAsync(command, cancellation) is { ExitCode: not 0 } ended)
-            throw new StarlingException($"`{string.Join(' ', command)}` failed with exit code {ended.ExitCode}: {ended.Error}{ended.Output}");
-    }
-
     [GeneratedRegex(@"LOCAL ([\d.]+) s, SHARE ([\d.]+) s, MASK ([\d.]+) s, UNMASK ([\d.]+) s")]
     private static partial Regex Phases();
 
-    private sealed record Load(string File, string What, int Clients, bool Trains);
+    private sealed record Load(string File, string What, bool Trains);
 }

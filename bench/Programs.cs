@@ -55,14 +55,18 @@ internal static class Programs
     /// <param name="prefix">What the command begins with.</param>
     /// <param name="cancellation">Ends it.</param>
     /// <exception cref="StarlingException">It failed.</exception>
-    public static async Task<Ended> RunExperimentAsync(
-        string experiment, string output, string set, IReadOnlyList<string> prefix, CancellationToken cancellation)
+    public static Task<Ended> RunExperimentAsync(
+        string experiment, string output, string set, IReadOnlyList<string> prefix, CancellationToken cancellation) =>
+        RequireAsync([.. prefix, Checkout.Tool, "run", experiment, "--quiet", "--out", output, "--set", set], cancellation);
+
+    /// <summary>As <see cref="RunAsync"/>, for a program that must end well.</summary>
+    /// <exception cref="StarlingException">Its exit code is not 0.</exception>
+    public static async Task<Ended> RequireAsync(IReadOnlyList<string> command, CancellationToken cancellation)
     {
-        string[] command = [.. prefix, Checkout.Tool, "run", experiment, "--quiet", "--out", output, "--set", set];
         var ended = await RunAsync(command, cancellation);
         return ended.ExitCode == 0
             ? ended
-            : throw new StarlingException($"{experiment} failed with exit code {ended.ExitCode}: {ended.Error}");
+            : throw new StarlingException($"`{string.Join(' ', command)}` failed with exit code {ended.ExitCode}: {ended.Error}{ended.Output}");
     }
 
     // The peak is gone with the process, and what its parent is told at its end includes the parent's own memory.

@@ -35,9 +35,7 @@ internal static class TimeBenchmark
     private static async Task<Measurement> ClockAsync(CancellationToken cancellation)
     {
         var file = Checkout.Source($"{Name}/everybody.yaml");
-        var ended = await Programs.RunAsync([Checkout.Tool, "time", file], cancellation);
-        return ended.ExitCode == 0
-            ? new(ended.Seconds / ExperimentFile.Load(file).Rounds, ended.Seconds, ended.PeakBytes, null)
-            : throw new StarlingException($"{file} failed with exit code {ended.ExitCode}: {ended.Error}");
+        var ended = await Programs.RequireAsync([Checkout.Tool, "time", file], cancellation);
+        return new(ended.Seconds / ExperimentFile.Load(file).Rounds, ended.Seconds, ended.PeakBytes, null);
     }
 }
