@@ -1,8 +1,8 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// The wait for a call that brings an order. Its receiver may fetch parcels first, so that it fails only after <see cref="Parcel.Timeout"/>;
-/// but it, or its answer, may be lost while both silos live.
+/// The wait for a call that brings an order. Its receiver may fetch parcels first, so that it fails only after
+/// <see cref="Parcel.Timeout"/>; but it, or its answer, may be lost while both silos live.
 /// </summary>
 internal static class Delivery
 {
