@@ -154,7 +154,10 @@ def test_an_interrupted_run_ends_at_once_and_goes_on_with_the_same_vectors(folde
     (folder / "slow.py").write_text(SLOW)
     arguments = ["run", "slow.py", "digits.yaml", "--set", "model.kind=linear", "--set", "algorithm.name=Slow", "--quiet"]
     line = [*shlex.split(os.environ["STARLING"]), *arguments, "--out", "interrupted"]
-    process = subprocess.Popen(line, env={**os.environ, "STARLING_PYTHON": sys.executable}, start_new_session=True)
+    process = subprocess.Popen(
+        line, env={**os.environ, "STARLING_PYTHON": sys.executable}, start_new_session=True,
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),        # a shell's background jobs inherit that it is ignored
+    )
     while not Path("asleep").exists():
         time.sleep(0.01)
     os.killpg(process.pid, signal.SIGINT)       # as Ctrl-C does, to the workers, too
