@@ -8,8 +8,8 @@ internal sealed class Gateway(SessionServices services, ILocalSiloDetails silo, 
 
     private const int MaxSessions = 4096;
     private const int TimeoutSeconds = 3 * HeartbeatSeconds;
-    private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
 
+    private readonly OnDemandTimer _timer = new(TimeSpan.FromSeconds(1), services.Silo.Time);
     private readonly ConcurrentDictionary<long, ClientSession> _sessions = [];
     private long _last;
 
@@ -29,6 +29,7 @@ internal sealed class Gateway(SessionServices services, ILocalSiloDetails silo, 
             other.Replace();
         var session = new ClientSession(new(silo.SiloAddress.ToParsableString(), Interlocked.Increment(ref _last)), slot, services);
         _sessions[session.Address.Session] = session;
+        _timer.Wake();
         if (_sessions.Count <= MaxSessions)
             return session;
         _sessions.TryRemove(session.Address.Session, out _);
@@ -48,9 +49,9 @@ internal sealed class Gateway(SessionServices services, ILocalSiloDetails silo, 
                 session.End(StatusCode.Unavailable, "The server is shutting down; join again.");
         });
         services.Silo.ReplyFiles.RemoveSums();
-        using var timer = new PeriodicTimer(_interval, services.Silo.Time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        while (true)
         {
+            await _timer.NextTick(() => !_sessions.IsEmpty, stoppingToken);
             try
             {
                 await CheckAll();

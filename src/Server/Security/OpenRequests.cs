@@ -6,7 +6,8 @@ namespace Starling.Server.Security;
 /// </summary>
 internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimeProvider time, ILogger<OpenRequests> log) : BackgroundService
 {
-    private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
+    private readonly OnDemandTimer _timer = new(TimeSpan.FromSeconds(1), time);
+
     // Of each the token's id; null where it came before the server had any.
     private readonly ConcurrentDictionary<OpenRequest, string?> _open = [];
 
@@ -21,6 +22,7 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
 
         using var request = new OpenRequest(http);
         _open[request] = caller.Token;
+        _timer.Wake();
         try
         {
             await next(http);
@@ -33,9 +35,9 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(_interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        while (true)
         {
+            await _timer.NextTick(() => !_open.IsEmpty, stoppingToken);
             try
             {
                 EndInvalid();

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Connections.Security;
+using Orleans.Statistics;
 
 namespace Starling.Server.Startup;
 
@@ -28,7 +29,7 @@ internal static class Membership
     public static ISiloBuilder Join(this ISiloBuilder silo, ServerOptions options, ServerIdentity identity)
     {
         if (options.Cluster is not { } member)
-            return silo.Alone();
+            return silo.Alone(options.HasDashboard);
         silo.Join(member, options.Database!);
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinWatch>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, Farewell>();
@@ -36,8 +37,10 @@ internal static class Membership
     }
 
     // What it would tell others of its load is of no use either.
-    private static ISiloBuilder Alone(this ISiloBuilder silo)
+    private static ISiloBuilder Alone(this ISiloBuilder silo, bool hasDashboard)
     {
+        if (!hasDashboard)
+            silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoLoad>();
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, new SlowClock());
         return silo.UseLocalhostClustering(FreePort(), FreePort())
             .Configure<DeploymentLoadPublisherOptions>(load => load.DeploymentLoadPublisherRefreshTime = TimeSpan.FromMinutes(1));

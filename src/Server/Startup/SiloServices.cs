@@ -49,6 +49,9 @@ internal static class SiloServices
         services.AddHostedService(provider => provider.GetRequiredService<Gateway>());
         services.AddPlacementDirector<SiloPlacement, SiloPlacementDirector>();
         services.AddHostedService<Supervisor>();
+
+        // The supervisor calls Orleans' management grain, the only stateless worker here, which would then be inspected twice a second.
+        silo.Configure<StatelessWorkerOptions>(workers => workers.RemoveIdleWorkers = false);
         return silo;
     }
 }
