@@ -21,7 +21,7 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
             var result = await Task.Run(() => Encoded(order, at.Experiment));
 
             // A parcel is held until it has been fetched, and no longer.
-            _sent = silo.Parcels.IsTooMuch(result.Sums!.Sum(sum => (long?)sum?.Length) ?? 0) ? null : (at, result.Sums!);
+            _sent = silo.Parcels.IsTooMuch(Payload.LengthOf(result.Sums)) ? null : (at, result.Sums!);
             return result;
         }
         finally

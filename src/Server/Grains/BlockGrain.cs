@@ -74,9 +74,9 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
     private IParticipantGrain GrainOf(BlockOrder order, Participant who) =>
         GrainFactory.Participant(order.At.Experiment, who.Client, isNode: order.Message is null);
 
-    private Task Ask(BlockOrder order, Participant who) => GrainOf(order, who)
-        .Begin(new(order.At, order.Block, who, order.Message, order.WantsModels, order.DeadlineSeconds, order.Absent))
-        .UntilOverdue(order.Message?.Payloads, silo.Time);
+    private Task Ask(BlockOrder order, Participant who) => silo.Delivery.UntilOverdue(
+        GrainOf(order, who).Begin(new(order.At, order.Block, who, order.Message, order.WantsModels, order.DeadlineSeconds, order.Absent)),
+        order.At, $"client {who.Client}", order.Message?.Payloads);
 
     private async Task Report(BlockOrder order)
     {

@@ -8,8 +8,9 @@ internal sealed class BlockOrders(IGrainFactory grains, SiloResources silo, Open
     {
         var silos = silo.Cluster.Silos;
         return Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(open.At.Experiment, order.Block, silos))
-            .Select(blocks => grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks]))))
-            .UntilOverdue(open.Message?.Payloads, silo.Time);
+            .Select(blocks => silo.Delivery.UntilOverdue(
+                grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks])),
+                open.At, $"silo {blocks.Key}", open.Message?.Payloads)));
     }
 
     /// <summary>Orders again the blocks whose activation or silo is gone.</summary>

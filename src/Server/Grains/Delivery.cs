@@ -4,7 +4,7 @@ namespace Starling.Server.Grains;
 /// The wait for a call that brings an order. Its receiver may fetch parcels first, so that it fails only after
 /// <see cref="Parcel.Timeout"/>; but it, or its answer, may be lost while both silos live.
 /// </summary>
-internal static class Delivery
+internal sealed class Delivery(TimeProvider time, ILogger<Delivery> log)
 {
     private const double LeastSeconds = 10;
 
@@ -12,17 +12,22 @@ internal static class Delivery
     private const double BytesPerSecond = 1.25e6;
 
     /// <summary>
-    /// Ends as the call does, or without an error once it is overdue: the caller then goes on to ask who has its order, as it does anyway.
+    /// Ends as the call does, or with a warning once it is overdue: the caller then goes on to ask who has its order, as it does anyway.
     /// </summary>
+    /// <param name="receiver">Its kind and its number or address, for the log.</param>
     /// <param name="contents">What the order carries; null: nothing.</param>
-    public static async Task UntilOverdue(this Task call, IEnumerable<Payload?>? contents, TimeProvider time)
+    public async Task UntilOverdue(Task call, RoundAddress at, string receiver, IEnumerable<Payload?>? contents)
     {
-        var due = TimeSpan.FromSeconds(LeastSeconds + ((contents?.Sum(content => (long?)content?.Length) ?? 0) / BytesPerSecond));
+        var due = TimeSpan.FromSeconds(LeastSeconds + (Payload.LengthOf(contents) / BytesPerSecond));
         await call.WaitAsync(due, time)
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         if (call.IsCompleted)
+        {
             await call;
-        else
-            call.Ignore();
+            return;
+        }
+
+        log.OrderOverdue(at.Experiment, at.Round, receiver, due.TotalSeconds);
+        call.Ignore();
     }
 }

@@ -49,8 +49,8 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
             {
                 ClientOrder[] orders =
                     [.. clients.Select(dispatch => new ClientOrder(at, ClientOrder.Scheduled, dispatch.Who, null, false, deadline, []))];
-                await grains.GetGrain<ISiloGrain>(clients.Key).Dispatch(new(version.Key, orders))
-                    .UntilOverdue(version.Key.Payloads, silo.Time);
+                var call = grains.GetGrain<ISiloGrain>(clients.Key).Dispatch(new(version.Key, orders));
+                await silo.Delivery.UntilOverdue(call, at, $"silo {clients.Key}", version.Key.Payloads);
                 foreach (var order in orders)
                     _sent[order.Who.Client] = at;
             }

@@ -55,7 +55,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
     /// <exception cref="OrleansException">A silo of an earlier version cannot.</exception>
     public BroadcastMessage? Sendable(BroadcastMessage? message)
     {
-        _ = IsTooMuch(message?.Payloads.Sum(content => (long?)content?.Length) ?? 0);
+        _ = IsTooMuch(Payload.LengthOf(message?.Payloads));
         return message;
     }
 

@@ -8,7 +8,7 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
 
     protected SiloResources Silo { get; } = silo;
 
-    protected RemoteEnd Remote { get; } = new(grains, silo.Time);
+    protected RemoteEnd Remote { get; } = new(grains, silo.Delivery, silo.Time);
 
     protected ClientOrder? Order { get; private set; }
 

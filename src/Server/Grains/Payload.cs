@@ -39,12 +39,15 @@ internal sealed class Payload
         return new(buffer);
     }
 
+    /// <summary>Bytes of all contents that are there; 0 for null.</summary>
+    public static long LengthOf(IEnumerable<Payload?>? payloads) => payloads?.Sum(payload => (long?)payload?.Length) ?? 0;
+
     /// <summary>Says that contents travel in one message: where they are too large together, each goes by itself.</summary>
     /// <param name="isDirect">Whether the receiver knows <see cref="Direct"/>.</param>
     public static void Join(IEnumerable<Payload?> payloads, bool isDirect = false)
     {
         Payload[] all = [.. payloads.OfType<Payload>()];
-        var load = all.Sum(payload => (long)payload.Length);
+        var load = LengthOf(all);
         foreach (var payload in all)
             (payload._load, payload._isDirect) = (load, isDirect);
     }

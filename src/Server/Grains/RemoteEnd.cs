@@ -3,7 +3,7 @@ namespace Starling.Server.Grains;
 /// <summary>
 /// An external client as its grain sees it: its stream, its current order and the deadline. Used within the grain's turns.
 /// </summary>
-internal sealed class RemoteEnd(IGrainFactory grains, TimeProvider time)
+internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimeProvider time)
 {
     private const double MaxSeconds = 30 * 86400;
     private static readonly TimeSpan _shortCall = TimeSpan.FromSeconds(2);
@@ -110,8 +110,8 @@ internal sealed class RemoteEnd(IGrainFactory grains, TimeProvider time)
         if (_stream is not { } stream)
             return;
         var isThere = true;
-        await Tell(stream, async gateway => isThere = await gateway.Deliver(stream.Session, pending.Order))
-            .UntilOverdue(pending.Order.Payloads, time);
+        var call = Tell(stream, async gateway => isThere = await gateway.Deliver(stream.Session, pending.Order));
+        await delivery.UntilOverdue(call, pending.Order.At, $"silo {stream.Silo}", pending.Order.Payloads);
         if (!isThere)
             Detach(stream);
     }

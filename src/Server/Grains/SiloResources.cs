@@ -8,7 +8,7 @@ namespace Starling.Server.Grains;
 /// <param name="Parcels">What is too large for messages between silos.</param>
 internal sealed record SiloResources(
     ExperimentStore Store, FilePieces Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
-    ReplyFiles ReplyFiles, Parcels Parcels, ClusterView Cluster, TimeProvider Time)
+    ReplyFiles ReplyFiles, Parcels Parcels, Delivery Delivery, ClusterView Cluster, TimeProvider Time)
 {
     /// <summary>Limits how many uploads of external clients are read from files at a time, for checking or summing.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);

@@ -42,6 +42,7 @@ internal static class SiloServices
         services.AddSingleton<ClusterView>();
         services.AddSingleton<Parcels>();
         services.AddSingleton<ParcelHooks>();
+        services.AddSingleton<Delivery>();
         silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Parcels.MostWithContent);
         services.AddSingleton<SiloResources>();
         services.AddSingleton<SessionServices>();

@@ -64,6 +64,10 @@ internal static partial class Log
     [LoggerMessage(20, LogLevel.Warning, "Experiment {Experiment}: this silo does the assignment of {Silo} in round {Round}: {Reason}")]
     public static partial void AssignmentTakenOver(this ILogger log, string experiment, int round, string silo, string reason);
 
+    [LoggerMessage(21, LogLevel.Warning,
+        "Experiment {Experiment}: an order of round {Round} to {Receiver} has no answer after {Seconds:F0} s; if lost, it is given again")]
+    public static partial void OrderOverdue(this ILogger log, string experiment, int round, string receiver, double seconds);
+
     [LoggerMessage(13, LogLevel.Error, "Experiment {Experiment} is skipped: {Reason}")]
     public static partial void StatusDamaged(this ILogger log, string experiment, string reason);
 

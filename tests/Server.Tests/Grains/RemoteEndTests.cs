@@ -1,4 +1,5 @@
 using System.Reflection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -10,9 +11,10 @@ public sealed class RemoteEndTests
     private static readonly StreamAddress _stream = new("silo", 7);
     private readonly FakeTimeProvider _time = new(new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private readonly Gateway _gateway = new();
+    private readonly Lines _log = new();
     private readonly RemoteEnd _end;
 
-    public RemoteEndTests() => _end = new(Grains.Of(_gateway), _time);
+    public RemoteEndTests() => _end = new(Grains.Of(_gateway), new(_time, _log), _time);
 
     [Fact]
     public async Task AnOrder_GoesOverTheStream_AndEndsWithItsReply()
@@ -106,6 +108,7 @@ public sealed class RemoteEndTests
         _time.Advance(TimeSpan.FromSeconds(11));
 
         Assert.Equal("It did not answer within 10 seconds.", (await reply.WaitAsync(TimeSpan.FromSeconds(30))).Failure);
+        Assert.Equal(["Experiment e: an order of round 1 to silo silo has no answer after 10 s; if lost, it is given again"], _log);
     }
 
     [Fact]
@@ -199,5 +202,16 @@ public sealed class RemoteEndTests
         }
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _grain;
+    }
+
+    private sealed class Lines : List<string>, ILogger<Delivery>
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Add(formatter(state, exception));
     }
 }
