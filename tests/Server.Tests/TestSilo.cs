@@ -27,8 +27,11 @@ internal sealed class TestSilo : IAsyncDisposable
     });
 
     /// <summary>A silo whose rows are in a database.</summary>
-    public static Task<TestSilo> StartOnDatabase(string connection) => Start(silo =>
-        silo.AddStarling(Path.Combine(Path.GetTempPath(), "starling-test-unused"), "cpu", connection));
+    public static Task<TestSilo> StartOnDatabase(string connection)
+    {
+        DatabaseStart.Prepare(connection);
+        return Start(silo => silo.AddStarling(Path.Combine(Path.GetTempPath(), "starling-test-unused"), "cpu", connection));
+    }
 
     /// <summary>Another silo of the same cluster, with the same rows.</summary>
     public Task<TestSilo> StartAnother(string folder, Action<ISiloBuilder> more) => Start(

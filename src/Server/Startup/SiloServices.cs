@@ -9,7 +9,10 @@ internal static class SiloServices
 {
     /// <param name="folder">Where files are kept.</param>
     /// <param name="devices">Where this silo computes: cpu, or cuda:0,cuda:1 and the like.</param>
-    /// <param name="database">Connection string of the PostgreSQL database for rows; null: files in <paramref name="folder"/>.</param>
+    /// <param name="database">
+    /// Connection string of the PostgreSQL database for rows, which <see cref="DatabaseStart"/> has prepared; null: files in
+    /// <paramref name="folder"/>.
+    /// </param>
     /// <param name="catalogue">The algorithms, models and so on that experiments may name; null: Starling's own.</param>
     public static ISiloBuilder AddStarling(
         this ISiloBuilder silo, string folder, string devices, string? database = null, Catalogue? catalogue = null)
@@ -25,13 +28,9 @@ internal static class SiloServices
         services.AddSingleton<Rejections>();
         if (database is not null)
             services.AddSingleton(_ => NpgsqlDataSource.Create(database));
-        services.AddSingleton<IRowStore>(provider =>
-        {
-            if (provider.GetService<NpgsqlDataSource>() is not { } source)
-                return new FileRowStore(Path.Combine(folder, "experiments"));
-            PostgresSchema.Migrate(source);
-            return new PostgresRowStore(source);
-        });
+        services.AddSingleton<IRowStore>(provider => provider.GetService<NpgsqlDataSource>() is { } source
+            ? new PostgresRowStore(source)
+            : new FileRowStore(Path.Combine(folder, "experiments")));
         services.AddSingleton<ExperimentStore>();
         services.AddSingleton<FilePieces>();
         services.AddSingleton(provider => new LoadedExperiments(
