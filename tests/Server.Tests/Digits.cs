@@ -34,6 +34,11 @@ internal static class Digits
             """;
     }
 
+    /// <summary>An experiment file whose rounds follow from simulated time.</summary>
+    public static string Asynchronous(int rounds = 4) =>
+        Of("fedasync", rounds, "devices: { kind: durations, seconds: [3, 1, 4, 1, 5, 9] }\nschedule: { kind: asynchronous }")
+            .Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal);
+
     // Runs are short here, and not everybody takes part.
     private static string Example(AlgorithmEntry entry) =>
         entry.Example.Replace("warmup_rounds: 200", "warmup_rounds: 2").Replace("delta: 0.001", "accounting: none");

@@ -55,12 +55,7 @@ public sealed class GrainCallTests : IDisposable
     [Fact]
     public async Task AnOrderThatNeverArrives_IsGivenAgain()
     {
-        const string Schedule = "devices: { kind: durations, seconds: [3, 1, 4, 1, 5, 9] }\nschedule: { kind: asynchronous }";
-        string[] files =
-        [
-            Digits.Of("fedavg"), Digits.Of("dfedsam"),
-            Digits.Of("fedasync", more: Schedule).Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal),
-        ];
+        string[] files = [Digits.Of("fedavg"), Digits.Of("dfedsam"), Digits.Asynchronous()];
         var (lost, never) = (new ConcurrentDictionary<string, bool>(), new TaskCompletionSource());
         _log.Before = call => ExperimentOf(call) is { } id && lost.TryAdd(id, true) ? never.Task : Task.CompletedTask;
         await using var silo = await Start();

@@ -44,10 +44,8 @@ public sealed class RunPublisherTests : IDisposable
     [Fact]
     public async Task Views_OfAsynchronousRounds_HaveStaleness()
     {
-        const string Schedule = "devices: { kind: durations, seconds: [3, 1, 4, 1, 5, 9] }\nschedule: { kind: asynchronous }";
         await using var silo = await TestSilo.Start(_folder.Path);
-        var id = silo.Submit(Digits.Of("fedasync", rounds: 100_000, Schedule)
-            .Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal));
+        var id = silo.Submit(Digits.Asynchronous(rounds: 100_000));
         await silo.Reach(id, 20);
         await silo.Grains.GetGrain<IExperimentGrain>(id).Cancel();
         var run = await LoadAsync(silo, id);
