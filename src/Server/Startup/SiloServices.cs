@@ -21,8 +21,9 @@ internal static class SiloServices
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();
 
-        // Lets Starling's exception types cross silo boundaries.
-        services.Configure<ExceptionSerializationOptions>(exceptions => exceptions.SupportedNamespacePrefixes.Add(nameof(Starling)));
+        // Lets these exception types cross silo boundaries. Any other arrives as an error of the serializer, which fails an experiment.
+        services.Configure<ExceptionSerializationOptions>(exceptions =>
+            exceptions.SupportedNamespacePrefixes.UnionWith([nameof(Starling), nameof(Npgsql)]));
         services.AddSingleton<IIncomingGrainCallFilter, OwnTurn>();
         services.AddSingleton<Instruments>();
         services.AddSingleton<Rejections>();
