@@ -4,12 +4,17 @@ namespace Starling.Server.Grains;
 [Reentrant]
 internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : ParticipantGrain(silo, grains), INodeGrain
 {
+    // A neighbour asks once whenever the round is looked after; a node that was lost at its work has its order again after the first time.
+    private const int MostInVain = 3;
+
     private readonly Mailbox _mailbox = new();
     private readonly Dictionary<int, Payload> _sent = [];
+    private readonly Dictionary<(RoundAddress Round, int By), int> _askedInVain = [];
 
     public override Task Begin(ClientOrder order)
     {
         _sent.Clear();
+        _askedInVain.Clear();
         return base.Begin(order);
     }
 
@@ -19,9 +24,13 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         _mailbox.Put(message);
     }
 
-    public Task Repeat(RoundAddress round, int phase, int to) => Order is { } order && order.At == round && _sent.ContainsKey(phase)
-        ? Deliver(order, phase, to)
-        : Task.CompletedTask;
+    public Task Repeat(RoundAddress round, int phase, int to)
+    {
+        if (Order is { } order && order.At == round)
+            return _sent.ContainsKey(phase) ? Deliver(order, phase, to) : Task.CompletedTask;
+        var times = _askedInVain[(round, to)] = _askedInVain.GetValueOrDefault((round, to)) + 1;
+        return times < MostInVain ? Task.CompletedTask : Interrupt(round, to);
+    }
 
     public override async Task<bool> IsAt(RoundAddress round)
     {
@@ -69,6 +78,14 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         }
 
         return new(at, node, last.Samples, last.Model, up, down, last.Digest, null, null, last.IsForeign, lengths);
+    }
+
+    // This node was lost after its work, so nobody orders it again. The block of the one that waits still takes a result.
+    private async Task Interrupt(RoundAddress round, int waiting)
+    {
+        var blocks = new Blocks((await Silo.LoadAsync(round.Experiment)).Setup.Clients);
+        WorkFailure why = new(FailureKind.Interrupted, $"A message to node {waiting} was lost with its sender; the round begins again.");
+        await GrainFactory.Block(round.Experiment, blocks.Of(waiting)).Finished(new(round, waiting, 0, null, 0, 0, [], why));
     }
 
     private Task Deliver(ClientOrder order, int phase, int to) =>
@@ -136,7 +153,7 @@ internal interface INodeGrain : IParticipantGrain
     [OneWay]
     Task Receive(NeighbourMessage message);
 
-    /// <summary>Resends a phase's message to a node that has lost it.</summary>
+    /// <summary>Resends a phase's message to a node that has lost it. Where nobody has it any more, the round begins again.</summary>
     [Alias("Repeat")]
     [OneWay]
     Task Repeat(RoundAddress round, int phase, int to);

@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+using Orleans.Serialization;
 using Xunit;
 
 namespace Starling.Server.Tests.Grains;
@@ -146,6 +149,44 @@ public sealed class GrainCallTests : IDisposable
 
         Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
         Assert.Equal(1, lost);
+        Assert.Single(OrdersOf(2).Select(order => order.At).Distinct());
+    }
+
+    // As when a silo dies after the node's result has left it, and before its message has. Of 64 nodes, 2 and 3 share a block.
+    [Theory]
+    [InlineData(6)]
+    [InlineData(64)]
+    public async Task ANodeThatIsLostAfterItsWork_WhileANeighbourLacksItsMessage_MakesTheRoundBeginAgain(int nodes)
+    {
+        var yaml = Digits.Of("dfedsam").Replace("clients: 6, partition: { kind: dirichlet, alpha: 0.5 }", $"clients: {nodes}", StringComparison.Ordinal);
+        await using var silo = await Start();
+        var lost = 0;
+        _log.Drops = call => call.Argument is NeighbourMessage { At.Round: 2, From: 2 } && call.Key.EndsWith("/3", StringComparison.Ordinal)
+            && Volatile.Read(ref lost) == 0;
+        _log.Loses = call => call.Method == "Repeat" && call.Key.EndsWith("/2", StringComparison.Ordinal)
+            && ResultsOf(2).Any(result => result.Client == 2) && Interlocked.Exchange(ref lost, 1) == 0;
+
+        var status = await silo.End(silo.Submit(yaml));
+
+        Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(yaml).FinalHash), (status.Phase, status.FinalHash));
+        Assert.Equal(2, OrdersOf(2).Select(order => order.At).Distinct().Count());
+    }
+
+    // The grain of an experiment's status, and the queue, may lie on another silo than its aggregator.
+    [Fact]
+    public async Task AnErrorOfADatabaseThatIsAway_ReachesAnotherSilo_AndOnlyPauses()
+    {
+        await using var silo = await Start();
+        var serializer = silo.Of<Serializer>();
+        Exception[] errors =
+        [
+            new NpgsqlException("Failed to connect", new SocketException((int)SocketError.ConnectionRefused)),
+            new PostgresException("the database system is starting up", "FATAL", "FATAL", "57P03"),
+        ];
+
+        var arrived = errors.Select(error => serializer.Deserialize<Exception>(serializer.SerializeToArray(error))!);
+
+        Assert.Equal(errors.Select(error => new WorkFailure(FailureKind.Interrupted, error.Message)), arrived.Select(WorkFailure.Of));
     }
 
     private IEnumerable<ClientOrder> OrdersOf(int round) => _log.Calls.Select(call => call.Order).Where(order => order?.At.Round == round)!;
