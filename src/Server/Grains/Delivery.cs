@@ -4,6 +4,10 @@ namespace Starling.Server.Grains;
 /// The wait for a call that brings an order. Its receiver may fetch parcels first, so that it fails only after
 /// <see cref="Parcel.Timeout"/>; but it, or its answer, may be lost while both silos live.
 /// </summary>
+/// <remarks>
+/// Orleans 10 itself brings that about. A connection that was opened to a dead silo may reach its successor on the same port, and is then
+/// used for that one too; 10 s after the first is declared dead it is closed, with what is under way.
+/// </remarks>
 internal sealed class Delivery(TimeProvider time, ILogger<Delivery> log)
 {
     private const double LeastSeconds = 10;
