@@ -49,10 +49,12 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
             {
                 ClientOrder[] orders =
                     [.. clients.Select(dispatch => new ClientOrder(at, ClientOrder.Scheduled, dispatch.Who, null, false, deadline, []))];
-                var call = grains.GetGrain<ISiloGrain>(clients.Key).Dispatch(new(version.Key, orders));
-                await silo.Delivery.UntilOverdue(call, at, $"silo {clients.Key}", version.Key.Payloads);
+
+                // Before the call: a result may overtake its answer.
                 foreach (var order in orders)
                     _sent[order.Who.Client] = at;
+                var call = grains.GetGrain<ISiloGrain>(clients.Key).Dispatch(new(version.Key, orders));
+                await silo.Delivery.UntilOverdue(call, at, $"silo {clients.Key}", version.Key.Payloads);
             }
         }
     }

@@ -19,6 +19,9 @@ internal sealed class CallLog : IIncomingGrainCallFilter
     /// <summary>Is awaited before each call.</summary>
     public Func<Call, Task> Before { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Is awaited after each call, before its answer leaves.</summary>
+    public Func<Call, Task> After { get; set; } = _ => Task.CompletedTask;
+
     public async Task Invoke(IIncomingGrainCallContext context)
     {
         var argument = context.Request.GetArgumentCount() > 0 ? context.Request.GetArgument(0) : null;
@@ -29,6 +32,7 @@ internal sealed class CallLog : IIncomingGrainCallFilter
             context.TargetContext.Deactivate(new(DeactivationReasonCode.ApplicationRequested, "lost in a test"));
         else if (!Drops(call))
             await context.Invoke();
+        await After(call);
     }
 }
 

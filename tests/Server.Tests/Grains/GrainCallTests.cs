@@ -54,6 +54,27 @@ public sealed class GrainCallTests : IDisposable
         Assert.Equal(silo.Store.Commit(id, 2)!.Participants.Length + 1, sent);
     }
 
+    // A client on the aggregator's silo answers in one hop, while the answer to its dispatch may come from another silo.
+    [Fact]
+    public async Task AResultThatOvertakesTheAnswerToItsDispatch_Counts()
+    {
+        _log.After = async call =>
+        {
+            if (call.Argument is not SiloDispatch dispatch)
+                return;
+            for (var tries = 0; tries < 200 && !Array.TrueForAll(dispatch.Clients, HasResult); tries++)
+                await Task.Delay(10);
+            await Task.Delay(50);
+        };
+        await using var silo = await Start();
+
+        var status = await silo.End(silo.Submit(Digits.Asynchronous()));
+
+        Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(Digits.Asynchronous()).FinalHash), (status.Phase, status.FinalHash));
+
+        bool HasResult(ClientOrder order) => ResultsOf(order.At.Round).Any(result => (result.At, result.Client) == (order.At, order.Who.Client));
+    }
+
     // Such calls may take half an hour, for the parcels that their receivers fetch.
     [Fact]
     public async Task AnOrderThatNeverArrives_IsGivenAgain()
