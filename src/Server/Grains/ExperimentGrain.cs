@@ -14,7 +14,10 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
 
             // It may have been cancelled meanwhile.
             if (await Status() is { Phase: ExperimentPhase.Queued } queued)
+            {
+                PreloadGrain.OnAll(GrainFactory, silo.Cluster, Id);
                 await Become(queued with { Phase = ExperimentPhase.Running });
+            }
         }
 
         if ((await Status()).IsActive)

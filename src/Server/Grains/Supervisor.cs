@@ -64,9 +64,11 @@ internal sealed class Supervisor(
 
     private async Task TouchAll(CancellationToken stopping)
     {
+        // Before the list is read, lest one that has just begun seems to be over. A short one may never have been on the list.
+        var loaded = experiments.Ids;
         if (Active(stopping) is not { } active)
             return;
-        await LetGo(active);
+        await LetGo(loaded, active);
         foreach (var id in active)
         {
             try
@@ -80,16 +82,16 @@ internal sealed class Supervisor(
         }
     }
 
-    private async Task LetGo(string[] active)
+    private async Task LetGo(string[] loaded, string[] active)
     {
-        foreach (var over in _active.Except(active))
+        foreach (var over in _active.Union(loaded).Except(active))
         {
             experiments.Forget(over);
             replyFiles.Forget(over);
         }
 
         _active = active;
-        if (active.Length > 0)
+        if (active.Length + loaded.Length > 0)
             (_busy, _isTidy) = (time.GetTimestamp(), false);
         else if (!_isTidy && time.GetElapsedTime(_busy) > _idle)
             _isTidy = await GiveMemoryBack();

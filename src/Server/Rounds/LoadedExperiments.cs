@@ -26,6 +26,9 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FilePiece
         }
     }
 
+    /// <summary>Those that are loaded, or being loaded.</summary>
+    public string[] Ids => [.. _loaded.Select(entry => entry.Key.Id).Distinct()];
+
     /// <summary>Whether this silo has the program that the experiment was submitted to.</summary>
     public bool CanRun(Submission submission) => submission.Program == catalogue.Program?.Sha256;
 

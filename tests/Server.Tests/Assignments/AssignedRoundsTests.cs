@@ -92,6 +92,36 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
         Assert.Equal((ExperimentPhase.Diverged, expected.Message), (status.Phase, status.Message));
     }
 
+    [Fact]
+    public async Task AllSilos_LoadAnExperimentBeforeItsFirstOrder_AndLetGoOfItAfterItsEnd()
+    {
+        var held = new TaskCompletionSource();
+        _log.Before = call => call.Grain is IAggregatorGrain ? held.Task : Task.CompletedTask;
+
+        var id = _one.Submit(Digits.Of("fedavg"));
+
+        Assert.True(await SilosThatHoldIt(2));
+        held.SetResult();
+        Assert.Equal(ExperimentPhase.Complete, (await _one.End(id)).Phase);
+        Assert.True(await SilosThatHoldIt(0));
+
+        // As one that was over before this silo saw it among the active ones.
+        await Task.Delay(1500);
+        await _other.Resources.LoadAsync(id);
+        Assert.True(await SilosThatHoldIt(0));
+
+        async Task<bool> SilosThatHoldIt(int count)
+        {
+            for (var tries = 0; tries < 1000; tries++, await Task.Delay(20))
+            {
+                if (new[] { _one, _other }.Count(silo => silo.Resources.Experiments.Ids.Contains(id)) == count)
+                    return true;
+            }
+
+            return false;
+        }
+    }
+
     private IEnumerable<SiloOrder> Orders => _log.Calls.Where(call => call.Grain is IAssignmentGrain).Select(call => call.Argument).OfType<SiloOrder>();
 
     private static (string, long, long, double?) Facts(RoundRecord record) => (record.StateHash, record.BytesUp, record.BytesDown, record.TestLoss);

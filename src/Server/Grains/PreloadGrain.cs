@@ -1,0 +1,31 @@
+namespace Starling.Server.Grains;
+
+[SiloPlacement]
+[Reentrant]
+internal sealed class PreloadGrain(SiloResources silo) : Grain, IPreloadGrain
+{
+    /// <summary>Has the silos of a cluster load an experiment that begins: the first round would wait for each that has not.</summary>
+    public static void OnAll(IGrainFactory grains, ClusterView cluster, string experiment)
+    {
+        if (cluster.Silos is not { Length: > 1 } silos || !cluster.AllKnow(typeof(IPreloadGrain)))
+            return;
+        foreach (var address in silos)
+            grains.GetGrain<IPreloadGrain>(address).Load(experiment).Ignore();
+    }
+
+    // Whoever needs the experiment loads it again, and reports why that fails.
+    public Task Load(string experiment)
+    {
+        silo.LoadAsync(experiment).AsTask().Ignore();
+        return Task.CompletedTask;
+    }
+}
+
+/// <summary>Loads an experiment's data and model on a silo before its first order comes. Key: the silo's address.</summary>
+[Alias("starling.IPreloadGrain")]
+internal interface IPreloadGrain : IGrainWithStringKey
+{
+    [Alias("Load")]
+    [OneWay]
+    Task Load(string experiment);
+}
