@@ -1,20 +1,23 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using Starling.Server.Tests.Hostile;
 using Xunit;
 
 namespace Starling.Server.Tests.Grains;
 
-public sealed class RemoteEndTests
+public sealed class RemoteEndTests : IDisposable
 {
     private static readonly RoundAddress _at = new("e", 1, 1);
     private static readonly StreamAddress _stream = new("silo", 7);
     private readonly FakeTimeProvider _time = new(new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private readonly Gateway _gateway = new();
-    private readonly Lines _log = new();
+    private readonly RejectionLog _log = new();
     private readonly RemoteEnd _end;
 
-    public RemoteEndTests() => _end = new(Grains.Of(_gateway), new(_time, _log), _time);
+    public RemoteEndTests() => _end = new(Grains.Of(_gateway), new(_time, new LoggerFactory([_log]).CreateLogger<Delivery>()), _time);
+
+    public void Dispose() => _log.Dispose();
 
     [Fact]
     public async Task AnOrder_GoesOverTheStream_AndEndsWithItsReply()
@@ -108,7 +111,7 @@ public sealed class RemoteEndTests
         _time.Advance(TimeSpan.FromSeconds(11));
 
         Assert.Equal("It did not answer within 10 seconds.", (await reply.WaitAsync(TimeSpan.FromSeconds(30))).Failure);
-        Assert.Equal(["Experiment e: an order of round 1 to silo silo has no answer after 10 s; if lost, it is given again"], _log);
+        Assert.Equal(["Experiment e: an order of round 1 to silo silo has no answer after 10 s; if lost, it is given again"], _log.Lines);
     }
 
     [Fact]
@@ -202,16 +205,5 @@ public sealed class RemoteEndTests
         }
 
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _grain;
-    }
-
-    private sealed class Lines : List<string>, ILogger<Delivery>
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Add(formatter(state, exception));
     }
 }
