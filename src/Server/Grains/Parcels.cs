@@ -33,7 +33,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
     public Parcel Offer(Payload content)
     {
         LazyInitializer.EnsureInitialized(ref _timer, () => time.CreateTimer(_ => GiveUp(), null, _patience, _patience));
-        var parcel = content.Parcel ?? new(cluster.Here, Interlocked.Increment(ref _last), content.Length);
+        var parcel = content.Parcel ?? new(cluster.Here, Interlocked.Increment(ref _last), content.Length, HasPieces: true);
         _offered[parcel.Number] = new(new(content), content, time.GetTimestamp());
         return parcel;
     }
@@ -61,7 +61,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
 
     /// <summary>The next bytes of a parcel of this silo.</summary>
     /// <exception cref="OrleansException">It was given up; who needs it asks for a new one.</exception>
-    public byte[] Read(long number, int offset)
+    public ParcelPiece Read(long number, int offset)
     {
         if (!_offered.TryGetValue(number, out var offered) || !offered.Content.TryGetTarget(out var content))
             throw new OrleansException("The silo does not hold this content any more.");
@@ -70,7 +70,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
         // Whoever sent it may have let it go; of those who fetch it, the first to have all of it does so here.
         var isLast = offset + length == content.Length;
         _offered[number] = offered with { Held = isLast ? null : content, Touched = time.GetTimestamp() };
-        return content.Buffer.Bytes.Slice(offset, length).ToArray();
+        return new(content.Buffer, offset, length);
     }
 
     /// <summary>Fetches a content, unless it is here.</summary>
@@ -106,17 +106,22 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
     {
         if (parcel.Silo == cluster.Here && _offered.TryGetValue(parcel.Number, out var own) && own.Content.TryGetTarget(out var content))
             return content.Buffer;
-        var (from, buffer) = (grains.GetGrain<IParcelGrain>(parcel.Silo), new WireBuffer(parcel.Length));
+        var (from, whole) = (grains.GetGrain<IParcelGrain>(parcel.Silo), default(WireBuffer));
         for (var offset = 0; offset < parcel.Length;)
         {
-            var bytes = await from.Read(parcel.Number, offset);
-            if (bytes.Length == 0 || bytes.Length > parcel.Length - offset)
-                throw new OrleansException($"{parcel}: a piece at byte {offset} has {bytes.Length} bytes.");
-            bytes.CopyTo(buffer.Bytes[offset..]);
-            offset += bytes.Length;
+            var next = parcel.HasPieces
+                ? (await from.ReadPiece(parcel.Number, offset)).Buffer
+                : WireBuffer.Of(await from.Read(parcel.Number, offset));
+            if (next.Length == 0 || next.Length > parcel.Length - offset)
+                throw new OrleansException($"{parcel}: a piece at byte {offset} has {next.Length} bytes.");
+            if (next.Length == parcel.Length)
+                return next;
+            next.Bytes.CopyTo((whole ??= new(parcel.Length)).Bytes[offset..]);
+            offset += next.Length;
+            next.Recycle();
         }
 
-        return buffer;
+        return whole ?? new(0);
     }
 
     private void GiveUp()
@@ -138,10 +143,12 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
 /// <param name="Silo">That silo's address.</param>
 /// <param name="Number">Its number there.</param>
 /// <param name="Length">Length in bytes.</param>
+/// <param name="HasPieces">Whether that silo knows <see cref="IParcelGrain.ReadPiece"/>.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.Parcel")]
-internal sealed record Parcel([property: Id(0)] string Silo, [property: Id(1)] long Number, [property: Id(2)] int Length)
+internal sealed record Parcel(
+    [property: Id(0)] string Silo, [property: Id(1)] long Number, [property: Id(2)] int Length, [property: Id(3)] bool HasPieces)
 {
     /// <summary>
     /// How long a call may take whose receiver fetches parcels before it answers: 2 GB at 10 Mbit/s. A dead silo ends it at once.
@@ -174,15 +181,21 @@ internal sealed class ParcelHooks(Parcels parcels)
 [Reentrant]
 internal sealed class ParcelGrain(Parcels parcels) : Grain, IParcelGrain
 {
-    public Task<byte[]> Read(long number, int offset) => Task.Run(() => parcels.Read(number, offset));
+    public Task<byte[]> Read(long number, int offset) => Task.Run(() => parcels.Read(number, offset).Bytes.ToArray());
+
+    public Task<ParcelPiece> ReadPiece(long number, int offset) => Task.FromResult(parcels.Read(number, offset));
 }
 
 /// <summary>The parcels that a silo holds for others. Key: the silo's address.</summary>
 [Alias("starling.IParcelGrain")]
 internal interface IParcelGrain : IGrainWithStringKey
 {
-    /// <summary>The next bytes of a parcel.</summary>
+    /// <summary>The next bytes of a parcel, for another silo.</summary>
     /// <exception cref="OrleansException">The silo does not hold it any more.</exception>
+    [Alias("ReadPiece")]
+    Task<ParcelPiece> ReadPiece(long number, int offset);
+
+    /// <summary>The same in an array, which silos of earlier versions ask for and answer with.</summary>
     [Alias("Read")]
     Task<byte[]> Read(long number, int offset);
 }

@@ -16,15 +16,20 @@ internal sealed class WireBufferCodec : IFieldCodec<WireBuffer?>
         where TBufferWriter : IBufferWriter<byte>
     {
         if (value is null)
-        {
             ReferenceCodec.WriteNullReference(ref writer, fieldIdDelta);
-            return;
-        }
+        else
+            Write(ref writer, fieldIdDelta, expectedType, typeof(WireBuffer), value.Bytes);
+    }
 
+    /// <summary>Writes bytes as a field of some type, which <see cref="ReadValue"/> reads.</summary>
+    public static void Write<TBufferWriter>(
+        ref Writer<TBufferWriter> writer, uint fieldIdDelta, Type? expectedType, Type type, ReadOnlySpan<byte> bytes)
+        where TBufferWriter : IBufferWriter<byte>
+    {
         ReferenceCodec.MarkValueField(writer.Session);
-        writer.WriteFieldHeader(fieldIdDelta, expectedType, typeof(WireBuffer), WireType.LengthPrefixed);
-        writer.WriteVarUInt32((uint)value.Length);
-        writer.Write(value.Bytes);
+        writer.WriteFieldHeader(fieldIdDelta, expectedType, type, WireType.LengthPrefixed);
+        writer.WriteVarUInt32((uint)bytes.Length);
+        writer.Write(bytes);
     }
 
     public WireBuffer? ReadValue<TInput>(ref Reader<TInput> reader, Field field)

@@ -74,6 +74,27 @@ public sealed class ParcelTests : IAsyncLifetime
         Assert.Equal([1, 2, 3], sent.Buffer.Bytes.ToArray());
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(true, 2 * Piece)]
+    [InlineData(true, (2 * Piece) + 3)]
+    [InlineData(false, (2 * Piece) + 3)]
+    public async Task AParcel_ArrivesWhole_FromASiloThatAnswersWithArraysToo(bool hasPieces, int length)
+    {
+        var content = new byte[length];
+        new Random(length).NextBytes(content);
+        var payload = new Payload(WireBuffer.Of(content));
+        Payload.Join([payload, new(WireBuffer.Of(new byte[Piece]))]);
+        var sent = Sent(payload);
+        sent.Parcel = hasPieces ? sent.Parcel : sent.Parcel! with { HasPieces = false };
+
+        await _other.Resources.Parcels.Open(sent);
+
+        Assert.Equal(content, sent.Buffer.Bytes.ToArray());
+        Assert.Equal(content, payload.Buffer.Bytes.ToArray());
+        Assert.Equal([hasPieces ? "ReadPiece" : "Read"], _log.Calls.Where(call => call.Grain is IParcelGrain).Select(call => call.Method).Distinct());
+    }
+
     [Fact]
     public async Task AParcelThatWasGivenUp_IsAskedForAgain_AndNoEmptyModel()
     {
