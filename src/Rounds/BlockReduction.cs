@@ -28,6 +28,9 @@ internal sealed class BlockReduction
     /// <summary>The sum over all blocks, in the fixed tree.</summary>
     public object Total => _sums.Total!;
 
+    /// <inheritdoc cref="SumTree.SumOf"/>
+    public object SumOf(int first, int count) => _sums.SumOf(first, count)!;
+
     /// <summary>
     /// Takes an upload; its buffer is recycled once it has been added. May be called from several threads, and does not block: a thread
     /// that is adding to the block already will add this upload, too.

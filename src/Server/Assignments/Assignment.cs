@@ -10,6 +10,8 @@ internal sealed class Assignment
     private readonly BlockOrder[] _branches;
     private readonly BlockReduction[] _reductions;
     private readonly RunSetup _setup;
+    private readonly SiloResources _silo;
+    private readonly Blocks _blocks;
     private readonly StateBatch? _states;
 
     // Ascending, and by the same places: who they are, in which branch, and what became of them.
@@ -17,39 +19,60 @@ internal sealed class Assignment
     private readonly (Participant Who, int Branch)[] _participants;
     private readonly ClientResult[] _results;
 
-    private Assignment(SiloOrder order, LoadedExperiment experiment, ExperimentStore store)
+    private Assignment(SiloOrder order, LoadedExperiment experiment, SiloResources silo)
     {
         var setup = _setup = experiment.Setup;
-        (_message, _branches) = (order.Message!, order.Blocks);
-        _states = store.AddsTogether && !experiment.IsLarge ? new(store, experiment.Id, _message.Round) : null;
+        (_message, _branches, _silo, _blocks) = (order.Message!, order.Blocks, silo, new(setup.Clients));
+        _states = silo.Store.AddsTogether && !experiment.IsLarge ? new(silo.Store, experiment.Id, _message.Round) : null;
         _reductions = Array.ConvertAll(_branches, branch => new BlockReduction(
             setup.Federated, _message.Round, Array.ConvertAll(branch.Participants, who => who.Client), setup.Clients));
         _participants = [.. _branches.SelectMany((branch, number) => branch.Participants.Select(who => (who, number)))];
         _clients = Array.ConvertAll(_participants, participant => participant.Who.Client);
         _results = new ClientResult[_clients.Length];
+        Backlog = new(
+            Array.ConvertAll(_clients, client => (_blocks.Of(client), Work.SamplesOf(setup, client))), _blocks.Count,
+            silo.Trainers.Threads, silo.Time);
     }
 
-    /// <summary>Does an assignment.</summary>
+    /// <summary>How far it is; the result lacks the blocks that are handed over here.</summary>
+    public Backlog Backlog { get; }
+
+    /// <summary>Prepares an assignment.</summary>
     /// <param name="order">One order per <see cref="Branch"/>, ascending, under the number of one of its blocks.</param>
+    public static async ValueTask<Assignment> Of(SiloOrder order, SiloResources silo) =>
+        new(order, await silo.LoadAsync(order.Blocks[0].At.Experiment), silo);
+
+    /// <summary>Does it, once.</summary>
+    /// <param name="isShared">Whether other silos work on the round, too.</param>
     /// <param name="cancellation">Observed before each local step; clients fail as interrupted.</param>
-    public static async Task<AssignmentResult> Do(SiloOrder order, SiloResources silo, CancellationToken cancellation)
+    public async Task<AssignmentResult> Do(bool isShared, CancellationToken cancellation)
     {
-        var id = order.Blocks[0].At.Experiment;
-        var assignment = new Assignment(order, await silo.LoadAsync(id), silo.Store);
         var devices = new List<(Trainers Trainers, LoadedExperiment Experiment, int[] Clients)>();
-        foreach (var clients in assignment._clients.GroupBy(silo.Trainers.Of))
-            devices.Add((clients.Key, await silo.Experiments.Get(id, clients.Key.Target), [.. clients]));
-        var begin = silo.Time.GetTimestamp();
+        foreach (var clients in _clients.GroupBy(_silo.Trainers.Of))
+            devices.Add((clients.Key, await _silo.Experiments.Get(_branches[0].At.Experiment, clients.Key.Target), [.. clients]));
+        var begin = _silo.Time.GetTimestamp();
+        var samples = isShared ? BlockByBlock() : _setup.Data.Partition.Count;
         await Task.WhenAll(devices.Select(device => device.Trainers.Run(
-            device.Experiment, device.Clients,
-            (client, objective) => assignment.Train(device.Experiment, client, objective, cancellation))));
-        assignment._states?.Write();
-        return new(assignment.Reports(), silo.Trainers.Threads, silo.Time.GetElapsedTime(begin).TotalSeconds);
+            device.Experiment, device.Clients, samples, (client, objective) => Train(device.Experiment, client, objective, cancellation))));
+        _states?.Write();
+        return new(Reports(), _silo.Trainers.Threads, _silo.Time.GetElapsedTime(begin).TotalSeconds);
+    }
+
+    // A client starts no later than its block's size asks, so that what is left at the end are whole blocks, which can be handed over.
+    private Func<int, int> BlockByBlock()
+    {
+        var (partition, blocks) = (_setup.Data.Partition, new long[_blocks.Count]);
+        foreach (var client in _clients)
+            blocks[_blocks.Of(client)] += partition.Count(client);
+        var perThread = Array.ConvertAll(blocks, samples => (int)Math.Min(samples / _silo.Trainers.Threads, int.MaxValue - 1));
+        return client => Math.Max(partition.Count(client), perThread[_blocks.Of(client)]);
     }
 
     private void Train(LoadedExperiment experiment, int client, ClientObjective objective, CancellationToken cancellation)
     {
         var place = Array.BinarySearch(_clients, client);
+        if (!Backlog.TryBegin(place))
+            return;
         var (who, branch) = _participants[place];
         var order = new ClientOrder(_branches[branch].At, _branches[branch].Block, who, _message, false, 0, []);
         try
@@ -62,27 +85,35 @@ internal sealed class Assignment
         {
             _results[place] = ClientResult.Of(order, WorkFailure.Of(e));
         }
+
+        Backlog.End(place);
     }
 
-    // A sum that is alone in its branch passes through the aggregator's tree unchanged.
+    // A sum that is alone in its branch passes through the aggregator's tree unchanged. A branch falls apart where blocks were handed over.
     private BlockResult[] Reports()
     {
-        var (reports, start) = (new BlockResult[_branches.Length], 0);
+        var (reports, start) = (new List<BlockResult>(), 0);
         foreach (var (number, branch) in _branches.Index())
         {
-            var results = _results[start..(start += branch.Participants.Length)];
-            var failures = Array.FindAll(results, result => result.Failure is not null);
-            reports[number] = failures.Length > 0
-                ? new(branch.At, branch.Block, null, [], failures)
-                : new(branch.At, branch.Block, new(_setup.Federated.Sums, _reductions[number].Total), results, []);
+            var all = new ArraySegment<ClientResult>(_results, start, branch.Participants.Length);
+            var blocks = Array.ConvertAll(branch.Participants, who => _blocks.Of(who.Client));
+            start += blocks.Length;
+            foreach (var (first, count) in Branch.Of(Backlog.Has, blocks, _blocks.Count))
+            {
+                ClientResult[] results = [.. all.Where((_, place) => blocks[place] >= first && blocks[place] < first + count)];
+                var (block, failures) = (_blocks.Of(results[0].Client), Array.FindAll(results, result => result.Failure is not null));
+                reports.Add(failures.Length > 0
+                    ? new(branch.At, block, null, [], failures)
+                    : new(branch.At, block, new(_setup.Federated.Sums, _reductions[number].SumOf(first, count)), results, []));
+            }
         }
 
-        return reports;
+        return [.. reports];
     }
 }
 
 /// <summary>What a silo has made of its assignment.</summary>
-/// <param name="Branches">One per order.</param>
+/// <param name="Branches">One per order; where blocks were handed over, one per branch that is left of it.</param>
 /// <param name="Threads">Clients that the silo trains at a time.</param>
 /// <param name="WorkSeconds">From the first client's start to the last sum.</param>
 /// <param name="Seconds">From another silo: the same, with what it did before and after.</param>
@@ -95,4 +126,9 @@ internal sealed record AssignmentResult(
     [property: Id(1)] int Threads,
     [property: Id(2)] double WorkSeconds,
     [property: Id(3)] double Seconds = 0,
-    [property: Id(4)] Payload?[]? Sums = null);
+    [property: Id(4)] Payload?[]? Sums = null)
+{
+    /// <summary>That of the clients which it answers for.</summary>
+    public Work Work(RunSetup setup) =>
+        Assignments.Work.Of(setup, Branches.SelectMany(branch => branch.Results.Concat(branch.Failures)).Select(result => result.Client));
+}

@@ -2,11 +2,12 @@ namespace Starling.Server.Assignments;
 
 [SiloPlacement]
 [Reentrant]
-internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifetime lifetime) : Grain, IAssignmentGrain
+internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifetime lifetime) : Grain, IAssignmentGrain, IHandoverGrain
 {
-    private readonly HashSet<RoundAddress> _atWork = [];
+    // Null while the broadcast or the experiment is not here.
+    private readonly Dictionary<RoundAddress, Backlog?> _atWork = [];
 
-    // The sums that were sent last. They are recycled at their experiment's next order, which shows that they have arrived.
+    // The sums of the round that was answered last. They are recycled at its experiment's next round, which shows that they have arrived.
     private (RoundAddress At, Payload?[] Sums)? _sent;
 
     public async Task<AssignmentResult> Do(SiloOrder order)
@@ -14,15 +15,19 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
         var at = order.Blocks[0].At;
         if (_sent is var (last, sums) && last.Experiment == at.Experiment && last.Round < at.Round)
             Array.ForEach(sums, sum => sum?.Buffer.Recycle());
-        _sent = null;
-        _atWork.Add(at);
+        _sent = _sent?.At == at ? _sent : null;
+        _atWork[at] = null;
         try
         {
-            var result = await Task.Run(() => Encoded(order, at.Experiment));
+            await silo.Parcels.Open(order.Message!.Payloads);
+            var (begin, experiment) = (silo.Time.GetTimestamp(), await silo.LoadAsync(at.Experiment));
+            var assignment = await Assignment.Of(order, silo);
+            _atWork[at] = assignment.Backlog;
+            var result = await Task.Run(() => Encoded(assignment, order.Message, experiment.Setup.Federated.Sums));
 
-            // A parcel is held until it has been fetched, and no longer.
-            _sent = silo.Parcels.IsTooMuch(Payload.LengthOf(result.Sums)) ? null : (at, result.Sums!);
-            return result;
+            // Those of a large model are held until they have been fetched, and no longer.
+            _sent = experiment.IsLarge ? null : (at, [.. _sent?.At == at ? _sent.Value.Sums : [], .. result.Sums!]);
+            return result with { Seconds = silo.Time.GetElapsedTime(begin).TotalSeconds };
         }
         finally
         {
@@ -30,28 +35,22 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
         }
     }
 
-    public Task<bool> IsAt(RoundAddress round) => Task.FromResult(_atWork.Contains(round));
+    public Task<bool> IsAt(RoundAddress round) => Task.FromResult(_atWork.ContainsKey(round));
 
-    private async Task<AssignmentResult> Encoded(SiloOrder order, string id)
+    public Task<int[]> HandOver(RoundAddress round, Speed to) => Task.FromResult(_atWork.GetValueOrDefault(round)?.HandOver(to) ?? []);
+
+    private async Task<AssignmentResult> Encoded(Assignment assignment, BroadcastMessage message, StateCodec codec)
     {
-        await silo.Parcels.Open(order.Message!.Payloads);
-        var begin = silo.Time.GetTimestamp();
-        var result = await Assignment.Do(order, silo, lifetime.ApplicationStopping);
+        var result = await assignment.Do(isShared: true, lifetime.ApplicationStopping);
 
         // This silo stops, or does not reach the database: the aggregator's then does the assignment itself.
         var failures = result.Branches.SelectMany(branch => branch.Failures).Select(client => client.Failure!);
         if (failures.FirstOrDefault(failure => failure.Kind == FailureKind.Interrupted) is { } interruption)
             throw new OrleansException(interruption.Reason);
-        order.Message.ToBroadcast().Recycle();
-        var codec = (await silo.LoadAsync(id)).Setup.Federated.Sums;
+        message.ToBroadcast().Recycle();
         var sums = Array.ConvertAll(result.Branches, branch => branch.Sum is { } sum ? Encoded(sum.Take(codec), codec) : null);
         Payload.Join(sums, isDirect: true);
-        return result with
-        {
-            Branches = Array.ConvertAll(result.Branches, branch => branch with { Sum = null }),
-            Seconds = silo.Time.GetElapsedTime(begin).TotalSeconds,
-            Sums = sums,
-        };
+        return result with { Branches = Array.ConvertAll(result.Branches, branch => branch with { Sum = null }), Sums = sums };
     }
 
     private static Payload Encoded(object sum, StateCodec codec)
@@ -74,4 +73,14 @@ internal interface IAssignmentGrain : IGrainWithStringKey
     /// <summary>Whether it is working on its assignment in a round.</summary>
     [Alias("IsAt")]
     Task<bool> IsAt(RoundAddress round);
+}
+
+/// <summary>The same grain, on silos that can hand blocks over. Key: the silo's address.</summary>
+[Alias("starling.IHandoverGrain")]
+internal interface IHandoverGrain : IGrainWithStringKey
+{
+    /// <summary>Gives up blocks of its assignment in a round, as <see cref="Backlog.HandOver"/> does; none if it has not begun.</summary>
+    /// <param name="to">What the silo that is done can do.</param>
+    [Alias("HandOver")]
+    Task<int[]> HandOver(RoundAddress round, Speed to);
 }

@@ -1,5 +1,3 @@
-using System.Numerics;
-
 namespace Starling.Server.Assignments;
 
 /// <summary>
@@ -11,7 +9,7 @@ namespace Starling.Server.Assignments;
 /// <param name="keepsRanges">Whether a silo always gets a range of blocks, so that few clients move and have their states read.</param>
 internal sealed class Placement(string here, bool keepsRanges)
 {
-    private const int Nobody = -1, Several = -2;
+    private const int Nobody = Branch.Nobody;
 
     // Blocks that are moved one by one, at most, after the round was divided as a whole.
     private const int MostMoves = 4;
@@ -32,7 +30,7 @@ internal sealed class Placement(string here, bool keepsRanges)
         for (var silo = 1; silo < names.Length; silo++)
             Pace(names[silo]).Placed(isUsed: owners.Contains(silo));
         var branches = new List<Branch>();
-        Branches(owners, (first, count, silo) => branches.Add(new(first, count, names[silo])));
+        Branch.ForEach(owners, (first, count, silo) => branches.Add(new(first, count, names[silo])));
         branches.Sort((one, other) => one.First - other.First);
         return branches;
     }
@@ -129,7 +127,7 @@ internal sealed class Placement(string here, bool keepsRanges)
                 loads[owners[block]] += blocks[block];
         }
 
-        Branches(owners, (_, _, silo) => sums[silo]++);
+        Branch.ForEach(owners, (_, _, silo) => sums[silo]++);
         ends[0] = speeds[0].Seconds(loads[0]);
         for (var silo = 1; silo < speeds.Length; silo++)
         {
@@ -141,40 +139,4 @@ internal sealed class Placement(string here, bool keepsRanges)
 
         return ends;
     }
-
-    // Calls back with first block, number of blocks and silo for each largest branch whose blocks one silo has.
-    private static void Branches(int[] owners, Action<int, int, int> whole)
-    {
-        var leaves = (int)BitOperations.RoundUpToPowerOf2((uint)owners.Length);
-        if (OwnerOf(0, leaves) is >= 0 and var only)
-            whole(0, leaves, only);
-
-        int OwnerOf(int first, int count)
-        {
-            if (count == 1)
-                return first < owners.Length ? owners[first] : Nobody;
-            var half = count / 2;
-            var (left, right) = (OwnerOf(first, half), OwnerOf(first + half, half));
-            if (left == right || left == Nobody || right == Nobody)
-                return left == Nobody ? right : left;
-            if (left >= 0)
-                whole(first, half, left);
-            if (right >= 0)
-                whole(first + half, half, right);
-            return Several;
-        }
-    }
-}
-
-/// <summary>Blocks below one node of the <see cref="SumTree"/>, which one silo trains and adds up.</summary>
-/// <param name="First">The first block, 0-based.</param>
-/// <param name="Count">Number of blocks, a power of two; some may have no participant, or not exist.</param>
-internal readonly record struct Branch(int First, int Count, string Silo);
-
-/// <summary>The local work of some clients.</summary>
-/// <param name="Samples">Of all of them; 0 only where there is no client.</param>
-/// <param name="Largest">Of the one with most, which no number of threads makes shorter.</param>
-internal readonly record struct Work(long Samples, long Largest)
-{
-    public static Work operator +(Work left, Work right) => new(left.Samples + right.Samples, Math.Max(left.Largest, right.Largest));
 }

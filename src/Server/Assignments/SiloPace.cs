@@ -16,6 +16,9 @@ internal sealed class SiloPace
     private int _rest = LeastRest;
     private int _rested;
 
+    /// <summary>For a broadcast to it, or a sum from it; 0 where that is unknown.</summary>
+    public double SecondsPerMessage => _speed?.SecondsPerMessage ?? 0;
+
     /// <summary>Whether it may get an assignment in the next round; asked once per round.</summary>
     public bool IsWorthAsking()
     {
@@ -42,10 +45,10 @@ internal sealed class SiloPace
     /// <param name="secondsPerMessage">The rest of the time that the aggregator waited, per broadcast or sum.</param>
     public void Measured(Work work, int threads, double seconds, double secondsPerMessage)
     {
-        var perSample = Math.Max(seconds, 1e-9) / new Speed(threads, 1, 0).Seconds(work);
+        var now = Speed.Of(work, threads, seconds, secondsPerMessage);
         _speed = _speed is { } known
-            ? new(threads, Mean(known.SecondsPerSample, perSample), Mean(known.SecondsPerMessage, secondsPerMessage))
-            : new(threads, perSample, secondsPerMessage);
+            ? new(threads, Mean(known.SecondsPerSample, now.SecondsPerSample), Mean(known.SecondsPerMessage, secondsPerMessage))
+            : now;
     }
 
     // A pause of the garbage collector or of the machine makes a time longer, and nothing makes one shorter.
@@ -57,9 +60,17 @@ internal sealed class SiloPace
 /// <param name="Threads">Clients that it trains at a time.</param>
 /// <param name="SecondsPerSample">Of one thread.</param>
 /// <param name="SecondsPerMessage">For a broadcast to it, or a sum from it.</param>
-internal readonly record struct Speed(int Threads, double SecondsPerSample, double SecondsPerMessage)
+[GenerateSerializer]
+[Immutable]
+[Alias("starling.Speed")]
+internal readonly record struct Speed(
+    [property: Id(0)] int Threads, [property: Id(1)] double SecondsPerSample, [property: Id(2)] double SecondsPerMessage)
 {
     public double SamplesPerSecond => Threads / SecondsPerSample;
+
+    /// <summary>That of a silo which did some work in so many seconds.</summary>
+    public static Speed Of(Work work, int threads, double seconds, double secondsPerMessage) =>
+        new(threads, Math.Max(seconds, 1e-9) / new Speed(threads, 1, 0).Seconds(work), secondsPerMessage);
 
     public double Seconds(Work work) => SecondsPerSample * Math.Max((double)work.Samples / Threads, work.Largest);
 }

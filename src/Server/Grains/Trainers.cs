@@ -47,13 +47,13 @@ internal sealed class Trainers : IDisposable
     /// <summary>Does a piece of work per client, in <see cref="Portions"/>.</summary>
     /// <param name="experiment">Its model is passed to the work.</param>
     /// <param name="clients">At least one, ascending.</param>
+    /// <param name="samples">Of a client: those with more start earlier.</param>
     /// <param name="work">Gets the client and the thread's objective.</param>
     /// <returns>Ends when no thread works for it any more, with an exception of the work if there was one.</returns>
-    public Task Run(LoadedExperiment experiment, int[] clients, Action<int, ClientObjective> work)
+    public Task Run(LoadedExperiment experiment, int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
     {
-        var partition = experiment.Setup.Data.Partition;
-        return Run(experiment, Portions.Of(clients, partition.Count, Threads).ConvertAll(portion => new Piece(
-            partition.Count(portion[0]), objective => Do(portion, objective))));
+        return Run(experiment, Portions.Of(clients, samples, Threads).ConvertAll(portion => new Piece(
+            samples(portion[0]), objective => Do(portion, objective))));
 
         void Do(ArraySegment<int> portion, ClientObjective objective)
         {

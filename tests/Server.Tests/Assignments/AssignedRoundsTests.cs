@@ -43,7 +43,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
             var (status, expected) = (await _one.End(id), Digits.InProcess(yaml));
             Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
             Assert.Equal(expected.Records.Select(Facts), expected.Records.Select(record => Facts(_one.Store.Commit(id, record.Round)!.Record)));
-            Assert.Single(Orders, order => order.Blocks[0].At is { Round: 1 } at && at.Experiment == id);
+            Assert.Contains(Orders, order => order.Blocks[0].At is { Round: 1 } at && at.Experiment == id);
         }
 
         Assert.DoesNotContain(_log.Calls, call => call.Grain is IClientGrain or IBlockGrain);
