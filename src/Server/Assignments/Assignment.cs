@@ -103,7 +103,7 @@ internal sealed class Assignment
                 ClientResult[] results = [.. all.Where((_, place) => blocks[place] >= first && blocks[place] < first + count)];
                 var (block, failures) = (_blocks.Of(results[0].Client), Array.FindAll(results, result => result.Failure is not null));
                 reports.Add(failures.Length > 0
-                    ? new(branch.At, block, null, [], failures)
+                    ? new(branch.At, block, null, Array.FindAll(results, result => result.Failure is null), failures)
                     : new(branch.At, block, new(_setup.Federated.Sums, _reductions[number].SumOf(first, count)), results, []));
             }
         }

@@ -40,10 +40,12 @@ internal sealed class SharedRound(
     /// <summary>The results of all branches, with those that are missing after all silos have ended.</summary>
     public async Task<BlockResult[]> Complete(BlockResult[] results)
     {
-        if (results.Sum(branch => branch.Results.Length + branch.Failures.Length) == ClientsOf(orders))
-            return results;
-        var done = results.SelectMany(branch => branch.Results.Concat(branch.Failures)).Select(one => _blocks.Of(one.Client)).ToHashSet();
-        return [.. results, .. (await Here(OrderOf(block => !done.Contains(block))))!.Branches];
+        var isDone = new bool[_blocks.Count];
+        foreach (var result in results.SelectMany(branch => branch.Results.Concat(branch.Failures)))
+            isDone[_blocks.Of(result.Client)] = true;
+        return Array.TrueForAll(orders, order => isDone[order.Block])
+            ? results
+            : [.. results, .. (await Here(OrderOf(block => !isDone[block])))!.Branches];
     }
 
     private async Task<AssignmentResult?> Here(SiloOrder order)

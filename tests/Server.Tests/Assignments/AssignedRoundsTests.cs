@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Starling.Server.Tests.Assignments;
@@ -90,6 +91,25 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
         var status = await _one.End(_one.Submit(yaml));
 
         Assert.Equal((ExperimentPhase.Diverged, expected.Message), (status.Phase, status.Message));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(64)]
+    public async Task AClientThatFailsAmongOthers_IsReported_AndNobodyWorksTwice(int count)
+    {
+        var yaml = Digits.Of("scaffold").Replace("clients: 6", "clients: 64").Replace("count: 4", "count: 64");
+        _one.Store.SetStatus("held", new(ExperimentPhase.Cancelled, "", null));
+        _one.Store.Add("held", new(yaml, "held", 2, DateTimeOffset.UnixEpoch, []));
+        var run = CommittedRun.Load(await _one.Resources.LoadAsync("held"), _one.Store, _one.Resources.ReplyFiles, _ => { });
+        Participant[] participants = [.. run.Participants()[..(count - 1)], new(count - 1, StateRound: 1)];
+
+        var results = await new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, NullLogger.Instance)
+            .Do(run.Open(participants)!, run.Orders(new("held", 1, 1), participants), default);
+
+        var failure = Assert.Single(results.SelectMany(branch => branch.Failures));
+        Assert.Equal((count - 1, FailureKind.Damaged), (failure.Client, failure.Failure!.Kind));
+        Assert.Equal(Enumerable.Range(0, count - 1), results.SelectMany(branch => branch.Results).Select(result => result.Client).Order());
     }
 
     [Fact]
