@@ -7,6 +7,10 @@ namespace Starling.Server.Startup;
 /// <summary>Registers the services of a silo.</summary>
 internal static class SiloServices
 {
+    // Loading an experiment, a commit and an evaluation each hold a thread of the pool, which by itself begins with one per core and adds
+    // one every half second. On few cores, messages would wait behind them.
+    private const int SpareThreads = 3;
+
     /// <param name="folder">Where files are kept.</param>
     /// <param name="devices">Where this silo computes: cpu, or cuda:0,cuda:1 and the like.</param>
     /// <param name="database">
@@ -17,6 +21,8 @@ internal static class SiloServices
     public static ISiloBuilder AddStarling(
         this ISiloBuilder silo, string folder, string devices, string? database = null, Catalogue? catalogue = null)
     {
+        ThreadPool.GetMinThreads(out var workers, out var ports);
+        ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + SpareThreads), ports);
         var services = silo.Services;
         services.TryAddSingleton(TimeProvider.System);
         services.AddMetrics();

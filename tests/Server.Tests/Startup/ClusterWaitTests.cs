@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging;
+using Starling.Server.Tests.Hostile;
 using Xunit;
 
 namespace Starling.Server.Tests.Startup;
@@ -16,12 +16,12 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
     public async Task AServerWhoseDatabaseIsAway_WaitsForIt_AndSaysSoOnce()
     {
         using var own = new PostgresServer();
-        var (database, log) = (own.NewDatabase(), new Lines());
+        var (database, log) = (own.NewDatabase(), new RejectionLog());
         own.Stop();
 
         await DatabaseStart.PrepareAsync(database, new HastyTime(after: 3, own.Start), log, CancellationToken.None);
 
-        Assert.Equal(["The database does not answer yet", "The database answers"], log.Written.Select(line => line.Split(',')[0]));
+        Assert.Equal(["The database does not answer yet", "The database answers"], log.Lines.Select(line => line.Split(',')[0]));
     }
 
     [PostgresTheory]
@@ -30,7 +30,7 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
     public async Task ADatabaseThatRefuses_IsBadInputAtOnce(string more, string reason)
     {
         var refused = await Assert.ThrowsAsync<InputException>(() => DatabaseStart.PrepareAsync(
-            $"{postgres.NewDatabase()};{more};Password=not-to-be-told", TimeProvider.System, new Lines(), CancellationToken.None));
+            $"{postgres.NewDatabase()};{more};Password=not-to-be-told", TimeProvider.System, new RejectionLog(), CancellationToken.None));
 
         Assert.Contains(reason, refused.Message);
         Assert.DoesNotContain("not-to-be-told", refused.Message);
@@ -132,18 +132,5 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
                 what();
             return base.CreateTimer(callback, state, TimeSpan.Zero, period);
         }
-    }
-
-    private sealed class Lines : ILogger
-    {
-        public List<string> Written { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Written.Add(formatter(state, exception));
     }
 }
