@@ -50,7 +50,9 @@ internal sealed class StorageException(RowKey key, string why)
         e is IOException or TimeoutException or UnauthorizedAccessException || (e is DbException database && !IsRefusal(database));
 
     /// <summary>Whether a database refuses a statement, and will again.</summary>
-    public static bool IsRefusal(DbException e) => e.SqlState is { Length: 5 } state && _refusals.Contains(state[..2]);
+    /// <remarks>An error that has come from another silo has its state among its data alone.</remarks>
+    public static bool IsRefusal(DbException e) =>
+        (e.SqlState ?? e.Data[nameof(e.SqlState)] as string) is { Length: 5 } state && _refusals.Contains(state[..2]);
 }
 
 /// <summary>The address of a stored row.</summary>

@@ -210,6 +210,27 @@ public sealed class GrainCallTests : IDisposable
         Assert.Equal(errors.Select(error => new WorkFailure(FailureKind.Interrupted, error.Message)), arrived.Select(WorkFailure.Of));
     }
 
+    [Fact]
+    public async Task ARefusalOfADatabase_ReachesAnotherSilo_AndFails()
+    {
+        await using var silo = await Start();
+        var (serializer, refusal) = (silo.Of<Serializer>(), new PostgresException("permission denied for table rows", "ERROR", "ERROR", "42501"));
+
+        var arrived = WorkFailure.Of(serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(refusal))!);
+
+        Assert.Equal(new(FailureKind.Failed, $"The database refuses what the experiment asks of it: {refusal.Message}"), arrived);
+    }
+
+    [Fact]
+    public async Task ThePoolOfASilo_HasThreadsForMessagesBesideThoseThatLoadAndCommit()
+    {
+        await using var silo = await Start();
+
+        ThreadPool.GetMinThreads(out var threads, out _);
+
+        Assert.InRange(threads, Environment.ProcessorCount + 3, int.MaxValue);
+    }
+
     private IEnumerable<ClientOrder> OrdersOf(int round) => _log.Calls.Select(call => call.Order).Where(order => order?.At.Round == round)!;
 
     private IEnumerable<ClientResult> ResultsOf(int round) => _log.Calls.Select(call => call.Result).Where(result => result?.At.Round == round)!;
