@@ -49,7 +49,7 @@ public sealed class SumTree
     /// <summary>The sum over all blocks once all have been brought; null before, or if there is none.</summary>
     public object? Total => _sums[1];
 
-    /// <summary>The sum below a node, once all its blocks have been brought, while one next to it is missing.</summary>
+    /// <summary>The sum below a node whose blocks have all been brought, unless it has been added to that of its neighbour.</summary>
     /// <param name="first">Its first block, a multiple of the count.</param>
     /// <param name="count">Its number of blocks, a power of two.</param>
     internal object? SumOf(int first, int count) => _sums[(_leaves + first) / count];

@@ -58,7 +58,7 @@ internal sealed class Assignment
         return new(Reports(), _silo.Trainers.Threads, _silo.Time.GetElapsedTime(begin).TotalSeconds);
     }
 
-    // A client starts no later than its block's size asks, so that what is left at the end are whole blocks, which can be handed over.
+    // The clients of a large block count as large and start together. What is left at the end are whole blocks, which can be handed over.
     private Func<int, int> BlockByBlock()
     {
         var (partition, blocks) = (_setup.Data.Partition, new long[_blocks.Count]);

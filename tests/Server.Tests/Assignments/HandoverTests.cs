@@ -1,16 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging.Abstractions;
+using Starling.Server.Tests.Hostile;
 using Xunit;
 
 namespace Starling.Server.Tests.Assignments;
 
 /// <summary>Two silos, of which one does not get to its assignment until the other is done. The first is the aggregator's.</summary>
 [Slow]
-public sealed class HandoverTests : IAsyncLifetime
+public sealed class HandoverTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan _long = TimeSpan.FromMilliseconds(500), _patience = TimeSpan.FromMinutes(1);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
     private readonly CallLog _log = new();
+    private readonly RejectionLog _lines = new();
     private readonly TaskCompletionSource _helped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TestSilo _one = null!;
     private TestSilo _other = null!;
@@ -24,6 +25,8 @@ public sealed class HandoverTests : IAsyncLifetime
         _folder.Delete(recursive: true);
     }
 
+    public void Dispose() => _lines.Dispose();
+
     [Theory]
     [InlineData("fedavg", true)]
     [InlineData("fedavg", false)]
@@ -36,6 +39,18 @@ public sealed class HandoverTests : IAsyncLifetime
         var branches = await FirstRounds(algorithm, isAggregatorLate);
 
         Assert.True(branches > Orders[0].Blocks.Length + OwnBranches(), $"{branches} branches");
+    }
+
+    [Fact]
+    public async Task ABroadcastThatNoMessageHolds_IsFetchedAgainForBlocksThatAreTakenOver()
+    {
+        _log.After = call => Helped(IsSecondOrder(call));
+
+        await FirstRounds("scaffold", isAggregatorLate: true, silo =>
+            silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Parcels>(provider, 700)));
+
+        Assert.Contains(_log.Calls, call => call.Grain is IParcelGrain);
+        Assert.Empty(_lines.Lines);
     }
 
     [Fact]
@@ -93,13 +108,13 @@ public sealed class HandoverTests : IAsyncLifetime
     private async Task<int> FirstRounds(string algorithm, bool isAggregatorLate, Action<ISiloBuilder>? more = null)
     {
         _one = await TestSilo.Start(Path.Combine(_folder.FullName, "one"), silo => WithLog(silo, more));
-        _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), silo => WithLog(silo, null));
+        _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), silo => WithLog(silo, more));
         await _one.Meet(_other);
         var yaml = Digits.Of(algorithm, rounds: 2).Replace("clients: 6", "clients: 45").Replace("count: 4", "count: 45");
         _one.Store.SetStatus("held", new(ExperimentPhase.Cancelled, "", null));
         _one.Store.Add("held", new(yaml, "held", 2, DateTimeOffset.UnixEpoch, []));
         var run = CommittedRun.Load(await _one.Resources.LoadAsync("held"), _one.Store, _one.Resources.ReplyFiles, _ => { });
-        var rounds = new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, NullLogger.Instance);
+        var rounds = new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, _lines);
         var (late, early) = isAggregatorLate ? (_one, _other) : (_other, _one);
         var ordered = new TaskCompletionSource();
         _log.Before = call => Task.FromResult(call.Argument is SiloOrder && ordered.TrySetResult());
