@@ -80,6 +80,14 @@ internal sealed class TestSilo : IAsyncDisposable
         return id;
     }
 
+    /// <summary>Stores an experiment that no aggregator takes up, so that a test makes its rounds.</summary>
+    public async Task<CommittedRun> LoadByHand(string id, string yaml)
+    {
+        Store.SetStatus(id, new(ExperimentPhase.Cancelled, "", null));
+        Store.Add(id, new(yaml, id, ExperimentFile.Parse(yaml, "test.yaml").Rounds, DateTimeOffset.UnixEpoch, []));
+        return CommittedRun.Load(await Resources.LoadAsync(id), Store, Resources.ReplyFiles, _ => { });
+    }
+
     /// <summary>Waits until an experiment has made so many rounds, and says how many it has made then.</summary>
     public async Task<int> Reach(string id, int rounds)
     {

@@ -44,7 +44,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
             var (status, expected) = (await _one.End(id), Digits.InProcess(yaml));
             Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
             Assert.Equal(expected.Records.Select(Facts), expected.Records.Select(record => Facts(_one.Store.Commit(id, record.Round)!.Record)));
-            Assert.Contains(Orders, order => order.Blocks[0].At is { Round: 1 } at && at.Experiment == id);
+            Assert.Single(Orders, order => order.Blocks[0].At is { Round: 1 } at && at.Experiment == id);
         }
 
         Assert.DoesNotContain(_log.Calls, call => call.Grain is IClientGrain or IBlockGrain);
@@ -99,9 +99,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     public async Task AClientThatFailsAmongOthers_IsReported_AndNobodyWorksTwice(int count)
     {
         var yaml = Digits.Of("scaffold").Replace("clients: 6", "clients: 64").Replace("count: 4", "count: 64");
-        _one.Store.SetStatus("held", new(ExperimentPhase.Cancelled, "", null));
-        _one.Store.Add("held", new(yaml, "held", 2, DateTimeOffset.UnixEpoch, []));
-        var run = CommittedRun.Load(await _one.Resources.LoadAsync("held"), _one.Store, _one.Resources.ReplyFiles, _ => { });
+        var run = await _one.LoadByHand("held", yaml);
         Participant[] participants = [.. run.Participants()[..(count - 1)], new(count - 1, StateRound: 1)];
 
         var results = await new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, NullLogger.Instance)
@@ -146,7 +144,12 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
 
     private static (string, long, long, double?) Facts(RoundRecord record) => (record.StateHash, record.BytesUp, record.BytesDown, record.TestLoss);
 
-    private void WithLog(ISiloBuilder silo) => silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
+    // Without handovers, a round has one order per silo however long it takes.
+    private void WithLog(ISiloBuilder silo)
+    {
+        EarlierSilo.AddTo(silo, nameof(IHandoverGrain));
+        silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
+    }
 
     private sealed class NoStates(IRowStore rows) : ForwardingRows(rows)
     {

@@ -111,9 +111,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), silo => WithLog(silo, more));
         await _one.Meet(_other);
         var yaml = Digits.Of(algorithm, rounds: 2).Replace("clients: 6", "clients: 45").Replace("count: 4", "count: 45");
-        _one.Store.SetStatus("held", new(ExperimentPhase.Cancelled, "", null));
-        _one.Store.Add("held", new(yaml, "held", 2, DateTimeOffset.UnixEpoch, []));
-        var run = CommittedRun.Load(await _one.Resources.LoadAsync("held"), _one.Store, _one.Resources.ReplyFiles, _ => { });
+        var run = await _one.LoadByHand("held", yaml);
         var rounds = new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, _lines);
         var (late, early) = isAggregatorLate ? (_one, _other) : (_other, _one);
         var ordered = new TaskCompletionSource();
