@@ -8,11 +8,9 @@ public sealed class LoadedLibrariesTests : IDisposable
 {
     private readonly TempFolder _folder = new();
 
-    [Fact]
+    [LinuxFact]
     public async Task ARunInClosedForm_LoadsNeitherLibtorchNorABlas()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         var example = Path.Combine(SourceTree.Root, "examples/quickstart.yaml");
         var loaded = await LoadedByAsync("run", example, "--set", "rounds=2", "--out", _folder.Path, "--quiet");
 
@@ -46,4 +44,10 @@ public sealed class LoadedLibrariesTests : IDisposable
         Assert.Contains(loaded, path => path.EndsWith("libcoreclr.so", StringComparison.Ordinal));
         return loaded;
     }
+}
+
+/// <summary>A test that needs Linux.</summary>
+public sealed class LinuxFactAttribute : FactAttribute
+{
+    public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
 }

@@ -8,11 +8,9 @@ public sealed unsafe partial class KernelCheckTests
     [Fact]
     public void Arithmetic_HasTheBitsOfTheSignature() => KernelCheck.Run();
 
-    [Fact]
+    [LinuxX64Fact]
     public void AThreadWithoutSubnormalNumbers_IsRefused()
     {
-        if (!OperatingSystem.IsLinux() || !System.Runtime.Intrinsics.X86.Sse.IsSupported)
-            return;
         Exception? refusal = null;
         // The setting is the thread's own: flush to zero and denormals are zero, in the last word of glibc's fenv_t.
         var thread = new Thread(() =>

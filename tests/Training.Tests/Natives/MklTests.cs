@@ -2,11 +2,13 @@ namespace Starling.Training.Tests.Natives;
 
 public sealed class MklTests
 {
-    [Fact]
+    [LinuxX64Fact]
     public void Signature_NamesVersionAndBranch()
     {
+        var mkl = Mkl.Shared;
+
+        Assert.NotNull(mkl);
         // Branch 2 is MKL_CBWR_AUTO: what MKL answers on a processor that is not Intel's.
-        if (Mkl.Shared is { } mkl)
-            Assert.Matches(@"^MKL \d{4}\.\d+ (branch 2|compatible|SSE[234.]+|SSSE3|AVX(2|-512(-E1)?)?)$", mkl.Signature);
+        Assert.Matches(@"^MKL \d{4}\.\d+ (branch 2|compatible|SSE[234.]+|SSSE3|AVX(2|-512(-E1)?)?)$", mkl.Signature);
     }
 }

@@ -51,11 +51,9 @@ public sealed class TorchSharpLibraryTests
         { "sections beyond any file", With(Library(FirstNeed), 0x28 + 7, 0xff) },
     };
 
-    [Fact]
+    [LinuxFact]
     public void TheLibraryOfThePackage_IsOneThatCanBeWeakened()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         var file = File.ReadAllBytes(NativeFiles.Find("libLibTorchSharp.so")!);
 
         Assert.True(TorchSharpLibrary.TryWeaken(file));

@@ -11,12 +11,12 @@ public sealed unsafe class MatrixProductsTests
 
     // STARLING_TEST_PRODUCTS=6000 is the long run: 36,000 products in three minutes.
     private static int Shapes =>
-        !MatrixProducts.IsFast ? 0 : int.TryParse(Environment.GetEnvironmentVariable("STARLING_TEST_PRODUCTS"), out var count) ? count : 300;
+        int.TryParse(Environment.GetEnvironmentVariable("STARLING_TEST_PRODUCTS"), out var count) ? count : 300;
 
     private delegate void Product<T>(in ProductShape s, T alpha, T* a, T* b, T beta, T* c)
         where T : unmanaged;
 
-    [Fact]
+    [FmaFact]
     public void Products_AreThoseOfTheDefinition_AtEveryWidth_AndOnSeveralThreads() => Parallel.For(0, Shapes, i =>
     {
         var random = new Random(i);
@@ -28,11 +28,11 @@ public sealed unsafe class MatrixProductsTests
     });
 
     // Bands and panels that end short, several groups of panels, and sums that begin anew.
-    [Theory]
+    [FmaTheory]
     [InlineData(128, 128, 128)]
     [InlineData(131, 157, 129)]
     [InlineData(133, 135, 1153)]
-    public void LargeProducts_AreThoseOfTheDefinition(int m, int n, int k) => Parallel.For(0, MatrixProducts.IsFast ? 4 : 0, i =>
+    public void LargeProducts_AreThoseOfTheDefinition(int m, int n, int k) => Parallel.For(0, 4, i =>
         CheckAllWidths(new Random(i + k), new ProductShape(m, n, k, i % 2 == 0, i < 2)));
 
     [Theory]
