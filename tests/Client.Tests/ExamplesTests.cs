@@ -6,27 +6,30 @@ namespace Starling.Client.Tests;
 /// <summary>Every file below examples can be run; .ci/run runs the short ones.</summary>
 public sealed partial class ExamplesTests
 {
-    // The data that come with Starling; the rest may not be on this machine.
-    private static readonly string[] _shipped = ["digits", "synthetic"];
+    // These two examples download their data, so each has its own test.
+    private const string FashionMnist = "fashion-mnist.yaml";
+    private const string Shakespeare = "language-model/shakespeare.yaml";
 
     private static readonly string _folder = Path.Combine(SourceTree.Root, "examples");
 
-    public static TheoryData<string> Files =>
-        [.. Directory.GetFiles(_folder, "*.yaml", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(_folder, file)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Files => [.. Names()];
+
+    public static TheoryData<string> FilesWithShippedData => [.. Names().Where(file => file is not (FashionMnist or Shakespeare))];
 
     [Theory]
-    [MemberData(nameof(Files))]
-    public async Task Example_CanBePlanned(string file)
-    {
-        var path = Path.Combine(_folder, file);
-        var experiment = ExperimentFile.Load(path);
-        if (!_shipped.Contains(experiment.Data.Source))
-            return;
-        var (code, output, error) = await Captured.RunAsync("plan", path);
+    [MemberData(nameof(FilesWithShippedData))]
+    public Task Example_CanBePlanned(string file) => AssertPlannedAsync(file);
 
-        Assert.Equal("", error);
-        Assert.Equal(ExitCode.Done, code);
-        Assert.Contains(experiment.Algorithm.Name, output);
+    [FashionMnistFact]
+    public Task FashionMnistExample_CanBePlanned() => AssertPlannedAsync(FashionMnist);
+
+    [Fact]
+    public async Task ShakespeareExample_CanBePlanned_WithALocalText()
+    {
+        using var folder = new TempFolder();
+        var text = folder.Write("text.txt", string.Concat(Enumerable.Repeat("To be, or not to be, that is the question.\n", 100)));
+
+        await AssertPlannedAsync(Shakespeare, "--set", $"data.path={text}");
     }
 
     [Theory]
@@ -43,6 +46,24 @@ public sealed partial class ExamplesTests
     public void Example_HasTheNameOfItsFile(string file) =>
         Assert.Equal(Path.GetFileNameWithoutExtension(file), ExperimentFile.Load(Path.Combine(_folder, file)).Name);
 
+    private static IEnumerable<string> Names() => Directory.GetFiles(_folder, "*.yaml", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(_folder, file).Replace('\\', '/')).Order(StringComparer.Ordinal);
+
+    private static async Task AssertPlannedAsync(string file, params string[] options)
+    {
+        var path = Path.Combine(_folder, file);
+        var experiment = ExperimentFile.Load(path);
+        var (code, output, error) = await Captured.RunAsync(["plan", path, .. options]);
+
+        Assert.Equal("", error);
+        Assert.Equal(ExitCode.Done, code);
+        Assert.Contains(experiment.Algorithm.Name, output);
+    }
+
     [GeneratedRegex("^# time: about (?<seconds>[0-9]+) s$")]
     private static partial Regex TimeLine();
 }
+
+/// <summary>A test that needs Debian's package dataset-fashion-mnist.</summary>
+public sealed class FashionMnistFactAttribute() : ToolFactAttribute(
+    Needs.Tool(Directory.Exists("/usr/share/datasets/fashion-mnist"), "Fashion-MNIST is not installed: apt-get install dataset-fashion-mnist"));
