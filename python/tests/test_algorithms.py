@@ -159,6 +159,7 @@ def test_an_interrupted_run_ends_at_once_and_goes_on_with_the_same_vectors(folde
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),        # a shell's background jobs inherit that it is ignored
     )
     while not Path("asleep").exists():
+        assert process.poll() is None, "The run ended before round 3."
         time.sleep(0.01)
     os.killpg(process.pid, signal.SIGINT)       # as Ctrl-C does, to the workers, too
     assert process.wait(timeout=60) == 130

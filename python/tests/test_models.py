@@ -116,6 +116,7 @@ def test_a_killed_run_is_taken_up(folder, starling):
     line += ["--set", "output.checkpoint_seconds=0.01", "--quiet"]
     process = subprocess.Popen(line, env={**os.environ, "STARLING_PYTHON": sys.executable})
     while not [file for file in folder.glob("killed/*/*/metrics.csv") if file.read_text().count("\n") > 4]:
+        assert process.poll() is None, "The run ended before it could be killed."
         time.sleep(0.01)
     workers = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
     process.kill()

@@ -166,6 +166,8 @@ public sealed class StudyCommandTests : IDisposable
         using var process = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. command, "--quiet"]))!;
         while (!process.HasExited && Begun() < runs)
             await Task.Delay(1);
+        if (process.HasExited)
+            Assert.Equal(ExitCode.Done, process.ExitCode);
         process.Kill();
         await process.WaitForExitAsync();
     }

@@ -58,12 +58,15 @@ public sealed class GrainCallTests : IDisposable
     [Fact]
     public async Task AResultThatOvertakesTheAnswerToItsDispatch_Counts()
     {
+        var overtaken = 0;
         _log.After = async call =>
         {
             if (call.Argument is not SiloDispatch dispatch)
                 return;
             for (var tries = 0; tries < 200 && !Array.TrueForAll(dispatch.Clients, HasResult); tries++)
                 await Task.Delay(10);
+            if (Array.TrueForAll(dispatch.Clients, HasResult))
+                Interlocked.Increment(ref overtaken);
             await Task.Delay(50);
         };
         await using var silo = await Start();
@@ -71,6 +74,7 @@ public sealed class GrainCallTests : IDisposable
         var status = await silo.End(silo.Submit(Digits.Asynchronous()));
 
         Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(Digits.Asynchronous()).FinalHash), (status.Phase, status.FinalHash));
+        Assert.True(overtaken > 0, "No result arrived before the answer to its dispatch.");
 
         bool HasResult(ClientOrder order) => ResultsOf(order.At.Round).Any(result => (result.At, result.Client) == (order.At, order.Who.Client));
     }

@@ -63,9 +63,10 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         var (_, here, _) = await Captured.RunAsync([.. study, served.In("study-here")]);
 
         var (code, there, error) = await served.RunAsync([.. study, served.In("study-there")]);
-        await served.RunAsync([.. study, served.In("study-there")]);
+        var again = await served.RunAsync([.. study, served.In("study-there")]);
 
         Assert.Equal((ExitCode.Done, ""), (code, error));
+        Assert.True(again.Code == ExitCode.Done, again.Error);
         foreach (var name in new[] { "table.txt", "runs.csv", "figure.svg" })
             Assert.Equal(System.IO.File.ReadAllText(Path.Combine(here.Trim(), name)), System.IO.File.ReadAllText(Path.Combine(there.Trim(), name)));
         Assert.Equal(4, Directory.GetFiles(there.Trim(), "metrics.csv", SearchOption.AllDirectories).Length);
