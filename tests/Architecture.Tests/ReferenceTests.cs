@@ -20,6 +20,7 @@ public sealed class ReferenceTests
             foreach (var reference in Repository.Includes(project, "ProjectReference"))
             {
                 var target = Path.GetFileNameWithoutExtension(reference.Replace('\\', '/')).Replace("Starling.", "", StringComparison.Ordinal);
+                Assert.Contains(target, _layers);
                 Assert.True(
                     Array.IndexOf(_layers, target) < Array.IndexOf(_layers, project),
                     $"src/{project} refers to {target}. References go down only, in the order {string.Join(", ", _layers.Reverse())}.");

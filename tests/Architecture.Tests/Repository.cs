@@ -35,9 +35,8 @@ internal static class Repository
     private static SourceFile Read(string path) =>
         new(Path.GetRelativePath(SourceTree.Root, path).Replace('\\', '/'), File.ReadAllText(path).ReplaceLineEndings("\n"));
 
-    private static IEnumerable<string> Files(string folder) => !Directory.Exists(folder)
-        ? []
-        : Directory.GetFiles(folder).Concat(Directory.GetDirectories(folder).Where(IsSource).SelectMany(Files)).Order(StringComparer.Ordinal);
+    private static IEnumerable<string> Files(string folder) =>
+        Directory.GetFiles(folder).Concat(Directory.GetDirectories(folder).Where(IsSource).SelectMany(Files)).Order(StringComparer.Ordinal);
 
     private static bool IsSource(string folder) =>
         !_generated.Contains(Path.GetFileName(folder)) && !File.GetAttributes(folder).HasFlag(FileAttributes.ReparsePoint);

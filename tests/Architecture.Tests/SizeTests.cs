@@ -20,6 +20,7 @@ public sealed partial class SizeTests
     {
         var tooLong = _types.Where(type => type.Lines > MaxLines).Select(type => $"{type.Path}: {type.Name} has {type.Lines} lines");
 
+        Assert.Contains(_types, type => type.Name == nameof(SizeTests));
         Assert.True(!tooLong.Any(), $"Split by topic what is longer than {MaxLines} lines:\n{string.Join('\n', tooLong)}");
     }
 

@@ -68,8 +68,9 @@ public sealed class RunReportTests : IDisposable
         var figure = XElement.Load(Path.Combine(Run(algorithm), "curves.svg"));
         var title = figure.Descendants().Where(e => (string?)e.Attribute("class") == "title");
         Assert.Equal(titles, title.Select(e => ((XText)e.FirstNode!).Value));
-        Assert.All(figure.Descendants().Where(e => e.Name.LocalName == "polyline"), line =>
-            Assert.Equal(5, line.Attribute("points")!.Value.Split(' ').Length));
+        var lines = figure.Descendants().Where(e => e.Name.LocalName == "polyline").ToArray();
+        Assert.NotEmpty(lines);
+        Assert.All(lines, line => Assert.Equal(5, line.Attribute("points")!.Value.Split(' ').Length));
     }
 
     [Fact]

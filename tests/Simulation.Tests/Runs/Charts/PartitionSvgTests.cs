@@ -33,6 +33,7 @@ public sealed partial class PartitionSvgTests
 
         Assert.InRange(svg.Width, 300, 1100);
         Assert.InRange(svg.Height, 150, 600);
+        Assert.NotEmpty(cells);
         Assert.All(cells, cell => Assert.True(cell.X >= 0 && cell.X < svg.Width && cell.Y > 0 && cell.Y < svg.Height, $"{cell}"));
     }
 
