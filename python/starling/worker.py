@@ -17,7 +17,7 @@ from typing import Any, Dict, Iterator, List, Optional, TextIO, Tuple
 import torch
 from torch import Tensor, nn
 
-from . import engine, samples
+from . import engine, samples, shared_memory
 from .algorithm import Algorithm, Batch, Local, Round
 from .network import Network
 from .program import Program, vectors
@@ -121,7 +121,7 @@ class Worker:
     def samples(self, kind: str, options: Dict[str, Any]) -> List[int]:
         """Reads a data set into a file, which the engine opens by its descriptor and then closes; and its length. Each time it draws the same."""
         torch.manual_seed(0)
-        file = os.memfd_create("samples")
+        file = shared_memory.create("samples")
         with os.fdopen(file, "wb", closefd=False) as stream:
             samples.write(stream, *self._program.samples(kind, options))
         return [file, os.fstat(file).st_size]
@@ -133,13 +133,13 @@ class Worker:
 
     def arena(self, numbers: int, count: int) -> int:
         """Makes memory that both ends share; the engine opens it by this process's descriptor."""
+        file = shared_memory.create("starling", 4 * numbers)
+        self._memory, self._vectors = mmap.mmap(file, 4 * numbers), count
         if self._file is not None:
             os.close(self._file)
-        self._file = os.memfd_create("starling")
-        os.ftruncate(self._file, 4 * numbers)
-        self._memory, self._vectors = mmap.mmap(self._file, 4 * numbers), count
+        self._file = file
         self._place()
-        return self._file
+        return file
 
     def client_samples(self, rows: int, count: int) -> Tuple[Tensor, Tensor, Tensor]:
         inputs, labels, end = self._samples(rows)

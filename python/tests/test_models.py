@@ -169,6 +169,21 @@ def test_what_is_wrong_with_a_file_is_said_with_its_line(folder, starling, chang
     assert "Internal error" not in output
 
 
+def test_a_python_without_memfd_create_trains(folder, starling):
+    (folder / "net.py").write_text('import os\nvars(os).pop("memfd_create", None)\n' + NET)
+    code, output = starling("run", "net.py", "digits.yaml")
+    assert code == 0 and "final hash:" in output, output
+
+
+@pytest.mark.parametrize("init", ["", ", init: { path: start.npz }"])
+def test_shared_memory_that_cannot_be_created_is_reported(folder, starling, init):
+    (folder / "net.py").write_text("import resource\nresource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))\n" + TWO)
+    np.savez("start.npz", params=np.zeros(65 * 24 + 250, "f"))
+    code, output = starling("run", "net.py", "digits.yaml", "--set", f"model={{ kind: Net{init} }}")
+    assert code in (1, 2) and "cannot create shared memory: File too large" in output, output
+    assert "Internal error" not in output
+
+
 def test_an_infinite_loss_is_a_divergence(folder, starling):
     (folder / "net.py").write_text(NET)
     code, output = starling("run", "net.py", "digits.yaml", "--set", "local.learning_rate=1e30")

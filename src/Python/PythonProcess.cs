@@ -136,14 +136,17 @@ internal sealed class PythonProcess : IDisposable
             Make(model);
         if (vectors <= Vectors && dim == _dim && Samples + others <= _size)
             return;
-        (Vectors, _dim) = (dim == _dim ? Math.Max(vectors, Vectors) : vectors, dim);
-        _size = Math.Max(_size, Samples + others);
-        var descriptor = Ask("arena", _size, Vectors).GetInt32();
+        vectors = dim == _dim ? Math.Max(vectors, Vectors) : vectors;
+        var size = Math.Max(_size, ((long)vectors * dim) + others);
+        var descriptor = Ask("arena", size, vectors).GetInt32();
         Release();
         var memory = new FileStream(FileOf(descriptor), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, 0);
         _file = MemoryMappedFile.CreateFromFile(
             memory, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
         _view = _file.CreateViewAccessor();
+
+        // Set last, so that after a failure the next call tries again and reports the same error.
+        (Vectors, _dim, _size) = (vectors, dim, size);
     }
 
     /// <summary>The path of a file that the process has open.</summary>
