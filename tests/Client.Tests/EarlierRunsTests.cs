@@ -1,12 +1,55 @@
 namespace Starling.Client.Tests;
 
-/// <summary>What the commands make of complete runs of earlier versions: tests/stored/COMMIT/complete, which never changes.</summary>
+/// <summary>What the commands make of runs and studies of earlier versions in tests/stored, which never change.</summary>
 [Slow]
 public sealed class EarlierRunsTests : IDisposable
 {
     private readonly TempFolder _folder = new();
 
+    public static TheoryData<string> CompleteRuns =>
+        ["adapters", "async-gossip", "bilevel", "diloco", "flexlora", "gpt", "parts", "secure"];
+
     public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(CompleteRuns))]
+    public async Task CompleteRun_IsReproduced(string name)
+    {
+        var run = Directory.GetDirectories(_folder.Copy(SourceTree.Path($"tests/stored/f680bdb3/complete/{name}"), $"runs/{name}")).Single();
+
+        var (code, output, error) = await Captured.RunAsync("verify", run);
+
+        Assert.True(code == ExitCode.Done, output + error);
+        Assert.StartsWith("identical", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("study.zip")]
+    public async Task FinishedStudy_IsVerified(string file)
+    {
+        var study = _folder.Copy(SourceTree.Path("tests/stored/f680bdb3/studies/finished"), "study");
+
+        var (code, output, error) = await Captured.RunAsync("verify", Path.Combine(study, file));
+
+        Assert.True(code == ExitCode.Done, output + error);
+    }
+
+    [Fact]
+    public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne()
+    {
+        var stored = SourceTree.Path("tests/stored/f680bdb3");
+        var study = _folder.Copy($"{stored}/studies/interrupted", "study");
+        var runs = Directory.GetFiles(study, "manifest.json", SearchOption.AllDirectories);
+
+        var (code, _, error) = await Captured.RunAsync(
+            "run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--tune", "local.learning_rate=0.1,0.3",
+            "--out", study);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));
+        Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
+    }
 
     [Fact]
     public async Task TheyAreVerifiedComparedReportedAndShown()

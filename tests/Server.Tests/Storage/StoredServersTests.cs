@@ -43,6 +43,25 @@ public sealed class StoredServersTests : IDisposable
         Assert.Equal(new(JoinEndReason.Complete, hash), end);
     }
 
+    // The server and its three clients were killed while they masked round 9. Keys are never stored, so that round has no participants.
+    [Fact(Timeout = 120_000)]
+    public async Task SecureAggregationOfAnEarlierVersion_ResumesWithItsClients()
+    {
+        const string Hash = "3e0230db7f1b734dd309c692f2af0757f3fcc7a820195437b929b8b55dbbc7f1";
+        var stored = SourceTree.Path("tests/stored/f680bdb3");
+        _folder.Copy(Path.Combine(stored, "server"));
+        await using var server = await RunningServer.Start(_folder["data"]);
+
+        var ends = await Task.WhenAll(Enumerable.Range(0, 3).Select(client => new Joiner(
+            new(server.Server.GrpcUrl, "", client, ExternalDigits.Read($"{stored}/experiments/client{client}.npz"), _folder[$"state-{client}"])
+            {
+                Token = File.ReadAllText(_folder["token-admin"]).Trim(),
+                Secure = 3,
+            }).Run(CancellationToken.None)));
+
+        Assert.All(ends, end => Assert.Equal(new(JoinEndReason.Complete, Hash), end));
+    }
+
     [PostgresTheory]
     [InlineData("fb81eb63")]
     [InlineData("6918131")]
