@@ -143,7 +143,8 @@ internal static class PageBenchmark
     // The long runs in a browser that shows its first page, another axis, the long runs again, and the run with many clients.
     private static async Task<double[]> MeasureAsync(Uri longRuns, Uri manyClients, CancellationToken cancellation)
     {
-        await using var browser = await Browser.OpenAsync(_empty);
+        await using var chromium = await Chromium.StartAsync();
+        await using var browser = await Browser.OpenAsync(_empty, chromium: chromium);
         await Task.Delay(_pause, cancellation);
         var first = await TimeAsync(longRuns, _curves);
         await Task.Delay(_pause, cancellation);
@@ -162,7 +163,8 @@ internal static class PageBenchmark
     // The list in a browser that shows its first page, sorted in other ways, and filtered.
     private static async Task<double[]> MeasureListAsync(Uri page, CancellationToken cancellation)
     {
-        await using var browser = await Browser.OpenAsync(_empty);
+        await using var chromium = await Chromium.StartAsync();
+        await using var browser = await Browser.OpenAsync(_empty, chromium: chromium);
         await Task.Delay(_pause, cancellation);
         await browser.GoAsync(page);
         var first = (double)(await browser.EvaluateAsync(_list))!;

@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Net.Http.Json;
-using System.Net.WebSockets;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Deque.AxeCore.Commons;
 using Xunit;
@@ -10,27 +7,24 @@ using Xunit;
 namespace Starling.Testing;
 
 /// <summary>
-/// A page in Debian's Chromium, without a window and without any host but this machine, driven by the DevTools protocol. A library for that
-/// would bring a browser's driver for every system, 0.8 GB, to whoever builds the tests.
+/// A page in <see cref="Chromium"/>, in a browser context of its own, driven by the DevTools protocol. A library for that would bring browser
+/// drivers for every system, 0.8 GB, to everyone who builds the tests.
 /// </summary>
 public sealed class Browser : IAsyncDisposable
 {
-    private const string Program = "/usr/bin/chromium";
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(1);
 
-    private readonly TempFolder _profile = new();
-    private readonly CancellationTokenSource _over = new();
-    private readonly ClientWebSocket _socket = new();
-    private readonly ConcurrentDictionary<int, TaskCompletionSource<JsonNode>> _calls = new();
-    private readonly SemaphoreSlim _sending = new(1);
-    private Process? _process;
-    private string _devTools = "";
-    private Task _reading = Task.CompletedTask;
-    private int _lastCall;
+    private readonly Chromium _chromium;
+    private readonly string _context;
+    private readonly bool _ownsContext;
+    private readonly DevToolsConnection _tab;
     private bool _hasLeftEmptyPage;
 
+    private Browser(Chromium chromium, string context, bool ownsContext) =>
+        (_chromium, _context, _ownsContext, _tab) = (chromium, context, ownsContext, new(Record));
+
     /// <summary>Why there is no browser here, or null.</summary>
-    public static string? Missing { get; } = Needs.Tool(File.Exists(Program), "Chromium is not installed: apt-get install chromium");
+    public static string? Missing { get; } = Needs.Tool(File.Exists(Chromium.Program), "Chromium is not installed: apt-get install chromium");
 
     /// <summary>The addresses of all requests.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
@@ -39,13 +33,14 @@ public sealed class Browser : IAsyncDisposable
     public ConcurrentQueue<string> Errors { get; } = new();
 
     /// <summary>Opens a page.</summary>
-    public static async Task<Browser> OpenAsync(Uri address, int width = 1280, int height = 900, bool isDark = false)
+    /// <param name="chromium">The process to open it in; by default the one that all tests share.</param>
+    public static async Task<Browser> OpenAsync(Uri address, int width = 1280, int height = 900, bool isDark = false, Chromium? chromium = null)
     {
-        var browser = new Browser();
+        chromium ??= await Chromium.Shared;
+        var browser = new Browser(chromium, await chromium.CreateContextAsync(), ownsContext: true);
         try
         {
-            await browser.StartAsync();
-            await browser.ConnectAsync("list");
+            await browser.ConnectAsync();
             await browser.ResizeAsync(width, height, isDark);
             await browser.GoAsync(address);
             await browser.WaitAsync("document.readyState === 'complete'");
@@ -58,11 +53,11 @@ public sealed class Browser : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens a page in another tab, which this browser's end closes.</summary>
+    /// <summary>Opens a page in another tab of the same context, which closes with this one.</summary>
     public async Task<Browser> OpenTabAsync(Uri address)
     {
-        var tab = new Browser { _devTools = _devTools };
-        await tab.ConnectAsync("new");
+        var tab = new Browser(_chromium, _context, ownsContext: false);
+        await tab.ConnectAsync();
         await tab.GoAsync(address);
         return tab;
     }
@@ -71,20 +66,20 @@ public sealed class Browser : IAsyncDisposable
     public Task GoAsync(Uri address)
     {
         _hasLeftEmptyPage = address.Scheme != "about";
-        return CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
+        return _tab.CallAsync("Page.navigate", new() { ["url"] = address.ToString() });
     }
 
     /// <summary>Sets the window's size in pixels, and whether its user prefers dark pages.</summary>
     public async Task ResizeAsync(int width, int height, bool isDark = false)
     {
-        await CallAsync("Emulation.setDeviceMetricsOverride", new()
+        await _tab.CallAsync("Emulation.setDeviceMetricsOverride", new()
         {
             ["width"] = width,
             ["height"] = height,
             ["deviceScaleFactor"] = 1,
             ["mobile"] = false,
         });
-        await CallAsync("Emulation.setEmulatedMedia", new()
+        await _tab.CallAsync("Emulation.setEmulatedMedia", new()
         {
             ["features"] = new JsonArray(new JsonObject { ["name"] = "prefers-color-scheme", ["value"] = isDark ? "dark" : "light" }),
         });
@@ -93,7 +88,7 @@ public sealed class Browser : IAsyncDisposable
     /// <summary>The value of a JavaScript expression, or of its promise.</summary>
     public async Task<JsonNode?> EvaluateAsync(string expression)
     {
-        var reply = await CallAsync("Runtime.evaluate", new()
+        var reply = await _tab.CallAsync("Runtime.evaluate", new()
         {
             ["expression"] = expression,
             ["awaitPromise"] = true,
@@ -144,113 +139,25 @@ public sealed class Browser : IAsyncDisposable
             : $"(({{ x, y, width, height }}) => ({{ x: x + scrollX, y: y + scrollY, width, height }}))(document.querySelector('{selector}').getBoundingClientRect())";
         foreach (var (side, length) in (await EvaluateAsync(box))!.AsObject())
             clip[side] = length!.DeepClone();
-        return Convert.FromBase64String((string)(await CallAsync("Page.captureScreenshot", new() { ["clip"] = clip }))["data"]!);
+        return Convert.FromBase64String((string)(await _tab.CallAsync("Page.captureScreenshot", new() { ["clip"] = clip }))["data"]!);
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _over.CancelAsync();
-        if (_process is { HasExited: false })
-        {
-            _process.Kill(entireProcessTree: true);
-            await _process.WaitForExitAsync();
-        }
-
-        await _reading;
-        _process?.Dispose();
-        _socket.Dispose();
-        _sending.Dispose();
-        _over.Dispose();
-        _profile.Dispose();
+        await _tab.DisposeAsync();
+        if (_ownsContext)
+            await _chromium.CloseContextAsync(_context);
     }
 
-    private async Task StartAsync()
+    private async Task ConnectAsync()
     {
-        _process = Process.Start(new ProcessStartInfo(Program,
-        [
-            "--headless=new", "--no-sandbox", "--no-first-run", "--disable-gpu", "--hide-scrollbars", "--disable-background-networking", "--disable-sync",
-            "--disable-component-update", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--no-proxy-server",
-            $"--user-data-dir={_profile.Path}", "--remote-debugging-port=0", "about:blank",
-        ])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-        })!;
-        const string Listening = "DevTools listening on ws://";
-        using var limit = new CancellationTokenSource(_limit);
-        string? line;
-        do
-            line = await _process.StandardError.ReadLineAsync(limit.Token);
-        while (line?.StartsWith(Listening, StringComparison.Ordinal) == false);
-        Assert.True(line is not null, "Chromium ended before it listened.");
-        _ = _process.StandardError.ReadToEndAsync(_over.Token);
-        _devTools = line[Listening.Length..].Split('/')[0];
-    }
-
-    // Takes hold of the page that a command of the browser names: list, the first one; new, one that is made.
-    private async Task ConnectAsync(string command)
-    {
-        using var limit = new CancellationTokenSource(_limit);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        using var reply = await http.PutAsync(new Uri($"http://{_devTools}/json/{command}"), null, limit.Token);
-        var found = await reply.Content.ReadFromJsonAsync<JsonNode>(limit.Token);
-        var page = found is JsonArray pages ? pages.First(page => (string?)page!["type"] == "page")! : found!;
-        _socket.Options.Proxy = null;
-        await _socket.ConnectAsync(new((string)page["webSocketDebuggerUrl"]!), limit.Token);
-        _reading = ReadAsync();
+        await _tab.ConnectAsync(await _chromium.OpenTabAsync(_context));
         foreach (var domain in (string[])["Page", "Runtime", "Log", "Network"])
-            await CallAsync($"{domain}.enable");
+            await _tab.CallAsync($"{domain}.enable");
     }
 
-    private async Task<JsonNode> CallAsync(string method, JsonObject? parameters = null)
+    private void Record(string what, JsonNode details)
     {
-        var id = Interlocked.Increment(ref _lastCall);
-        var reply = _calls[id] = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        var message = new JsonObject { ["id"] = id, ["method"] = method, ["params"] = parameters ?? [] };
-        await _sending.WaitAsync();
-        try
-        {
-            await _socket.SendAsync(JsonSerializer.SerializeToUtf8Bytes(message), WebSocketMessageType.Text, endOfMessage: true, _over.Token);
-        }
-        finally
-        {
-            _sending.Release();
-        }
-
-        return await reply.Task.WaitAsync(_limit);
-    }
-
-    private async Task ReadAsync()
-    {
-        var (buffer, message) = (new byte[1 << 16], new MemoryStream());
-        try
-        {
-            while (true)
-            {
-                var part = await _socket.ReceiveAsync(buffer, _over.Token);
-                message.Write(buffer, 0, part.Count);
-                if (!part.EndOfMessage)
-                    continue;
-                Take(JsonNode.Parse(message.GetBuffer().AsSpan(0, (int)message.Length))!);
-                message.SetLength(0);
-            }
-        }
-        catch (Exception e) when (e is OperationCanceledException or WebSocketException)
-        {
-            // The browser is closed.
-        }
-    }
-
-    private void Take(JsonNode message)
-    {
-        if (message["id"] is { } id)
-        {
-            _calls.TryRemove((int)id, out var call);
-            call!.SetResult(message["result"] ?? throw new InvalidOperationException(message.ToString()));
-            return;
-        }
-
-        var (what, details) = ((string)message["method"]!, message["params"]!);
         if (what == "Network.requestWillBeSent")
             Requests.Enqueue((string)details["request"]!["url"]!);
         else if (what == "Runtime.exceptionThrown"
