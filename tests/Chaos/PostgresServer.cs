@@ -37,6 +37,9 @@ public sealed class PostgresServer : IDisposable
 
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username=starling;Database=postgres{_patience}";
 
+    /// <summary>The directory with its log and, in data, its files.</summary>
+    public string Folder => _folder.FullName;
+
     private string Data => Path.Combine(_folder.FullName, "data");
 
     public void Start() => RunAsUser(

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
 
-public sealed class CommitWriterTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+public sealed class CommitWriterTests
 {
     private const string Id = "an-experiment";
     private readonly List<int> _committed = [];
@@ -11,7 +11,7 @@ public sealed class CommitWriterTests(SharedPostgres postgres) : IClassFixture<S
     [PostgresFact]
     public async Task RoundsThatEndDuringACommit_AreCommittedTogether_WithTheLastState()
     {
-        using var rows = new StoreUnderTest("postgres", postgres);
+        using var rows = new StoreUnderTest("postgres");
         var (store, first, go) = (new ExperimentStore(rows.Rows), new TaskCompletionSource(), new TaskCompletionSource());
         var writer = new CommitWriter(store, Id, gathers: true, new FakeTimeProvider(), commit =>
         {
@@ -37,7 +37,7 @@ public sealed class CommitWriterTests(SharedPostgres postgres) : IClassFixture<S
     [PostgresFact]
     public void RoundsOfWhichAnotherProcessHasCommittedOne_ChangeNothing()
     {
-        using var rows = new StoreUnderTest("postgres", postgres);
+        using var rows = new StoreUnderTest("postgres");
         var store = new ExperimentStore(rows.Rows);
         store.Add(Id, [Round(2)], WireBuffer.Of([2]));
 
@@ -50,7 +50,7 @@ public sealed class CommitWriterTests(SharedPostgres postgres) : IClassFixture<S
     [PostgresFact]
     public void StatesThatAreWrittenTogether_ReplaceThoseOfTheirRound_AndLeaveEachClientItsLastThree()
     {
-        using var rows = new StoreUnderTest("postgres", postgres);
+        using var rows = new StoreUnderTest("postgres");
         var store = new ExperimentStore(rows.Rows);
         for (var round = 1; round <= 4; round++)
             store.SetClients(Id, round, [(7, WireBuffer.Of([7])), (round % 2, WireBuffer.Of([(byte)round]))]);
@@ -81,7 +81,7 @@ public sealed class CommitWriterTests(SharedPostgres postgres) : IClassFixture<S
     [PostgresFact]
     public async Task GatheredRoundsWhoseStateIsDamaged_AreRunAgainFromTheStateBefore()
     {
-        var (database, yaml) = (postgres.NewDatabase(), Digits.Of("fedavg", rounds: 200, more: "evaluation: { every: 0 }"));
+        var (database, yaml) = (SharedPostgres.NewDatabase(), Digits.Of("fedavg", rounds: 200, more: "evaluation: { every: 0 }"));
         await using var silo = await TestSilo.StartOnDatabase(database);
         var (id, rows, damaged) = (silo.Submit(yaml), silo.Of<IRowStore>(), new List<StorageException>());
         var status = await silo.End(id);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Security;
 
-public sealed class TokensTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
+public sealed class TokensTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
     private readonly FakeTimeProvider _clock = new(new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
@@ -177,5 +177,5 @@ public sealed class TokensTests(SharedPostgres postgres) : IClassFixture<SharedP
         Assert.Equal(1, command.ExecuteNonQuery());
     }
 
-    private void Use(string kind) => Database = kind == "postgres" ? postgres.NewDatabase() : null;
+    private void Use(string kind) => Database = kind == "postgres" ? SharedPostgres.NewDatabase() : null;
 }

@@ -9,7 +9,7 @@ using Xunit;
 namespace Starling.Server.Tests.Startup;
 
 [Slow]
-public sealed class ClusterTlsTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
+public sealed class ClusterTlsTests : IDisposable
 {
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(30);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
@@ -22,7 +22,7 @@ public sealed class ClusterTlsTests(SharedPostgres postgres) : IClassFixture<Sha
         using var handshakes = new Handshakes();
         using var root = new TestAuthority(Path.Combine(_folder.FullName, "root"));
         using var intermediate = new TestAuthority(Path.Combine(_folder.FullName, "intermediate"), root);
-        var database = postgres.NewDatabase();
+        var database = SharedPostgres.NewDatabase();
         var yaml = Digits.Of("fedau", rounds: 10);
         await using var first = await RunningServer.Start(Options("first", database, intermediate.Issue(), root.Path));
         await using var second = await RunningServer.Start(Options("second", database, intermediate.Issue(), root.Path));
@@ -40,7 +40,7 @@ public sealed class ClusterTlsTests(SharedPostgres postgres) : IClassFixture<Sha
     {
         using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
         using var other = new TestAuthority(Path.Combine(_folder.FullName, "other"));
-        var options = Options("first", postgres.NewDatabase(), authority.Issue(), authority.Path);
+        var options = Options("first", SharedPostgres.NewDatabase(), authority.Issue(), authority.Path);
         await using var server = await RunningServer.Start(options);
 
         foreach (var port in (int[])[options.Cluster!.SiloPort, options.Cluster.GatewayPort])

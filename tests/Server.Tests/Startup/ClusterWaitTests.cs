@@ -5,7 +5,7 @@ namespace Starling.Server.Tests.Startup;
 
 /// <summary>What a server needs may start after it.</summary>
 [Slow]
-public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
+public sealed class ClusterWaitTests : IDisposable
 {
     private const string Waits = "so this one waits for them";
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
@@ -30,7 +30,7 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
     public async Task ADatabaseThatRefuses_IsBadInputAtOnce(string more, string reason)
     {
         var refused = await Assert.ThrowsAsync<InputException>(() => DatabaseStart.PrepareAsync(
-            $"{postgres.NewDatabase()};{more};Password=not-to-be-told", TimeProvider.System, new RejectionLog(), CancellationToken.None));
+            $"{SharedPostgres.NewDatabase()};{more};Password=not-to-be-told", TimeProvider.System, new RejectionLog(), CancellationToken.None));
 
         Assert.Contains(reason, refused.Message);
         Assert.DoesNotContain("not-to-be-told", refused.Message);
@@ -40,7 +40,7 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
     public async Task ASiloThatTheOthersDoNotAnswer_WaitsForThem_AndSaysSoOnce()
     {
         using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
-        var database = postgres.NewDatabase();
+        var database = SharedPostgres.NewDatabase();
         using var first = Silo(0, database, authority);
         using var second = Silo(1, database, authority);
         first.Start();
@@ -61,7 +61,7 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
     public async Task ASiloThatWaitsForOthers_IsInterruptedInAWord()
     {
         using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
-        var database = postgres.NewDatabase();
+        var database = SharedPostgres.NewDatabase();
         using var first = Silo(0, database, authority);
         using var second = Silo(1, database, authority);
         first.Start();
@@ -81,7 +81,7 @@ public sealed class ClusterWaitTests(SharedPostgres postgres) : IClassFixture<Sh
     {
         using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
         using var other = new TestAuthority(Path.Combine(_folder.FullName, "other"));
-        var database = postgres.NewDatabase();
+        var database = SharedPostgres.NewDatabase();
         using var first = Silo(0, database, authority);
         using var second = Silo(1, database, other);
         first.Start();

@@ -5,7 +5,7 @@ using Xunit;
 namespace Starling.Server.Tests.Startup;
 
 [Slow]
-public sealed class StarlingServerTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
+public sealed class StarlingServerTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
 
@@ -41,7 +41,7 @@ public sealed class StarlingServerTests(SharedPostgres postgres) : IClassFixture
     [PostgresFact]
     public async Task ServersOnADatabase_ShareItsTokens()
     {
-        var database = postgres.NewDatabase();
+        var database = SharedPostgres.NewDatabase();
         ServerOptions[] options =
             [.. ((string[])["first", "second"]).Select(name => RunningServer.Options(Path.Combine(_folder.FullName, name)) with { Database = database })];
         var token = options[0].Tokens(TimeProvider.System).Create(Role.Admin, null, null);

@@ -8,8 +8,7 @@ public sealed class PostgresTests
     [PostgresFact]
     public async Task Migrations_MayRunTwiceAndAtTheSameTime()
     {
-        using var server = new PostgresServer();
-        using var source = NpgsqlDataSource.Create(server.ConnectionString);
+        using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
 
         await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => Task.Run(() => PostgresSchema.Migrate(source))));
         new PostgresRowStore(source).Write(new("x", Table.Input), [1]);
@@ -21,8 +20,7 @@ public sealed class PostgresTests
     [PostgresFact]
     public void ASiloThatStarts_DoesNotWaitForThoseThatWrite()
     {
-        using var server = new PostgresServer();
-        using var source = NpgsqlDataSource.Create(server.ConnectionString + ";Options=-c lock_timeout=1000");
+        using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase() + ";Options=-c lock_timeout=1000");
         PostgresSchema.Migrate(source);
         using var writer = source.OpenConnection();
         using var writing = writer.BeginTransaction();

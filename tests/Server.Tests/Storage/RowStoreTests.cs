@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Storage;
 
-public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+public sealed class RowStoreTests
 {
     private static readonly RowKey _key = new("an-experiment", Table.Client, 7, 3);
 
@@ -14,7 +14,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [MemberData(nameof(Kinds))]
     public void ARow_ReadsBackAsWritten_AndTheLastWriteCounts(string kind)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
         byte[] first = [1, 2, 3], second = [.. Enumerable.Range(0, 100_000).Select(i => (byte)(i * 7))];
 
         Assert.Null(store.Rows.Read(_key));
@@ -30,7 +30,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [MemberData(nameof(Kinds))]
     public async Task OfManyWhoAddARow_OneSucceeds(string kind)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
 
         var added = await Task.WhenAll(Enumerable.Range(0, 16).Select(i => Task.Run(() => store.Rows.Add(_key, [(byte)i]))));
 
@@ -43,7 +43,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [MemberData(nameof(Kinds))]
     public void ARowThatGoesWithAnother_IsWrittenOnlyIfThatIsAdded(string kind)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
         var (next, with) = (_key with { Round = 4 }, _key with { Table = Table.Server });
 
         bool[] added = [store.Rows.Add(_key, [1], with, [2]), store.Rows.Add(_key, [3], with, [4])];
@@ -61,7 +61,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [MemberData(nameof(Kinds))]
     public void Rounds_AreThoseOfTheOwner_Ascending(string kind)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
         foreach (var round in (int[])[12, 3, 100])
             store.Rows.Write(_key with { Round = round }, [1]);
         store.Rows.Write(_key with { Owner = 8, Round = 5 }, [1]);
@@ -78,7 +78,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [MemberData(nameof(Kinds))]
     public void Experiments_AreThoseWithARowOfTheTable(string kind)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
         store.Rows.Write(new("b", Table.Submission), [1]);
         store.Rows.Write(new("a-1", Table.Submission), [1]);
         store.Rows.Write(new("c", Table.Input), [1]);
@@ -97,7 +97,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [MemberData(nameof(Kinds))]
     public void ADamagedRow_IsFound(string kind)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
         store.Rows.Write(_key, [1, 2, 3]);
 
         store.Damage(_key);
@@ -109,7 +109,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [PostgresFact]
     public void PiecesWait_WhileASiloThatWouldTakeThemForDamagedIsAlive()
     {
-        using var source = NpgsqlDataSource.Create(postgres.NewDatabase());
+        using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(source);
         var rows = new PostgresRowStore(source, most: 5, piece: 2);
         Execute("INSERT INTO starling_cluster VALUES ('c')");
@@ -132,7 +132,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [PostgresFact]
     public void ARowInPieces_IsReplacedAndDeletedWithThem()
     {
-        using var source = NpgsqlDataSource.Create(postgres.NewDatabase());
+        using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(source);
         var (rows, usual) = (new PostgresRowStore(source, most: 5, piece: 2), new PostgresRowStore(source));
 
@@ -156,7 +156,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [PostgresFact]
     public void WhatFitsIntoARow_IsStoredAsEver()
     {
-        using var source = NpgsqlDataSource.Create(postgres.NewDatabase());
+        using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(source);
         new PostgresRowStore(source, most: 5, piece: 2).Write(_key, [1, 2, 3, 4, 5]);
 
@@ -182,7 +182,7 @@ public sealed class RowStoreTests(SharedPostgres postgres) : IClassFixture<Share
     [InlineData("postgres", "A'; DROP TABLE starling_row; --")]
     public void AnIdThatIsNone_IsRefused(string kind, string id)
     {
-        using var store = new StoreUnderTest(kind, postgres);
+        using var store = new StoreUnderTest(kind);
 
         Assert.Throws<InputException>(() => store.Rows.Write(new(id, Table.Input), [1]));
         Assert.Throws<InputException>(() => store.Rows.Read(new(id, Table.Input)));

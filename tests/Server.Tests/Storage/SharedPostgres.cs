@@ -1,16 +1,17 @@
 namespace Starling.Server.Tests.Storage;
 
-/// <summary>One PostgreSQL for the tests of a class, started when the first of them asks for it.</summary>
-public sealed class SharedPostgres : IDisposable
+/// <summary>The PostgreSQL server of all tests that do not stop it. It starts on first use.</summary>
+internal static class SharedPostgres
 {
-    private readonly Lazy<PostgresServer> _server = new(() => new PostgresServer());
+    private static readonly Lazy<PostgresServer> _server = new(Start);
 
-    /// <summary>An empty database of its own.</summary>
-    public string NewDatabase() => _server.Value.NewDatabase();
+    /// <summary>Creates an empty database and returns its connection string.</summary>
+    public static string NewDatabase() => _server.Value.NewDatabase();
 
-    public void Dispose()
+    private static PostgresServer Start()
     {
-        if (_server.IsValueCreated)
-            _server.Value.Dispose();
+        var server = new PostgresServer();
+        AtExit.Run("kill -QUIT \"$(head -n 1 \"$1/data/postmaster.pid\")\"; sleep 1; rm -rf \"$1\"", server.Folder);
+        return server;
     }
 }

@@ -8,7 +8,7 @@ internal sealed class StoreUnderTest : IDisposable
     private readonly DirectoryInfo? _folder;
     private readonly NpgsqlDataSource? _source;
 
-    public StoreUnderTest(string kind, SharedPostgres postgres)
+    public StoreUnderTest(string kind)
     {
         if (kind == "files")
         {
@@ -17,7 +17,7 @@ internal sealed class StoreUnderTest : IDisposable
             return;
         }
 
-        _source = NpgsqlDataSource.Create(postgres.NewDatabase());
+        _source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(_source);
         Rows = kind == "pieces" ? new PostgresRowStore(_source, most: 0, piece: 30_000) : new PostgresRowStore(_source);
     }
