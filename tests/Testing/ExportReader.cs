@@ -3,13 +3,11 @@ using Xunit;
 namespace Starling.Testing;
 
 /// <summary>
-/// Reads what a run wrote for TensorBoard and MLflow with Debian's protocol buffers and YAML, and compares it with its metrics.csv and
+/// Reads what a run wrote for TensorBoard and MLflow with Python's protobuf and YAML packages, and compares it with its metrics.csv and
 /// experiment.yaml.
 /// </summary>
 public static class ExportReader
 {
-    private const string Libraries = "/usr/lib/python3/dist-packages";
-
     private const string Script =
         """
         import collections, csv, datetime, glob, os, struct, yaml
@@ -80,9 +78,8 @@ public static class ExportReader
         """;
 
     /// <summary>Why it cannot read here, or null.</summary>
-    public static string? Missing { get; } = NumPy.Missing ?? Needs.Tool(
-        Directory.Exists(Libraries + "/google/protobuf") && Directory.Exists(Libraries + "/yaml"),
-        "Python's libraries are not installed: apt-get install python3-protobuf python3-yaml");
+    public static string? Missing { get; } =
+        NumPy.Missing ?? TestPython.Missing(("google/protobuf", "python3-protobuf"), ("yaml", "python3-yaml"));
 
     /// <summary>Checks everything of a complete run that has both exports.</summary>
     /// <param name="directory">The run directory.</param>
@@ -91,7 +88,7 @@ public static class ExportReader
 }
 
 /// <summary>A test that reads what a run wrote for TensorBoard and MLflow.</summary>
-public sealed class ExportFactAttribute() : ToolFactAttribute(ExportReader.Missing);
+public sealed class ExportFactAttribute() : ToolFactAttribute(ExportReader.Missing, onEveryPython: true);
 
 /// <summary>A test with data that reads what a run wrote for TensorBoard and MLflow.</summary>
-public sealed class ExportTheoryAttribute() : ToolTheoryAttribute(ExportReader.Missing);
+public sealed class ExportTheoryAttribute() : ToolTheoryAttribute(ExportReader.Missing, onEveryPython: true);

@@ -4,43 +4,61 @@ using Xunit.Sdk;
 
 namespace Starling.Testing;
 
-/// <summary>Decides what becomes of a test whose tool is missing on this machine.</summary>
+/// <summary>Decides what happens to a test whose tool is missing on this machine.</summary>
 public static class Needs
 {
-    /// <summary>Set to 1 where every tool must be there, as in continuous integration: tests then run without it, and fail.</summary>
+    /// <summary>Set to 1 where every tool must be installed, as in CI: a test whose tool is missing then runs, and fails.</summary>
     public const string Variable = "STARLING_TEST_NO_SKIP";
 
-    /// <summary>The reason to skip a test, or null where the test must run.</summary>
-    /// <param name="isThere">Whether the tool is there.</param>
-    /// <param name="reason">What is missing, and how it is installed.</param>
+    /// <summary>The reason to skip a test, or null if the test must run.</summary>
+    /// <param name="isThere">Whether the tool is installed.</param>
+    /// <param name="reason">What is missing, and how to install it.</param>
     public static string? Tool(bool isThere, string reason) =>
         isThere || Environment.GetEnvironmentVariable(Variable) == "1" ? null : reason;
 }
 
-/// <summary>A test or a class of tests that takes seconds or starts processes: <c>./starling test --fast</c> leaves it out.</summary>
-[TraitDiscoverer(SlowDiscoverer.Name, SlowDiscoverer.Assembly)]
+/// <summary>Puts a test or a class of tests into the slow suite, <c>./starling test --slow</c>.</summary>
+[TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class SlowAttribute : Attribute, ITraitAttribute;
 
-/// <summary>A slow test that needs a tool of the system.</summary>
-[TraitDiscoverer(SlowDiscoverer.Name, SlowDiscoverer.Assembly)]
+/// <summary>Marks tests of the quick suite that take seconds or start processes. <c>./starling test --fast</c> leaves them out.</summary>
+[TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+public sealed class IntegrationAttribute : Attribute, ITraitAttribute;
+
+/// <summary>A test of the slow suite that needs more than the .NET SDK.</summary>
+[TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
 public abstract class ToolFactAttribute : FactAttribute, ITraitAttribute
 {
-    protected ToolFactAttribute(string? missing) => Skip = missing;
+    protected ToolFactAttribute(string? missing, bool onEveryPython = false) => (Skip, OnEveryPython) = (missing, onEveryPython);
+
+    /// <summary>Whether the slow suite runs the test with both Pythons; see <see cref="TestPython"/>.</summary>
+    public bool OnEveryPython { get; set; }
 }
 
-/// <summary>A slow test with data that needs a tool of the system.</summary>
-[TraitDiscoverer(SlowDiscoverer.Name, SlowDiscoverer.Assembly)]
+/// <summary>A test with data, of the slow suite, that needs more than the .NET SDK.</summary>
+[TraitDiscoverer(SuiteDiscoverer.Name, SuiteDiscoverer.Assembly)]
 public abstract class ToolTheoryAttribute : TheoryAttribute, ITraitAttribute
 {
-    protected ToolTheoryAttribute(string? missing) => Skip = missing;
+    protected ToolTheoryAttribute(string? missing, bool onEveryPython = false) => (Skip, OnEveryPython) = (missing, onEveryPython);
+
+    /// <summary>Whether the slow suite runs the test with both Pythons; see <see cref="TestPython"/>.</summary>
+    public bool OnEveryPython { get; set; }
 }
 
-/// <summary>Gives slow tests the trait that <c>--fast</c> filters by.</summary>
-public sealed class SlowDiscoverer : ITraitDiscoverer
+/// <summary>Gives tests the categories by which tests/run.sh selects them.</summary>
+public sealed class SuiteDiscoverer : ITraitDiscoverer
 {
-    internal const string Name = "Starling.Testing.SlowDiscoverer";
+    internal const string Name = "Starling.Testing.SuiteDiscoverer";
     internal const string Assembly = "Starling.Testing";
 
-    public IEnumerable<KeyValuePair<string, string>> GetTraits(IAttributeInfo traitAttribute) => [new("Category", "Slow")];
+    public IEnumerable<KeyValuePair<string, string>> GetTraits(IAttributeInfo traitAttribute) =>
+        ((IReflectionAttributeInfo)traitAttribute).Attribute switch
+        {
+            IntegrationAttribute => [new("Category", "Integration")],
+            ToolFactAttribute { OnEveryPython: true } or ToolTheoryAttribute { OnEveryPython: true } =>
+                [new("Category", "Slow"), new("Category", "Python")],
+            _ => [new("Category", "Slow")],
+        };
 }

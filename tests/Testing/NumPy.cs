@@ -3,20 +3,16 @@ using Xunit;
 
 namespace Starling.Testing;
 
-/// <summary>Runs scripts with the system's Python and its NumPy (Debian: python3-numpy).</summary>
+/// <summary>Runs scripts with <see cref="TestPython"/> and its NumPy.</summary>
 public static class NumPy
 {
-    private const string Interpreter = "/usr/bin/python3";
-
     /// <summary>Why scripts cannot run here, or null.</summary>
-    public static string? Missing { get; } = Needs.Tool(
-        File.Exists(Interpreter) && Directory.Exists("/usr/lib/python3/dist-packages/numpy"),
-        "NumPy is not installed: apt-get install python3-numpy");
+    public static string? Missing { get; } = TestPython.Missing(("numpy", "python3-numpy"));
 
     /// <summary>Runs a script after <c>import numpy as np</c>, in a folder, and returns what it printed.</summary>
     public static string Run(string folder, string script)
     {
-        var start = new ProcessStartInfo(Interpreter, ["-c", "import numpy as np\n" + script])
+        var start = new ProcessStartInfo(TestPython.Interpreter, ["-c", "import numpy as np\n" + script])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -32,7 +28,7 @@ public static class NumPy
 }
 
 /// <summary>A test that needs NumPy.</summary>
-public sealed class NumPyFactAttribute() : ToolFactAttribute(NumPy.Missing);
+public sealed class NumPyFactAttribute() : ToolFactAttribute(NumPy.Missing, onEveryPython: true);
 
 /// <summary>A test with data that needs NumPy.</summary>
-public sealed class NumPyTheoryAttribute() : ToolTheoryAttribute(NumPy.Missing);
+public sealed class NumPyTheoryAttribute() : ToolTheoryAttribute(NumPy.Missing, onEveryPython: true);

@@ -1,11 +1,10 @@
 namespace Starling.Testing;
 
-/// <summary>Runs scripts with the system's PyTorch (Debian: python3-torch).</summary>
+/// <summary>Runs scripts with <see cref="TestPython"/> and its PyTorch.</summary>
 public static class PyTorch
 {
     /// <summary>Why scripts cannot run here, or null.</summary>
-    public static string? Missing { get; } = NumPy.Missing ?? Needs.Tool(
-        Directory.Exists("/usr/lib/python3/dist-packages/torch"), "PyTorch is not installed: apt-get install python3-torch");
+    public static string? Missing { get; } = NumPy.Missing ?? TestPython.Missing(("torch", "python3-torch"));
 
     /// <summary>Runs a script after <c>import numpy as np, torch</c> and so on, in a folder, and returns what it printed.</summary>
     public static string Run(string folder, string script)
@@ -18,7 +17,7 @@ public static class PyTorch
 }
 
 /// <summary>A test that needs PyTorch.</summary>
-public sealed class PyTorchFactAttribute() : ToolFactAttribute(PyTorch.Missing);
+public sealed class PyTorchFactAttribute() : ToolFactAttribute(PyTorch.Missing, onEveryPython: true);
 
 /// <summary>A test with data that needs PyTorch.</summary>
-public sealed class PyTorchTheoryAttribute() : ToolTheoryAttribute(PyTorch.Missing);
+public sealed class PyTorchTheoryAttribute() : ToolTheoryAttribute(PyTorch.Missing, onEveryPython: true);

@@ -43,7 +43,7 @@ public sealed class StandardServiceTests : IDisposable
     {
         var folder = Path.Combine(AppContext.BaseDirectory, "StandardServices");
         using var python = Process.Start(new ProcessStartInfo(
-            PythonGrpcFactAttribute.Interpreter, [Path.Combine(folder, "ask.py"), server.Server.GrpcUrl.Authority, folder, .. token])
+            TestPython.Interpreter, [Path.Combine(folder, "ask.py"), server.Server.GrpcUrl.Authority, folder, .. token])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -2,14 +2,10 @@ using System.Diagnostics;
 
 namespace Starling.Server.Tests.External.Python;
 
-/// <summary>The client of examples/clients/python, or an earlier one, in a process of its own on the system's Python.</summary>
+/// <summary>The client of examples/clients/python, or an earlier one, in a process of its own.</summary>
 internal sealed class PythonClient : IDisposable
 {
     private const string Today = "examples/clients/python";
-    private const string Interpreter = "/usr/bin/python3";
-    private const string Libraries = "/usr/lib/python3/dist-packages";
-
-    private static readonly string[] _needed = ["grpc", "google/protobuf", "torch", "yaml", "cryptography"];
 
     private readonly Process _process;
     private readonly Task<string> _output;
@@ -17,7 +13,7 @@ internal sealed class PythonClient : IDisposable
 
     private PythonClient(string folder, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Interpreter, arguments)
+        var start = new ProcessStartInfo(TestPython.Interpreter, arguments)
         {
             WorkingDirectory = SourceTree.Path(folder),
             RedirectStandardOutput = true,
@@ -29,9 +25,9 @@ internal sealed class PythonClient : IDisposable
     }
 
     /// <summary>Why the client cannot run here, or null.</summary>
-    public static string? Missing { get; } = Needs.Tool(
-        File.Exists(Interpreter) && _needed.All(name => Directory.Exists(Path.Combine(Libraries, name))),
-        "Python's libraries are not installed: apt-get install python3-grpcio python3-protobuf python3-torch python3-yaml python3-cryptography");
+    public static string? Missing { get; } = TestPython.Missing(
+        ("grpc", "python3-grpcio"), ("google/protobuf", "python3-protobuf"), ("torch", "python3-torch"), ("yaml", "python3-yaml"),
+        ("cryptography", "python3-cryptography"));
 
     /// <summary>Lets a client join.</summary>
     public static PythonClient Join(Uri server, int client, string data, string state, params string[] more) =>
