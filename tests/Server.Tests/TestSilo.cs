@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Xunit;
 
 namespace Starling.Server.Tests;
 
@@ -61,8 +62,7 @@ internal sealed class TestSilo : IAsyncDisposable
     /// <summary>Waits until this silo and another know of each other, and what grains they have.</summary>
     public async Task Meet(TestSilo other)
     {
-        for (var tries = 0; tries < 1200 && !(KnowsTwo(this) && KnowsTwo(other)); tries++)
-            await Task.Delay(50);
+        await FederationHost.Until(() => KnowsTwo(this) && KnowsTwo(other), "the two silos know of each other");
 
         static bool KnowsTwo(TestSilo silo) =>
             silo.Resources.Cluster.Silos.Length == 2 && silo.Of<IClusterManifestProvider>().Current.Silos.Count == 2;
@@ -80,6 +80,14 @@ internal sealed class TestSilo : IAsyncDisposable
         return id;
     }
 
+    /// <summary>Stores an experiment and starts it without waiting for the supervisor's next tick.</summary>
+    public async Task<string> Begin(string yaml)
+    {
+        var id = Submit(yaml);
+        await Grains.GetGrain<IExperimentGrain>(id).Touch();
+        return id;
+    }
+
     /// <summary>Stores an experiment that no aggregator takes up, so that a test makes its rounds.</summary>
     public async Task<CommittedRun> LoadByHand(string id, string yaml)
     {
@@ -91,8 +99,8 @@ internal sealed class TestSilo : IAsyncDisposable
     /// <summary>Waits until an experiment has made so many rounds, and says how many it has made then.</summary>
     public async Task<int> Reach(string id, int rounds)
     {
-        for (var tries = 0; tries < 6000 && Store.RoundsDone(id) < rounds && Store.Status(id).IsActive; tries++)
-            await Task.Delay(10);
+        await FederationHost.Until(() => Store.RoundsDone(id) >= rounds || !Store.Status(id).IsActive, $"{id} reaches round {rounds}");
+        Assert.True(Store.RoundsDone(id) >= rounds, $"{id} ended before round {rounds}: {Store.Status(id)}");
         return Store.RoundsDone(id);
     }
 

@@ -36,6 +36,14 @@ internal sealed class FederationHost : IAsyncDisposable
         return id;
     }
 
+    /// <summary>Stores an experiment and starts it without waiting for the supervisor's next tick.</summary>
+    public async Task<string> Begin(string yaml)
+    {
+        var id = Submit(yaml);
+        await Service<IGrainFactory>().GetGrain<IExperimentGrain>(id).Touch();
+        return id;
+    }
+
     /// <summary>Waits until something is true of the server.</summary>
     public static async Task Until(Func<bool> condition, string what, int seconds = 60)
     {

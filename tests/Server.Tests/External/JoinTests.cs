@@ -7,8 +7,8 @@ using Xunit;
 
 namespace Starling.Server.Tests.External;
 
-[Slow]
-public sealed class JoinTests : IDisposable
+[Integration]
+public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
 
@@ -42,8 +42,8 @@ public sealed class JoinTests : IDisposable
     private async Task GiveTheHashesOfTheSimulator(string yaml)
     {
         var expected = Digits.InProcess(yaml);
-        await using var host = await FederationHost.Start(Folder("server"));
-        var id = host.Submit(ExternalDigits.Of(yaml));
+        var host = shared.Host;
+        var id = await host.Begin(ExternalDigits.Of(yaml));
 
         var ends = await Task.WhenAll(Join(host, yaml));
 
@@ -53,6 +53,7 @@ public sealed class JoinTests : IDisposable
         Compare(host, id, expected.StateHashes, [.. expected.Records.Select(r => (r.BytesUp, r.BytesDown))]);
     }
 
+    [Slow]
     [Theory(Timeout = 120_000)]
     [InlineData("fedau")]
     [InlineData("dfedsam")]
@@ -76,6 +77,7 @@ public sealed class JoinTests : IDisposable
     }
 
     /// <summary>An ingress without a backend answers 404 for a moment, as if the server did not know the method.</summary>
+    [Slow]
     [Fact(Timeout = 120_000)]
     public async Task AServerBehindAProxyThatAnswers404Meanwhile_IsFoundAgain()
     {
@@ -130,6 +132,7 @@ public sealed class JoinTests : IDisposable
     }
 
     // Which update was there first is history; events.npz has it, and the simulator repeats it with the same samples.
+    [Slow]
     [Theory(Timeout = 120_000)]
     [InlineData("{ kind: asynchronous, staleness: { kind: polynomial } }")]
     [InlineData("{ kind: buffered, size: 2, concurrency: 4 }")]

@@ -2,8 +2,8 @@ using Xunit;
 
 namespace Starling.Server.Tests.Grains;
 
-[Slow]
-public sealed class GrainHostTests : IDisposable
+[Integration]
+public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo>, IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
 
@@ -17,9 +17,9 @@ public sealed class GrainHostTests : IDisposable
     {
         var yaml = Digits.Of(algorithm);
         var expected = Digits.InProcess(yaml);
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        var silo = shared.Silo;
 
-        var id = silo.Submit(yaml);
+        var id = await silo.Begin(yaml);
         var status = await silo.End(id);
 
         Assert.Equal(ExperimentPhase.Complete, status.Phase);
@@ -34,9 +34,9 @@ public sealed class GrainHostTests : IDisposable
     {
         var yaml = Digits.Of("fedavg").Replace("{ kind: uniform, count: 4 }", "{ kind: walk, repulsion: 3 }\ntopology: { kind: ring }");
         var expected = Digits.InProcess(yaml);
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        var silo = shared.Silo;
 
-        Assert.Equal(expected.FinalHash, (await silo.End(silo.Submit(yaml))).FinalHash);
+        Assert.Equal(expected.FinalHash, (await silo.End(await silo.Begin(yaml))).FinalHash);
         Assert.All(expected.Records, record => Assert.Equal(1, record.Participants));
     }
 
@@ -56,9 +56,9 @@ public sealed class GrainHostTests : IDisposable
         var others = Digits.Of(algorithm).Split('\n').Where(line => sections.All(section => Key(section) != Key(line)));
         var yaml = string.Join('\n', others.Concat(sections));
         var expected = Digits.InProcess(yaml);
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        var silo = shared.Silo;
 
-        var id = silo.Submit(yaml);
+        var id = await silo.Begin(yaml);
         var status = await silo.End(id);
 
         Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
@@ -80,9 +80,9 @@ public sealed class GrainHostTests : IDisposable
     {
         var yaml = Scheduled(schedule, 25, algorithm);
         var expected = Digits.InProcess(yaml);
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        var silo = shared.Silo;
 
-        var id = silo.Submit(yaml);
+        var id = await silo.Begin(yaml);
         var status = await silo.End(id);
 
         Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
@@ -101,15 +101,16 @@ public sealed class GrainHostTests : IDisposable
             network: { kind: constant, up: 1Mbit, down: 4Mbit, latency: 2ms, jitter: 0.2 }
             """);
         var expected = Digits.InProcess(yaml);
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        var silo = shared.Silo;
 
-        var id = silo.Submit(yaml);
+        var id = await silo.Begin(yaml);
         await silo.End(id);
 
         Assert.All(expected.Records, record => Assert.Equal(record.SimulatedSeconds, silo.Store.Commit(id, record.Round)!.Record.SimulatedSeconds));
         Assert.True(expected.Records[0].SimulatedSeconds > 0);
     }
 
+    [Slow]
     [Theory]
     [InlineData("{ kind: asynchronous }")]
     [InlineData("{ kind: buffered, size: 2, concurrency: 4 }")]
