@@ -17,7 +17,7 @@ public sealed class OutsideClient : IDisposable
         _log = Path.Combine(folder, "log");
         string[] join =
         [
-            Path.Combine(AppContext.BaseDirectory, "starling.dll"), "join", "--server", $"{server}", "--experiment", experiment,
+            PublishedTool.Assembly, "join", "--server", $"{server}", "--experiment", experiment,
             "--client-id", $"{OutsideData.Client}", "--data", Path.Combine(folder, OutsideData.Own), "--state", Path.Combine(folder, "state"),
             "--retry-seconds", Patience,
         ];

@@ -42,7 +42,7 @@ public sealed class SiloProcess(int number, string folder, string log, string? d
             ];
         string[] serve =
         [
-            .. space, "dotnet", Path.Combine(AppContext.BaseDirectory, "starling.dll"), "serve", "--data", folder, "--device", "cpu",
+            .. space, "dotnet", PublishedTool.Assembly, "serve", "--data", folder, "--device", "cpu",
             "--urls", $"{UrlOf(_ports[0])},{UrlOf(_ports[1])}", "--insecure", .. cluster,
         ];
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >>\"$0\" 2>&1", log, .. serve]);

@@ -1,7 +1,7 @@
 namespace Starling.Client.Tests;
 
 /// <summary>What the commands make of runs and studies of earlier versions in tests/stored, which never change.</summary>
-[Slow]
+[Integration]
 public sealed class EarlierRunsTests : IDisposable
 {
     private readonly TempFolder _folder = new();

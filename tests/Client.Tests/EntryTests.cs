@@ -5,7 +5,7 @@ namespace Starling.Client.Tests;
 
 /// <summary>What <c>./starling</c> says when it cannot build: one line with the thing and the remedy, and exit code 1.</summary>
 [UnsupportedOSPlatform("windows")]
-[Slow]
+[Integration]
 public sealed class EntryTests : IDisposable
 {
     private const string Sdk = "if [ \"$1\" = --list-sdks ]; then echo '10.0.100 [somewhere]'; exit; fi\n";

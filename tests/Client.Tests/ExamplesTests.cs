@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Starling.Client.Tests;
 
-/// <summary>Every file below examples can be run; .ci/run runs the short ones.</summary>
+/// <summary>Every file below examples is valid. ExampleRunTests runs them.</summary>
 public sealed partial class ExamplesTests
 {
     // These two examples download their data, so each has its own test.
@@ -63,7 +63,3 @@ public sealed partial class ExamplesTests
     [GeneratedRegex("^# time: about (?<seconds>[0-9]+) s$")]
     private static partial Regex TimeLine();
 }
-
-/// <summary>A test that needs Debian's package dataset-fashion-mnist.</summary>
-public sealed class FashionMnistFactAttribute() : ToolFactAttribute(
-    Needs.Tool(Directory.Exists("/usr/share/datasets/fashion-mnist"), "Fashion-MNIST is not installed: apt-get install dataset-fashion-mnist"));

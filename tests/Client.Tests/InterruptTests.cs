@@ -37,9 +37,8 @@ public sealed class InterruptTests : IDisposable
 
     private Process Start()
     {
-        var tool = Path.Combine(AppContext.BaseDirectory, "starling.dll");
         var file = _folder.Write("endless.yaml", Experiment);
-        var start = new ProcessStartInfo("dotnet", [tool, "run", file, "--out", _folder.Path, "--quiet"]) { RedirectStandardError = true };
+        var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, "run", file, "--out", _folder.Path, "--quiet"]) { RedirectStandardError = true };
         return Process.Start(start)!;
     }
 

@@ -7,6 +7,7 @@ namespace Starling.Client.Tests;
 public sealed class KillTests : IDisposable, IRunObserver
 {
     private const int Rounds = 40;
+    private const int KilledBySignal = 128 + 9;
     private const string Pool = "data={ source: digits, train_samples: 200, clients: 10, partition: { kind: pool, samples: 200 } }";
     private const string Levels = "bilevel={ upper: { kind: weights, ridge: 0.01 } }", Nine = "participation={ kind: uniform, count: 9 }";
     private const string Small = "model: { kind: mlp, hidden: [64] }";
@@ -46,7 +47,7 @@ public sealed class KillTests : IDisposable, IRunObserver
     private readonly TempFolder _folder = new();
     private int _roundsDone;
 
-    [Theory]
+    [ExportTheory(OnEveryPython = false)]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
@@ -61,11 +62,11 @@ public sealed class KillTests : IDisposable, IRunObserver
     public async Task KilledRun_IsResumedToTheSameBits(int seed)
     {
         var file = _folder.Write("killed.yaml", Text(_algorithms[seed % _algorithms.Length]));
-        var (_, whole, _) = await Captured.RunAsync("run", file, "--out", In("whole"), "--quiet");
+        var whole = await RunAsync("run", file, "--out", In("whole"), "--quiet");
         var random = new Random(seed);
-        await KillAsync(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
+        Kill(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
 
-        ResumedLike(whole.Trim(), Killed);
+        ResumedLike(whole, Killed);
     }
 
     [Theory]
@@ -83,17 +84,17 @@ public sealed class KillTests : IDisposable, IRunObserver
     {
         var file = _folder.Write("killed.yaml", Text("algorithm: { name: fedavg }\nlocal: { steps: 1, batch_size: 32, learning_rate: 0.01 }"));
         string[] run = ["run", file, .. sets.Append("output={ checkpoint_seconds: 0.001 }").SelectMany(set => (string[])["--set", set])];
-        var (_, whole, _) = await Captured.RunAsync([.. run, "--out", In("whole"), "--quiet"]);
-        await KillAsync(rows: 7, TimeSpan.Zero, [.. run, "--out", In("killed")]);
+        var whole = await RunAsync([.. run, "--out", In("whole"), "--quiet"]);
+        Kill(rows: 7, TimeSpan.Zero, [.. run, "--out", In("killed")]);
 
         Simulator.Resume(Killed, this, CancellationToken.None);
 
-        Assert.Equal(States(whole.Trim()), States(Killed));
+        Assert.Equal(States(whole), States(Killed));
     }
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 20)];
 
-    [Theory]
+    [ExportTheory(OnEveryPython = false)]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
@@ -101,26 +102,26 @@ public sealed class KillTests : IDisposable, IRunObserver
     public async Task RunKilledWhileItGoesOnBeyondItsEnd_IsResumedToTheSameBits(int seed)
     {
         var file = _folder.Write("killed.yaml", Text(_algorithms[seed]));
-        var (_, whole, _) = await Captured.RunAsync("run", file, "--out", In("whole"), "--quiet");
-        await Captured.RunAsync("run", file, "--out", In("killed"), "--quiet", "--set", "rounds=10");
+        var whole = await RunAsync("run", file, "--out", In("whole"), "--quiet");
+        await RunAsync("run", file, "--out", In("killed"), "--quiet", "--set", "rounds=10");
         var random = new Random(seed);
-        await KillAsync(11 + random.Next(20), TimeSpan.FromMilliseconds(random.Next(12)), "resume", Killed, "--rounds", $"{Rounds}");
+        Kill(11 + random.Next(20), TimeSpan.FromMilliseconds(random.Next(12)), "resume", Killed, "--rounds", $"{Rounds}");
 
-        ResumedLike(whole.Trim(), Killed);
+        ResumedLike(whole, Killed);
     }
 
-    [Theory]
+    [ExportTheory(OnEveryPython = false)]
     [MemberData(nameof(Seeds))]
     public async Task ScheduledRunThatIsKilled_IsResumedToTheSameBitsAndEvents(int seed)
     {
         var times = "devices: { kind: log-normal, per_sample: 1ms, sigma: 1 }\nnetwork: { kind: constant, up: 1Mbit, down: 4Mbit }\n";
         var file = _folder.Write("killed.yaml", Text("algorithm: { name: scaffold }\n" + times + _schedules[seed % _schedules.Length]));
-        var (_, whole, _) = await Captured.RunAsync("run", file, "--out", In("whole"), "--quiet");
+        var whole = await RunAsync("run", file, "--out", In("whole"), "--quiet");
         var random = new Random(seed);
-        await KillAsync(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
+        Kill(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
 
-        ResumedLike(whole.Trim(), Killed);
-        Assert.Equal(File.ReadAllBytes(Path.Combine(whole.Trim(), "events.npz")), File.ReadAllBytes(Path.Combine(Killed, "events.npz")));
+        ResumedLike(whole, Killed);
+        Assert.Equal(File.ReadAllBytes(Path.Combine(whole, "events.npz")), File.ReadAllBytes(Path.Combine(Killed, "events.npz")));
     }
 
     public void Dispose() => _folder.Dispose();
@@ -155,26 +156,41 @@ public sealed class KillTests : IDisposable, IRunObserver
         foreach (var name in (string[])["model.npz", "model.safetensors", "trajectory.npz", "evaluation.npz", "participation.npz", "clients.csv"])
             Assert.Equal(File.ReadAllBytes(Path.Combine(whole, name)), File.ReadAllBytes(Path.Combine(directory, name)));
         Assert.Empty(Directory.GetFiles(directory, "*.tmp", SearchOption.AllDirectories));
-        if (ExportReader.Missing is null)
-            ExportReader.Check(directory, Rounds);
+        ExportReader.Check(directory, Rounds);
     }
 
     private static string[] States(string directory) =>
         [.. MetricsCsv.Read(Path.Combine(directory, "metrics.csv")).Select(r => $"{r.Round} {r.TrainLoss} {r.BytesUp} {r.StateHash}")];
 
-    // Kills a command some time after metrics.csv has more than so many rows; it may end by itself before.
-    private async Task KillAsync(int rows, TimeSpan after, params string[] command)
+    private static async Task<string> RunAsync(params string[] command)
     {
-        var tool = Path.Combine(AppContext.BaseDirectory, "starling.dll");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [tool, .. command, "--quiet"])
+        var (code, directory, error) = await Captured.RunAsync(command);
+        Assert.True(code == ExitCode.Done, error);
+        return directory.Trim();
+    }
+
+    // Kills a command some time after metrics.csv has more than so many rows. If it finishes first, it starts again and is killed earlier.
+    private void Kill(int rows, TimeSpan after, params string[] command)
+    {
+        var earliest = Lines();
+        _folder.Copy(Directory.CreateDirectory(In("killed")).FullName, "before");
+        for (var attempt = 0; attempt < 6; attempt++, rows = (earliest + rows) / 2)
         {
-            RedirectStandardOutput = true,
-        })!;
-        while (!process.HasExited && Lines() <= rows)
-            await Task.Delay(1);
-        await Task.Delay(after);
-        process.Kill();
-        await process.WaitForExitAsync();
+            var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command, "--quiet"]) { RedirectStandardOutput = true };
+            using var process = Process.Start(start)!;
+            while (!process.HasExited && Lines() <= rows)
+                Thread.Sleep(2);
+            Thread.Sleep(after);
+            process.Kill();
+            process.WaitForExit();
+            if (process.ExitCode == KilledBySignal)
+                return;
+            Assert.Equal(ExitCode.Done, process.ExitCode);
+            Directory.Delete(In("killed"), recursive: true);
+            _folder.Copy(Directory.CreateDirectory(In("before")).FullName, "killed");
+        }
+
+        Assert.Fail("The command always finished before it could be killed.");
     }
 
     // The header counts, so that none means that the file is not there yet.

@@ -25,7 +25,7 @@ public sealed class LoadedLibrariesTests : IDisposable
     private async Task<IReadOnlyList<string>> LoadedByAsync(params string[] args)
     {
         var log = Path.Combine(_folder.Path, "loader");
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. args]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. args]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["LD_DEBUG"] = "files";
         start.Environment["LD_DEBUG_OUTPUT"] = log;
         using var process = Process.Start(start)!;
@@ -44,10 +44,4 @@ public sealed class LoadedLibrariesTests : IDisposable
         Assert.Contains(loaded, path => path.EndsWith("libcoreclr.so", StringComparison.Ordinal));
         return loaded;
     }
-}
-
-/// <summary>A test that needs Linux.</summary>
-public sealed class LinuxFactAttribute : FactAttribute
-{
-    public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "This test needs Linux.";
 }

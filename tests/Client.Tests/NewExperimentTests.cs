@@ -65,7 +65,7 @@ public sealed partial class NewExperimentTests : IDisposable
 
     private (int Code, string Output, string Errors) Run(params string[] command)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. command])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command])
         {
             WorkingDirectory = _folder.Path,
             RedirectStandardOutput = true,

@@ -5,14 +5,21 @@ namespace Starling.Client.Tests;
 
 /// <summary>Programs with an algorithm of one's own: <c>starling run my.cs experiment.yaml</c>.</summary>
 [Slow]
-public sealed class ProgramTests : IDisposable
+public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
 {
-    private readonly TempFolder _folder = new();
+    // The tests share one directory, so that the template mine.cs is built once. None of them changes it.
+    private readonly TempFolder _folder;
+
+    public ProgramTests(TempFolder folder)
+    {
+        _folder = folder;
+        if (!File.Exists(In("mine.cs")))
+            Assert.Equal(0, Run("new", "algorithm", "mine").Code);
+    }
 
     [Fact]
     public void NewAlgorithm_RunsIsVerifiedAndChecked()
     {
-        Assert.Equal(0, Run("new", "algorithm", "mine").Code);
         var run = Run("run", "mine.cs", "mine.yaml", "--quiet", "--set", "rounds=3");
         var directory = run.Output.Trim();
 
@@ -99,7 +106,6 @@ public sealed class ProgramTests : IDisposable
     [Fact]
     public void Faults_HaveTheirLineAndWriteNothing()
     {
-        Run("new", "algorithm", "mine");
         var source = File.ReadAllText(In("mine.cs"));
 
         Refused(Run("run", "mine.cs", "mine.yaml", "--set", "algorithm={ name: mine, bund: 1 }"), "did you mean bound?");
@@ -119,7 +125,6 @@ public sealed class ProgramTests : IDisposable
     [Fact]
     public async Task AServerAndAClientFromOutside_RunItToTheSameHash()
     {
-        Run("new", "algorithm", "mine");
         WriteClients("all.npz", from: 0, to: 3);
         WriteClients("others.npz", from: 0, to: 2);
         WriteClients("own.npz", from: 2, to: 3, (_, name) => name);
@@ -146,19 +151,18 @@ public sealed class ProgramTests : IDisposable
     [Fact]
     public void OtherStates_AreRefusedOnResume()
     {
-        Run("new", "algorithm", "mine");
-        var directory = Run("run", "mine.cs", "mine.yaml", "--quiet", "--set", "rounds=2").Output.Trim();
-        var source = File.ReadAllText(In("mine.cs"));
-        _folder.Write("mine.cs", source.Replace("None", "Kept", StringComparison.Ordinal) + "\ninternal sealed record Kept(int Rounds) { public static Kept Value { get; } = new(0); }\n");
+        Run("new", "algorithm", "states");
+        var directory = Run("run", "states.cs", "states.yaml", "--quiet", "--set", "rounds=2").Output.Trim();
+        var source = File.ReadAllText(In("states.cs"));
+        _folder.Write("states.cs", source.Replace("None", "Kept", StringComparison.Ordinal) + "\ninternal sealed record Kept(int Rounds) { public static Kept Value { get; } = new(0); }\n");
 
-        Refused(Run("resume", "mine.cs", directory, "--rounds", "3"), "it keeps ModelState(Vector X); None(), and mine.cs has ModelState(Vector X); Kept(Int32 Rounds) now");
-        Assert.Equal(0, Run("resume", Path.Combine(directory, "inputs", "mine.cs"), directory, "--rounds", "3").Code);
+        Refused(Run("resume", "states.cs", directory, "--rounds", "3"), "it keeps ModelState(Vector X); None(), and states.cs has ModelState(Vector X); Kept(Int32 Rounds) now");
+        Assert.Equal(0, Run("resume", Path.Combine(directory, "inputs", "states.cs"), directory, "--rounds", "3").Code);
     }
 
     [Fact]
     public void Check_NamesWhatDependsOnChance()
     {
-        Run("new", "algorithm", "mine");
         var source = File.ReadAllText(In("mine.cs"));
         _folder.Write(
             "bad.cs", source.Replace("    public Vector Model", "    private int _calls;\n\n    public Vector Model", StringComparison.Ordinal)
@@ -175,7 +179,6 @@ public sealed class ProgramTests : IDisposable
     [Fact]
     public void Check_TakesARequiredOption_AndClientsThatAskForLossesAlone()
     {
-        Run("new", "algorithm", "mine");
         var source = File.ReadAllText(In("mine.cs"));
         _folder.Write(
             "losses.cs", source.Replace("\"bound\", 1,", "\"bound\", null,", StringComparison.Ordinal)
@@ -186,7 +189,7 @@ public sealed class ProgramTests : IDisposable
         Assert.Equal((0, 5), (check.Code, check.Output.Split("holds").Length - 1));
     }
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose() => Directory.CreateDirectory(In("runs")).Delete(recursive: true);
 
     internal static string HashIn(string output) =>
         output.Split('\n').Single(line => line.StartsWith("final hash:", StringComparison.Ordinal));
@@ -226,7 +229,7 @@ public sealed class ProgramTests : IDisposable
     }
 
     private Process Start(params string[] command) =>
-        Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. command])
+        Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command])
         {
             WorkingDirectory = _folder.Path,
             RedirectStandardOutput = true,

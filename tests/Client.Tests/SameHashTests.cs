@@ -3,13 +3,16 @@ using System.Diagnostics;
 namespace Starling.Client.Tests;
 
 /// <summary>The README's experiment ends in the README's hash with vectors of any width, without any, and on one thread or several.</summary>
-[Slow]
 public sealed class SameHashTests : IDisposable
 {
     private readonly TempFolder _folder = new();
 
+    [Integration]
+    [Fact]
+    public Task PublishedTool_EndsInTheHashOfTheReadme() => Quickstart_EndsInTheHashOfTheReadme("EnableAVX512", "1", 1);
+
+    [Slow]
     [Theory]
-    [InlineData("EnableAVX512", "1", 1)]
     [InlineData("EnableAVX512", "0", 2)]
     [InlineData("EnableAVX2", "0", 3)]
     [InlineData("EnableHWIntrinsic", "0", 2)]
@@ -17,14 +20,16 @@ public sealed class SameHashTests : IDisposable
     {
         string[] command =
         [
-            Path.Combine(AppContext.BaseDirectory, "starling.dll"), "run", Path.Combine(SourceTree.Root, "examples/quickstart.yaml"),
+            PublishedTool.Assembly, "run", Path.Combine(SourceTree.Root, "examples/quickstart.yaml"),
             "--set", $"parallelism={threads}", "--out", _folder.Path,
         ];
         var start = new ProcessStartInfo("dotnet", command) { RedirectStandardOutput = true };
         start.Environment[$"DOTNET_{setting}"] = value;
         using var process = Process.Start(start)!;
         var output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
 
+        Assert.Equal(ExitCode.Done, process.ExitCode);
         Assert.Contains(ProgramTests.HashIn(output).Trim(), SourceTree.Read("README.md"), StringComparison.Ordinal);
     }
 

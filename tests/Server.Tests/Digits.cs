@@ -5,9 +5,6 @@ namespace Starling.Server.Tests;
 /// <summary>Small experiments on digits, and what they give in one process.</summary>
 internal static class Digits
 {
-    /// <summary>The six, and what they send.</summary>
-    public static TheoryData<string> Six => ["fedavg", "fedau", "fedspeed", "dfedsam", "onebit_adam", "econtrol"];
-
     /// <summary>All of the catalogue that work in rounds.</summary>
     public static TheoryData<string> Algorithms =>
         [.. AlgorithmCatalogue.All.Where(entry => entry is { NeedsSingleUploads: false, IsAsynchronous: false }).Select(entry => entry.Name)];

@@ -17,6 +17,7 @@ public static partial class Snapshot
         text = Padding().Replace(Changing().Replace(text.ReplaceLineEndings("\n"), "N"), "");
         if (Environment.GetEnvironmentVariable("UPDATE_SNAPSHOTS") == "1")
         {
+            Assert.False(Environment.GetEnvironmentVariable(Needs.Variable) == "1", "Unset UPDATE_SNAPSHOTS: with it, no snapshot can differ.");
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, text);
         }

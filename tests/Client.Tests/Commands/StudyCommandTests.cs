@@ -163,7 +163,7 @@ public sealed class StudyCommandTests : IDisposable
     // Kills a command once so many runs of the study have begun.
     private async Task KillAsync(int runs, params string[] command)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. command, "--quiet"]))!;
+        using var process = Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command, "--quiet"]))!;
         while (!process.HasExited && Begun() < runs)
             await Task.Delay(1);
         if (process.HasExited)

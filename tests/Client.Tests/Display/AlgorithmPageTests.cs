@@ -20,6 +20,7 @@ public sealed partial class AlgorithmPageTests
     }
 
     // The command of the page, for two rounds.
+    [Slow]
     [Theory]
     [MemberData(nameof(Names))]
     public async Task CommandOfAnAlgorithm_Runs(string name)
@@ -38,6 +39,7 @@ public sealed partial class AlgorithmPageTests
     }
 
     // Its example begins with `starling new experiment`.
+    [Slow]
     [Theory]
     [MemberData(nameof(Names))]
     public async Task TextOfAnAlgorithm_FitsATerminalAndItsExampleRuns(string name)

@@ -44,7 +44,7 @@ public sealed class ProxyTests : IDisposable
 
     private static Process Tool(string[] variables, params string[] args)
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. args])
+        var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -7,6 +7,8 @@ namespace Starling.Client.Tests.Shipping;
 /// <param name="Code">Its lines.</param>
 internal sealed record CodeBlock(string Page, int Line, string Language, string Code)
 {
+    private const string FileMark = "# file: ";
+
     /// <summary>
     /// The pages for users, but for those that have tests of their own: PythonExamplesTests, ShippedPackages, AlgorithmPageTests and
     /// python/tests/test_page.py.
@@ -16,6 +18,12 @@ internal sealed record CodeBlock(string Page, int Line, string Language, string 
 
     /// <summary>Whether it can be run by a test; else its first line says why not.</summary>
     public bool CanRun => !Code.StartsWith("# Needs ", StringComparison.Ordinal);
+
+    /// <summary>Whether it holds shell commands that a test can run.</summary>
+    public bool IsCommands => Language == "" && CanRun;
+
+    /// <summary>The name under which the reader saves it, if its first line is <c># file: NAME</c>; otherwise null.</summary>
+    public string? FileName => Code.StartsWith(FileMark, StringComparison.Ordinal) ? Code.Split('\n')[0][FileMark.Length..].Trim() : null;
 
     /// <summary>All blocks of a page.</summary>
     public static IEnumerable<CodeBlock> In(string page)

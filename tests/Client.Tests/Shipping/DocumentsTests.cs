@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace Starling.Client.Tests.Shipping;
 
 /// <summary>
@@ -8,56 +5,38 @@ namespace Starling.Client.Tests.Shipping;
 /// first line, which then begins with "# Needs". Blocks of C# are compiled by the tests of their pages.
 /// </summary>
 [Slow]
-public sealed partial class DocumentsTests : IDisposable
+public sealed class DocumentsTests : IDisposable
 {
-    // The pages name fixed ports, so their commands get a network of their own. The system's Python is the one that has packages.
-    private const string Head =
-        """
-        set -eo pipefail -m
-        PATH=/usr/bin:$PATH
-        ip link set lo up
-        # Starts a server, which lasts until the end of its block.
-        stay() {
-          "$@" >stays.log 2>&1 &
-          stays+=" -$!"
-          timeout 60 sh -c 'until grep -q http: stays.log; do sleep 0.1; done' || { cat stays.log >&2; exit 1; }
-        }
-
-        """;
-
     private readonly TempFolder _folder = new();
 
-    public static TheoryData<string> Pages => [.. CodeBlock.Pages.Where(page => CodeBlock.In(page).Any(IsCommands))];
+    public static TheoryData<string> Pages => [.. OwnPages.Where(page => !PageCommands.UsePython(page))];
+
+    public static TheoryData<string> PythonPages => [.. OwnPages.Where(PageCommands.UsePython)];
+
+    // ExampleRunTests has the others.
+    private static IEnumerable<string> OwnPages => PageCommands.Pages.Where(page => !ExamplePages.Includes(page));
 
     public void Dispose() => _folder.Dispose();
 
     [CommandsTheory]
     [MemberData(nameof(Pages))]
-    public void Commands_Run(string page)
-    {
-        Assert.Equal(0, ShippedTool.Published.Run(_folder.Path, "--help").Code);
-        foreach (var path in Directory.GetFileSystemEntries(SourceTree.Root))
-        {
-            if (Path.GetFileName(path) is var name and not (".git" or ".starling" or "runs" or "packages"))
-                File.CreateSymbolicLink(_folder[name], path);
-        }
+    public void Commands_Run(string page) => PageCommands.Run(page, _folder.Path);
 
-        var (code, output, errors) = ShippedTool.Start("unshare", _folder.Path, ["--map-root-user", "--net", "bash", "-c", Script(page)]);
-
-        Assert.True(code == 0, $"{output}\n{errors}");
-    }
+    [PythonCommandsTheory]
+    [MemberData(nameof(PythonPages))]
+    public void CommandsWithPython_Run(string page) => PageCommands.Run(page, _folder.Path);
 
     // One run has written all files that the blocks read.
     [PyTorchFact]
     public void Python_Runs()
     {
-        var (_, output, errors) = ShippedTool.Published.Run(
+        var (code, output, errors) = ShippedTool.Published.Run(
             _folder.Path, "run", SourceTree.Path("examples/quickstart.yaml"), "--quiet", "--set", "rounds=2", "--set", "algorithm.name=pfedme",
             "--set", "devices={ kind: constant, per_sample: 1ms }", "--set", "output={ trajectory: true, state: true }",
             "--set", "evaluation={ metrics: [f1], per_client: true, personalised: true, client_test_fraction: 0.2 }");
-        Assert.True(output.Length > 0, errors);
+        Assert.True(code == 0, errors);
         var run = output.Trim();
-        var blocks = BlocksOf("python").ToArray();
+        var blocks = BlocksOf("python");
         foreach (var (i, block) in blocks.Index())
         {
             foreach (var name in (string[])["a", "b"])
@@ -96,28 +75,11 @@ public sealed partial class DocumentsTests : IDisposable
     public void Blocks_AreOfALanguageThatIsTested() => Assert.All(
         CodeBlock.Pages.SelectMany(CodeBlock.In), block => Assert.Contains(block.Language, (string[])["", "text", "yaml", "python", "csharp", "mermaid", "nginx"]));
 
-    private static IEnumerable<CodeBlock> BlocksOf(string language) => CodeBlock.Pages.SelectMany(CodeBlock.In)
-        .Where(block => block.Language == language && block.CanRun);
-
-    private static bool IsCommands(CodeBlock block) => block is { Language: "", CanRun: true };
-
-    private static string Script(string page)
+    // Blocks that are saved as files are tested by the commands that use them.
+    private static CodeBlock[] BlocksOf(string language)
     {
-        var script = new StringBuilder(Head);
-        foreach (var block in CodeBlock.In(page).Where(IsCommands))
-        {
-            // `./starling test` is what runs this.
-            var code = Server().Replace(block.Code, "stay $0").Replace("./starling test\n", "", StringComparison.Ordinal);
-            script.Append($"echo '{block}' >&2\nstays=\n{code}[[ -z $stays ]] || {{ kill -- $stays; wait; }}\n");
-        }
-
-        return script.ToString();
+        CodeBlock[] blocks = [.. CodeBlock.Pages.SelectMany(CodeBlock.In).Where(block => block.Language == language && block is { CanRun: true, FileName: null })];
+        Assert.NotEmpty(blocks);
+        return blocks;
     }
-
-    [GeneratedRegex(@"^\./starling (serve|page)\b", RegexOptions.Multiline)]
-    private static partial Regex Server();
 }
-
-/// <summary>A test with data that runs commands in a network of their own, some of which call PyTorch.</summary>
-public sealed class CommandsTheoryAttribute() : ToolTheoryAttribute(
-    PyTorch.Missing ?? Needs.Tool(File.Exists("/usr/bin/ip"), "The command ip is not installed: apt-get install iproute2"));

@@ -13,6 +13,7 @@ public sealed class ShippedPackages : IDisposable
         Assert.Equal(["yaml", "csharp", "text", "csharp", "text", "", "", "csharp", "", ""], blocks.Select(block => block.Language));
 
         // What tests and ./starling have built is not built again, and this machine's own tools stay as they are.
+        Assert.Contains("--global", blocks[5].Code, StringComparison.Ordinal);
         Run(SourceTree.Root, blocks[5].Code.Replace("packages", _folder["packages"], StringComparison.Ordinal)
             .Replace("pack -c Release", "pack -c Release --no-build", StringComparison.Ordinal)
             .Replace("StarlingTool=true", "StarlingTool=true --artifacts-path .starling/build", StringComparison.Ordinal)

@@ -1,6 +1,6 @@
 namespace Starling.Client.Tests.Shipping;
 
-/// <summary>What people get runs what the documents promise. Other tests run from folders of the build, which hold more than is shipped.</summary>
+/// <summary>What people get runs what the documents promise.</summary>
 [Slow]
 public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<ShippedPackages>, IDisposable
 {
@@ -12,7 +12,7 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
 
     public void Dispose() => _folder.Dispose();
 
-    [PyTorchTheory]
+    [PyTorchTheory(OnEveryPython = false)]
     [MemberData(nameof(Ways))]
     public void EveryKindOfModelAndOfData_IsTrained(string way)
     {

@@ -15,7 +15,7 @@ public sealed class StudyOnAServerTests : IDisposable
         _folder.Dispose();
     }
 
-    [Fact]
+    [Fact(Timeout = 300_000)]
     public async Task OfAServerThatIsKilledTwice_TableAndFigure_AreThoseOfAnUndisturbedStudy()
     {
         string[] files = [.. new[] { "fedavg", "scaffold" }.Select(algorithm => _folder.Write($"{algorithm}.yaml",
@@ -37,6 +37,7 @@ public sealed class StudyOnAServerTests : IDisposable
         {
             while (!study.IsCompleted && Fetched() < runs)
                 await Task.Delay(20);
+            Assert.False(study.IsCompleted, $"The study ended before the server could be killed: {study.Exception}");
             server.Kill();
             server.Start();
         }

@@ -6,7 +6,6 @@ using Xunit;
 namespace Starling.Server.Tests.External;
 
 /// <summary>Clients and server are processes of their own, and the server is killed in mid-round.</summary>
-[Slow]
 public sealed class ProcessTests : IDisposable
 {
     private const int Clients = 3;
@@ -17,17 +16,26 @@ public sealed class ProcessTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
     private readonly StarlingProcesses _processes = new();
 
-    public static TheoryData<string> Six => Digits.Six;
-
     public void Dispose()
     {
         _processes.Dispose();
         _folder.Delete(recursive: true);
     }
 
+    [Integration]
+    [Fact(Timeout = 180_000)]
+    public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart("fedavg");
+
+    [Slow]
     [Theory(Timeout = 180_000)]
-    [MemberData(nameof(Six))]
-    public async Task AServerThatIsKilled_AndStartedAgain_LeadsToTheHashesOfTheSimulator(string algorithm)
+    [InlineData("fedau")]
+    [InlineData("fedspeed")]
+    [InlineData("dfedsam")]
+    [InlineData("onebit_adam")]
+    [InlineData("econtrol")]
+    public Task AServerThatIsKilled_AndStartedAgain_LeadsToTheHashesOfTheSimulator(string algorithm) => KillAndRestart(algorithm);
+
+    private async Task KillAndRestart(string algorithm)
     {
         var yaml = Digits.Of(algorithm, Rounds)
             .Replace("clients: 6", $"clients: {Clients}", StringComparison.Ordinal)

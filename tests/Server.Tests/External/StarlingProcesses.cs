@@ -17,7 +17,7 @@ internal sealed class StarlingProcesses : IDisposable
     {
         var process = new Process
         {
-            StartInfo = new("dotnet", [Path.Combine(AppContext.BaseDirectory, "starling.dll"), .. arguments])
+            StartInfo = new("dotnet", [PublishedTool.Assembly, .. arguments])
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,

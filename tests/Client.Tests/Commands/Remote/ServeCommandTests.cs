@@ -70,7 +70,6 @@ public sealed class ServeCommandTests : IDisposable
 
     private Process Start(string urls)
     {
-        var tool = Path.Combine(AppContext.BaseDirectory, "starling.dll");
-        return Process.Start(new ProcessStartInfo("dotnet", [tool, "serve", "--data", _folder.Path, "--urls", urls]) { RedirectStandardOutput = true })!;
+        return Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, "serve", "--data", _folder.Path, "--urls", urls]) { RedirectStandardOutput = true })!;
     }
 }

@@ -3,7 +3,7 @@ using System.IO.Compression;
 
 namespace Starling.Training.Tests.Data.Sources;
 
-[Slow]
+[Integration]
 public sealed class ImageSourcesTests : IDisposable
 {
     private readonly TempFolder _folder = new();

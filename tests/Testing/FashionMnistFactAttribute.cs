@@ -1,4 +1,4 @@
-namespace Starling.Training.Tests.Data;
+namespace Starling.Testing;
 
 /// <summary>A test that needs Debian's package dataset-fashion-mnist.</summary>
 public sealed class FashionMnistFactAttribute() : ToolFactAttribute(

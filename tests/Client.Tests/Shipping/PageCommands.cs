@@ -1,0 +1,78 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Starling.Client.Tests.Shipping;
+
+/// <summary>Runs the shell commands of a documentation page in order, as a reader in a checkout does.</summary>
+internal static partial class PageCommands
+{
+    // The pages name fixed ports, so their commands get their own network namespace.
+    private const string Head =
+        """
+        set -eo pipefail -m
+        ip link set lo up
+        # Starts a server, which lasts until the end of its block.
+        stay() {
+          : >stays.log
+          "$@" >>stays.log 2>&1 &
+          stays+=" -$!"
+          timeout 60 sh -c 'until grep -q http: stays.log; do sleep 0.1; done' || { cat stays.log >&2; exit 1; }
+        }
+
+        """;
+
+    /// <summary>The pages that have commands.</summary>
+    public static IEnumerable<string> Pages => CodeBlock.Pages.Where(page => CodeBlock.In(page).Any(block => block.IsCommands));
+
+    /// <summary>Why the commands cannot run here, or null.</summary>
+    public static string? Missing => Needs.Tool(File.Exists("/usr/bin/ip"), "The command ip is not installed: apt-get install iproute2");
+
+    /// <summary>Whether the commands of a page run Python.</summary>
+    public static bool UsePython(string page) =>
+        CodeBlock.In(page).Any(block => block.IsCommands && block.Code.Contains(".py", StringComparison.Ordinal));
+
+    /// <summary>Runs the commands in an empty directory, to which it adds links to the checkout. Fails if a command does.</summary>
+    public static void Run(string page, string directory)
+    {
+        foreach (var path in Directory.GetFileSystemEntries(SourceTree.Root))
+        {
+            if (Path.GetFileName(path) is var name and not (".git" or ".starling" or "runs" or "packages"))
+                File.CreateSymbolicLink(Path.Combine(directory, name), path);
+        }
+
+        var (code, output, errors) = ShippedTool.Start(
+            "unshare", directory, ["--map-root-user", "--net", "bash", "-c", Script(page)],
+            ("PATH", $"{Path.GetDirectoryName(TestPython.Interpreter)}:{Environment.GetEnvironmentVariable("PATH")}"));
+
+        Assert.True(code == 0, $"{output}\n{errors}");
+    }
+
+    private static string Script(string page)
+    {
+        var script = new StringBuilder(Head);
+        foreach (var block in CodeBlock.In(page))
+        {
+            if (block.FileName is { } name)
+                script.Append($"cat >'{name}' <<'END_OF_FILE'\n{block.Code}END_OF_FILE\n");
+            if (!block.IsCommands)
+                continue;
+            var code = Tests().Replace(Server().Replace(block.Code, "stay $0"), "");
+            script.Append($"echo '{block}' >&2\nstays=\n{code}[[ -z $stays ]] || {{ kill -- $stays; wait; }}\n");
+        }
+
+        return script.ToString();
+    }
+
+    [GeneratedRegex(@"^\./starling (serve|page)\b", RegexOptions.Multiline)]
+    private static partial Regex Server();
+
+    // That command is what runs this.
+    [GeneratedRegex(@"^\./starling test\b.*\n", RegexOptions.Multiline)]
+    private static partial Regex Tests();
+}
+
+/// <summary>A test with data that runs the commands of a page.</summary>
+public sealed class CommandsTheoryAttribute() : ToolTheoryAttribute(PageCommands.Missing);
+
+/// <summary>A test with data that runs the commands of a page, some of which call PyTorch.</summary>
+public sealed class PythonCommandsTheoryAttribute() : ToolTheoryAttribute(PageCommands.Missing ?? PyTorch.Missing, onEveryPython: true);
