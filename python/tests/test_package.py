@@ -12,16 +12,15 @@ import pytest
 ROOT = Path(__file__).parents[2]
 SOURCES = ["python", "src", "examples", "starling", "global.json", ".editorconfig", *(path.name for path in ROOT.glob("Directory.*"))]
 
-# The class on the first page, in a run, and the engine that is taken where none is named.
+# Runs the class from the README, and prints the engine that the package uses.
 SCRIPT = """
-import os, starling
+import starling
 from starling import engine
 from mine import FedProx
 
 if __name__ == "__main__":
     run = starling.run("digits.yaml", rounds=2, model={"kind": "linear"}, algorithm={"name": FedProx, "mu": 0.01})
     print(run["test_accuracy"][-1] > 0)
-    del os.environ["STARLING"]
     print(*engine.command())
 """
 
@@ -40,8 +39,14 @@ def checkout(folder):
     return folder / "checkout"
 
 
+@pytest.fixture(scope="session")
+def cache(tmp_path_factory):
+    """Where the package builds its engine. That takes a minute, so all tests of one `./starling test` share it."""
+    return Path(os.environ.get("STARLING_TEST_CACHE") or tmp_path_factory.mktemp("cache"))
+
+
 @pytest.mark.parametrize("source", ["{}/python", "git+file://{}#subdirectory=python"])
-def test_the_package_installs_and_runs_the_example(folder, checkout, source):
+def test_the_package_installs_and_runs_the_example(folder, checkout, cache, source):
     subprocess.run([sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", "new"], check=True)
     python = str(folder / "new" / "bin" / "python")
     install = [python, "-m", "pip", "install", "-q", "--no-index", "--disable-pip-version-check", source.format(checkout)]
@@ -49,11 +54,13 @@ def test_the_package_installs_and_runs_the_example(folder, checkout, source):
     assert done.returncode == 0, done.stdout
     (folder / "mine.py").write_text((ROOT / "README.md").read_text().split("```python\n")[1].split("```")[0])
     (folder / "script.py").write_text(SCRIPT)
-    environment = {**os.environ, "XDG_CACHE_HOME": str(folder / "cache"), "PATH": f"{folder}/new/bin:/usr/bin:/bin"}
+    # No engine is named or on the PATH, so the package builds its own, as it does for its users.
+    environment = {name: value for name, value in os.environ.items() if name not in ("STARLING", "STARLING_PYTHON")}
+    environment.update(XDG_CACHE_HOME=str(cache), PATH=f"{folder}/new/bin:{Path(shutil.which('dotnet')).resolve().parent}:/usr/bin:/bin")
     _, net, _, commands, _ = (ROOT / "python" / "README.md").read_text().split("```")
     (folder / "first").mkdir()
     (folder / "first" / "net.py").write_text(net.removeprefix("python"))
-    subprocess.run(["sh", "-ec", commands], cwd="first", env=environment, check=True, timeout=300)
+    subprocess.run(["sh", "-ec", commands], cwd="first", env=environment, check=True, timeout=900)
     assert list(folder.glob("first/runs/*/*/model.npz"))
     done = subprocess.run([python, "script.py"], env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
     assert done.returncode == 0, done.stdout
@@ -63,5 +70,5 @@ def test_the_package_installs_and_runs_the_example(folder, checkout, source):
     wanted = [str(path.relative_to(checkout)) for path in (checkout / "src").rglob("*") if path.is_file()]
     for project in (checkout / "src").glob("*/*.csproj"):       # what they take from elsewhere
         wanted += re.findall(r'\.\./\.\./([^;"]+)', project.read_text())
-    assert built.is_relative_to(folder / "cache") and len(wanted) > 500
+    assert built.is_relative_to(cache) and (built / ".starling" / "tool" / "starling.dll").is_file() and len(wanted) > 500
     assert [path for path in wanted if not list(built.glob(path))] == []
