@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Tests.Distributed;
 
 /// <summary>EF, EF21, EF21-SGDM, EControl and the naive method next to each other.</summary>
-[Slow]
+[Integration]
 public sealed class CompressedMethodsTests
 {
     private const int D = 20;

@@ -11,7 +11,7 @@ namespace Starling.Algorithms.Tests.Numerics;
 /// <summary>
 /// Draws, norms, compressors, participation and every algorithm give the same bits with vectors of 512, 256 and 128 bits, and in software.
 /// </summary>
-[Slow]
+[Integration]
 public sealed class SameBitsTests
 {
     /// <summary>What is computed, with its hash. A change here changes recorded results.</summary>

@@ -1,7 +1,7 @@
 namespace Starling.Simulation.Tests.Golden;
 
 /// <summary>Recorded trajectories, many of them from the authors' own code, are met within the tolerance that each states.</summary>
-[Slow]
+[Integration]
 public class GoldenTests
 {
     private const double TightLoss = 1e-4;

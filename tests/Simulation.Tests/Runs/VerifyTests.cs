@@ -1,6 +1,6 @@
 namespace Starling.Simulation.Tests.Runs;
 
-[Slow]
+[Integration]
 public sealed class VerifyTests : IDisposable
 {
     private readonly TempFolder _folder = new();

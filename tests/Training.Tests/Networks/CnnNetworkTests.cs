@@ -1,6 +1,6 @@
 namespace Starling.Training.Tests.Networks;
 
-[Slow]
+[Integration]
 public sealed class CnnNetworkTests
 {
     private const int Samples = 9;

@@ -1,7 +1,7 @@
 namespace Starling.Training.Tests.Networks;
 
 /// <summary>Terms on a layer, for every kind of network that shows its layers.</summary>
-[Slow]
+[Integration]
 public sealed class LayerTermTests
 {
     private const int Samples = 3, Side = 16;

@@ -4,7 +4,7 @@ namespace Starling.Training.Tests.Networks;
 /// Gradients of <c>lenet5</c> beside PyTorch 1.13's, of nn.Conv2d, nn.Linear and max_pool2d in LeNet-5's order. Pixel i is
 /// (7919·i mod 1009) / 1009 − ½, parameter i is ((7919·i mod 10007) / 10007 − ½) / 4, and sample i has class i mod 4.
 /// </summary>
-[Slow]
+[Integration]
 public sealed class LeNet5Tests
 {
     // Name, numbers, 2-norm of the gradient, index and value of its largest number.

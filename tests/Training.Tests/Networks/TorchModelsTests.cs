@@ -7,7 +7,7 @@ namespace Starling.Training.Tests.Networks;
 /// Models that torch computes, beside what Recorded/record.py wrote of the same modules in PyTorch 1.13; it says what the samples and
 /// parameters are.
 /// </summary>
-[Slow]
+[Integration]
 public sealed class TorchModelsTests
 {
     [Theory]

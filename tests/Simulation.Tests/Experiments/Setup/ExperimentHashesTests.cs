@@ -7,7 +7,7 @@ namespace Starling.Simulation.Tests.Experiments.Setup;
 /// What files of experiments resolved to when they were written: tests/stored/experiment-hashes.csv, whose lines never change. A key that
 /// came later, and is not marked so (<see cref="Option.IsLater"/>), changes them.
 /// </summary>
-[Slow]
+[Integration]
 public sealed class ExperimentHashesTests
 {
     private static readonly string _list = SourceTree.Path("tests/stored/experiment-hashes.csv");

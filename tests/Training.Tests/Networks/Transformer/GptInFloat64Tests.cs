@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Starling.Training.Tests.Networks.Transformer;
 
 /// <summary>The GPT beside that of bench/gpt.py.</summary>
-[Slow]
+[Integration]
 public sealed class GptInFloat64Tests
 {
     [PyTorchTheory]

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# Installs what the slow suite needs beside the .NET SDK. `./starling test --slow` calls it.
+#
+# - Debian's packages, as root. Other users get the command to run.
+# - A second Python with the current PyTorch, from conda-forge, in .starling/python. That needs micromamba on the PATH, and is left out if
+#   STARLING_TEST_PYTHON names a Python.
+set -euo pipefail
+
+cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
+
+debian_packages=(
+  python3-numpy python3-torch python3-pytest python3-venv python3-pip   # file formats and the Python package
+  python3-grpcio python3-protobuf python3-yaml python3-cryptography     # the Python client
+  mypy flake8 shellcheck                                                # linters of .ci/run
+  dataset-fashion-mnist postgresql chromium nginx
+  procps iproute2                                                       # kill, network namespaces
+  docker-compose prometheus                                             # readers of the deployment's files
+  g++ libtorch-dev libopenblas-dev                                      # the C++ loops that benchmarks compare with
+)
+conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography)
+
+say() { echo "starling test: $*" >&2; }
+
+# Runs a step, and shows its output only if it fails.
+quietly() {
+  local output
+  output=$("$@" 2>&1 </dev/null) && return
+  echo "$output"
+  say "'$*' failed (see above). With --no-install, tests whose tools are missing are skipped."
+  exit 1
+}
+
+install_debian_packages() {
+  local missing=() package policy=/usr/sbin/policy-rc.d
+  if ! command -v dpkg-query >/dev/null; then
+    say "this system has no apt-get, so tests whose tools are missing are skipped."
+    return
+  fi
+  for package in "${debian_packages[@]}"; do
+    [[ $(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) == installed ]] || missing+=("$package")
+  done
+  [[ ${#missing[@]} != 0 ]] || return 0
+  local install=(apt-get install -y --no-install-recommends "${missing[@]}")
+  if [[ $(id -u) != 0 ]]; then
+    say "tests whose tools are missing are skipped. To run them: sudo ${install[*]}"
+    return
+  fi
+  say "${install[*]}"
+  # Tests start their own services, so the packages must not. An existing policy stays.
+  if [[ ! -e $policy ]]; then
+    trap 'rm -f /usr/sbin/policy-rc.d' EXIT
+    printf '#!/bin/sh\nexit 101\n' >$policy
+    chmod +x $policy
+  fi
+  export DEBIAN_FRONTEND=noninteractive
+  quietly apt-get update
+  quietly "${install[@]}"
+}
+
+# The list of packages is written last, so an interrupted installation starts again.
+create_current_python() {
+  local environment=$PWD/.starling/python
+  [[ -z ${STARLING_TEST_PYTHON-} ]] && command -v micromamba >/dev/null || return 0
+  [[ $(cat "$environment/packages.txt" 2>/dev/null) != "${conda_packages[*]}" ]] || return 0
+  say "creating a Python environment in .starling/python from conda-forge: ${conda_packages[*]}"
+  rm -rf "$environment"
+  quietly micromamba create --yes --prefix "$environment" --override-channels --channel conda-forge "${conda_packages[@]}"
+  echo "${conda_packages[*]}" >"$environment/packages.txt"
+}
+
+install_debian_packages
+create_current_python
