@@ -17,7 +17,7 @@ internal static class StudyPackage
 
     private static readonly DateTimeOffset _earliest = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>The files that must be the same when a study is repeated.</summary>
+    /// <summary>The tables and figures of a study.</summary>
     public static IReadOnlyList<string> Results { get; } =
         ["table.txt", "table.md", "table.tex", "table.csv", "runs.csv", "figure.svg", "figure.pdf"];
 

@@ -26,8 +26,8 @@ internal sealed class StudyTable
         [
             new("", IsText: true, row => row.Name),
             new(comparison.Measure.Title, IsText: false, Result),
-            several ? new($"more than {baseline.Name}", IsText: false, Difference) : null,
-            several ? new("", IsText: true, row => row.Verdict) : null,
+            several ? new($"vs {baseline.Name}", IsText: false, Difference) : null,
+            several ? new("", IsText: true, row => Wording(row.Verdict)) : null,
             comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, Reached),
             baseline.Bytes is null || !several ? null : new("bytes", IsText: false, row => Times(row.Bytes, baseline.Bytes)),
             baseline.Gradients is null || !several ? null : new("grads", IsText: false, row => Times(row.Gradients, baseline.Gradients)),
@@ -77,9 +77,6 @@ internal sealed class StudyTable
             .Select(cells => $"| {string.Join(" | ", cells.Select(Escaped))} |").ToList();
         lines.Insert(1, $"|{string.Concat(_columns.Select(column => column.IsText ? "---|" : "--:|"))}");
         return $"{string.Join('\n', lines)}\n\n{string.Join(" \n", _notes.Append(_caption).Select(Escaped))}\n";
-
-        static string Escaped(string text) =>
-            text.Replace("|", "\\|", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal);
     }
 
     /// <summary>The same for a paper, with lines of booktabs; the best arm is bold where it is better than the baseline.</summary>
@@ -136,12 +133,20 @@ internal sealed class StudyTable
         return string.Join('\n', ["arm,seed,status,measure,last_quarter,last,best", .. lines]) + "\n";
     }
 
+    /// <summary>A verdict as people read it. CSV and JSON keep the value <c>open</c>.</summary>
+    public static string Wording(string verdict) => verdict == "open" ? "not significant" : verdict;
+
     private static string Number(double? number) => number?.ToString("0.##########", CultureInfo.InvariantCulture) ?? "";
 
     private static string Quoted(string text) =>
         text.IndexOfAny([',', '"', '\n', '\r']) < 0 ? text : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    private static string Tex(string text)
+    /// <summary>Escapes text for Markdown.</summary>
+    public static string Escaped(string text) =>
+        text.Replace("|", "\\|", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal);
+
+    /// <summary>Escapes text for LaTeX.</summary>
+    public static string Tex(string text)
     {
         var tex = new StringBuilder();
         foreach (var letter in text)

@@ -1,17 +1,17 @@
 namespace Starling.Reports.Studies;
 
-/// <summary>What came of running a study again.</summary>
-/// <param name="Runs">How many runs were run again.</param>
-/// <param name="Differing">Sentences on what is not the same; empty where all is.</param>
-/// <param name="SameKernels">Whether all could be compared to the bit.</param>
+/// <summary>The result of re-running a study.</summary>
+/// <param name="Runs">The number of runs that were repeated.</param>
+/// <param name="Differing">One sentence per mismatch; empty if everything matches.</param>
+/// <param name="SameKernels">Whether every run could be compared bit for bit.</param>
 internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differing, bool SameKernels)
 {
-    /// <summary>Runs a study again in memory, compares every round, and makes table and figure anew.</summary>
-    /// <param name="path">Its folder, or its package study.zip.</param>
-    /// <param name="most">How many runs to take, evenly from all; null: all.</param>
-    /// <param name="catalogue">What its experiment files may name; null: what comes with Starling.</param>
+    /// <summary>Re-runs a study in memory, compares every round, and checks the numbers and verdicts of its stored tables.</summary>
+    /// <param name="path">The study directory, or its package study.zip.</param>
+    /// <param name="most">The number of runs to repeat, spread evenly over the study; null repeats all.</param>
+    /// <param name="catalogue">The types that its experiment files may name; null uses the built-in catalogue.</param>
     /// <param name="cancellation">Stops the runs.</param>
-    /// <exception cref="InputException">It is no study, or not complete.</exception>
+    /// <exception cref="InputException">The path is not a study, or the study is incomplete.</exception>
     public static StudyVerification Run(string path, int? most, Catalogue? catalogue, CancellationToken cancellation)
     {
         if (Directory.Exists(path))
@@ -31,7 +31,7 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
     private static StudyVerification VerifyFolder(string folder, int? most, Catalogue? catalogue, CancellationToken cancellation)
     {
         var study = StudyFile.Read(folder)
-            ?? throw new InputException($"{folder}: there is no {StudyFile.Name}; name the folder of a study.");
+            ?? throw new InputException($"{folder}: {StudyFile.Name} not found; pass a study directory.");
         var table = study.Compare(folder, new() { Level = study.Level });
         var runs = (from arm in study.Arms from run in arm.Runs select (Arm: arm.Name, run.Seed, Folder: Path.Combine(folder, run.Folder)))
             .Where(run => Manifest.Read(new RunFolder(run.Folder).Manifest).Hashes.Final is not null).ToArray();
@@ -42,27 +42,6 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
             results[i] = Simulator.Verify(runs[i].Folder, cancellation, catalogue: catalogue));
         var differing = runs.Zip(results).Where(run => !run.Second.Agrees).Select(run => $"{run.First.Arm}, seed {run.First.Seed}: "
             + (run.Second.FirstDifference is { } round ? $"round {round} is the first that differs." : "the final parameters differ."));
-        return new(count, [.. differing, .. OtherResults(folder, table)], results.All(result => result.SameKernels));
-    }
-
-    // Made of the recorded rounds, which the runs have confirmed.
-    private static IEnumerable<string> OtherResults(string folder, StudyTable table)
-    {
-        var again = Directory.CreateTempSubdirectory("starling-study-");
-        try
-        {
-            Study.Write(table, again.FullName);
-            return
-            [
-                .. from name in StudyPackage.Results
-                   where !File.Exists(Path.Combine(folder, name))
-                       || StudiedRun.HashOf(Path.Combine(folder, name)) != StudiedRun.HashOf(Path.Combine(again.FullName, name))
-                   select $"{name}: it does not follow from the runs.",
-            ];
-        }
-        finally
-        {
-            again.Delete(recursive: true);
-        }
+        return new(count, [.. differing, .. StoredResults.FaultsIn(folder, table)], results.All(result => result.SameKernels));
     }
 }
