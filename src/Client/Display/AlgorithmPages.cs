@@ -11,30 +11,51 @@ internal static class AlgorithmPages
 
         # Algorithms
 
-        What can be named in `algorithm.name`; its options stand beside the name, as in `algorithm: { name: fedau, interval_cutoff: 50 }`.
-        Behind a name are its options, the points on which implementations differ, and what it was verified against.
+        Select an algorithm with `algorithm.name`, and set its options next to the name:
+        `algorithm: { name: fedau, interval_cutoff: 50 }`. Each name in the tables links to a page with the algorithm's options, the
+        details in which implementations differ, and how it was checked. Algorithms are grouped into those with a server and
+        decentralised ones, which run without a server.
 
-        Message sizes are those of encoded bytes per participant and round, or per edge without a server: d is the number of parameters, C
-        what the compressor of `compression.up` makes of d numbers (k kept numbers take 8k bytes with `top_k` and 4k with `rand_k`), Q the
-        gossip steps, T_w the warm-up rounds. Where an algorithm sends one vector, section `compression` may shorten 4d to C in either
-        direction. `rand_k` sends what it keeps as it is, k/d of the vector in the mean: right where errors are fed back, a shorter step
-        where they are not. With `unbiased: true` it multiplies by d/k, and the mean over draws is the vector itself; with feedback of
-        errors (`error_feedback`, `ef`, `ef21`, `ef21_sgdm`, `econtrol`, `choco_sgd`, and `down`) that would diverge, and is refused.
-
-        What goes with many of them is described with [the experiment file](experiment-file.md):
+        Some methods are sections of [the experiment file](experiment-file.md) that you combine with an algorithm. FedBuff (buffered
+        asynchronous aggregation) is `schedule: { kind: buffered }`; see [simulated time](simulated-time.md). Other sections configure
         [optimisers](experiment-file.md#localoptimizer), [learning-rate schedules](experiment-file.md#localschedule),
         [curricula](experiment-file.md#localcurriculum), [adversarial training](experiment-file.md#localadversarial),
-        [private gradients](experiment-file.md#localprivacy), [robust aggregation](experiment-file.md#aggregation) and
-        [attacks](experiment-file.md#attack).
+        [differentially private gradients](experiment-file.md#localprivacy),
+        [Byzantine-robust aggregation](experiment-file.md#aggregation) and [attacks](experiment-file.md#attack).
+
+        ## How the algorithms were checked
+
+        Not every algorithm was compared with its authors' code. The column "checked against" lists the evidence for each one:
+
+        - **Authors' code**: a test compares the parameters with a trajectory recorded from the authors' implementation. If the code
+          comes from the authors of another paper or from a library, the entry says so.
+        - **Independent implementation**: the trajectory was recorded from a separate implementation, not from the authors' code.
+        - **Identity**: with certain options, the algorithm must reduce to another one, for example FedProx to FedAvg at `mu: 0`.
+        - **Algebra**: a test checks an invariant, or rounds that are written out step by step.
+
+        Trajectories must match within a tolerance for rounding. They are stored with their sources in
+        [tests/golden](../tests/golden/README.md). Identities and algebra alone are weaker evidence than a trajectory.
+
+        ## Message sizes
+
+        The column "messages" gives the encoded bytes per participant and round, or per edge for decentralised algorithms. d is the
+        number of parameters, Q the number of gossip steps, and T_w the number of warm-up rounds. C is the size of d values after the
+        compressor in `compression.up`: keeping k values takes 8k bytes with `top_k` and 4k bytes with `rand_k`. If an algorithm sends
+        a single vector, the `compression` section can reduce 4d to C in either direction.
+
+        By default, `rand_k` does not rescale the values that it keeps, so on average it sends k/d of the vector. That is correct with
+        error feedback, and shortens the step without it. With `unbiased: true`, it multiplies the values by d/k, so that their
+        expectation is the vector itself. This would diverge with error feedback (`error_feedback`, `ef`, `ef21`, `ef21_sgdm`,
+        `econtrol`, `choco_sgd` and `down`), so that combination is rejected.
 
 
         """;
 
     private const string Verification =
         """
-        Authors' code and independent implementations are recorded trajectories in [tests/golden](../../tests/golden/README.md), each with
-        its source and commit. Identities are other algorithms that it must become at certain options; algebra is what must hold by
-        calculation.
+        Comparisons with authors' code or an independent implementation use trajectories recorded in
+        [tests/golden](../../tests/golden/README.md), where their sources are listed. An identity means that the algorithm must reduce
+        to another one with certain options. Algebra means that a test checks an invariant, or rounds that are written out step by step.
         """;
 
     /// <summary>The pages, by their paths in the folder docs.</summary>
@@ -93,12 +114,12 @@ internal static class AlgorithmPages
     /// <summary>What an algorithm keeps, sends and needs, as Markdown.</summary>
     public static IEnumerable<(string Name, string Text)> Facts(AlgorithmEntry entry)
     {
-        yield return ("Keeps", Kept(entry));
+        yield return ("State", Kept(entry));
         if (entry.Messages != "")
             yield return ("Messages", entry.Messages);
-        yield return ("Section `compression`", Text(entry.Compression));
+        yield return ("Compression", Text(entry.Compression));
         if (Needs(entry) is { Length: > 0 } needs)
-            yield return ("Needs", needs);
+            yield return ("Requires", needs);
     }
 
     private static string Index(Catalogue catalogue)
@@ -106,9 +127,13 @@ internal static class AlgorithmPages
         var text = new StringBuilder(Head.ReplaceLineEndings("\n"));
         foreach (var kind in Enum.GetValues<AlgorithmKind>())
         {
-            text.Append($"## {Title(kind)}\n\n| name | algorithm | paper | messages |\n|---|---|---|---|\n");
+            text.Append($"## {Title(kind)}\n\n| name | algorithm | paper | messages | checked against |\n|---|---|---|---|---|\n");
             foreach (var entry in catalogue.Algorithms.Where(e => e.Kind == kind))
-                text.Append($"| [`{entry.Name}`](algorithms/{entry.Name}.md) | {entry.Title} | {entry.Paper} | {entry.Messages} |\n");
+            {
+                text.Append($"| [`{entry.Name}`](algorithms/{entry.Name}.md) | {entry.Title} | {entry.Paper} | {entry.Messages} ");
+                text.Append($"| {(entry.Verified == "" ? "not stated" : entry.Verified)} |\n");
+            }
+
             text.Append('\n');
         }
 
@@ -121,43 +146,46 @@ internal static class AlgorithmPages
         var isOurs = entry.Implementation.Assembly == typeof(AlgorithmEntry).Assembly;
         var source = isOurs ? entry.File : $"class {entry.Implementation.Name}";
         var text = new StringBuilder($"<!-- Written by `./starling algorithms --pages docs`; change {source} instead. -->\n\n");
-        text.Append($"# {entry.Title}\n\n{entry.Paper}. The whole algorithm is {(isOurs ? $"[{source}](../../{source})" : source)}.\n\n");
+        text.Append($"# {entry.Title}\n\n{entry.Paper}. The implementation is in {(isOurs ? $"[{source}](../../{source})" : source)}.\n\n");
         text.Append("```\n./starling run examples/quickstart.yaml");
         text.Append(string.Concat(Sets(entry).Select(set => $" \\\n  --set \"{set}\""))).Append("\n```\n\n## Options\n\n");
         Append(text, entry.Options);
         text.Append(entry.Options.Count > 0 ? "\n" : "None.\n\n");
         foreach (var (name, fact) in Facts(entry))
             text.Append($"- {name}: {fact}\n");
-        text.Append(entry.Details.Count > 0 ? "\n## What decides the digits\n\n" : "");
+        text.Append(entry.Details.Count > 0 ? "\n## Implementation details\n\n" : "");
         foreach (var (index, detail) in entry.Details.Index())
             text.Append($"{index + 1}. {detail}\n");
-        text.Append("\n## What is measured\n\n");
+        text.Append("\n## Metrics\n\n");
         foreach (var line in Measured(entry))
-            text.Append($"- {line}\n");
+            text.Append($"- {line}.\n");
         if (entry.Verified == "")
             return text.ToString();
-        text.Append($"\n## Verified against\n\n{char.ToUpperInvariant(entry.Verified[0])}{entry.Verified[1..]}.\n\n");
+        text.Append($"\n## Checked against\n\n{char.ToUpperInvariant(entry.Verified[0])}{entry.Verified[1..]}.\n\n");
         return text.Append(Verification.ReplaceLineEndings("\n")).Append('\n').ToString();
     }
 
     private static IEnumerable<string> Measured(AlgorithmEntry entry)
     {
         yield return entry.Kind == AlgorithmKind.Gossip
-            ? "`train_loss` and `test_accuracy` are those of the mean of the nodes' models, `mean_node_accuracy` that of their own models, "
-                + "`consensus_distance` how far these are apart"
-            : $"`train_loss` is the mean over clients of the loss of the server's model on their {(entry.NeedsLevels ? "upper " : "")}"
-                + "samples, "
-                + (entry.NeedsModel is null ? "`test_accuracy` its accuracy" : "`test_loss` that on the test samples");
+            ? "`train_loss` and `test_accuracy` are measured on the average of the nodes' models. `mean_node_accuracy` is the mean "
+                + "accuracy of the individual models, and `consensus_distance` measures how far apart they are"
+            : $"`train_loss` is the loss of the server's model on each client's {(entry.NeedsLevels ? "upper-level " : "")}"
+                + "samples, averaged over clients. "
+                + (entry.NeedsModel is null ? "`test_accuracy` is its accuracy" : "`test_loss` is its loss") + " on the test samples";
         if (entry.RateColumn is { } rate)
-            yield return $"`{rate}` is the server learning rate that it has found";
+            yield return $"`{rate}` is the server learning rate that the algorithm chose";
         if (entry.HidesClients)
-            yield return "`epsilon` is ε of the guarantee after the round";
+            yield return "`epsilon` is the privacy loss ε after the round";
         if (entry.HasPersonalModels)
-            yield return "with `evaluation.personalised`, `personal_accuracy` is that of the clients' own models on their own test samples";
+            yield return "With `evaluation.personalised`, `personal_accuracy` is the accuracy of each client's own model on "
+                + "its own test samples";
         if (entry.AdaptationOption is not null)
-            yield return "with `evaluation.personalised`, `personal_accuracy` is that of the model after a step on each client's samples";
+            yield return "With `evaluation.personalised`, `personal_accuracy` is the accuracy after one adaptation step on "
+                + "each client's samples";
         if (entry.Implementation.GetInterfaces().Any(type => type.Name.StartsWith("IStateReport", StringComparison.Ordinal)))
-            yield return "with `output.state`, [state.npz](../data-formats.md#statenpz) has what it keeps beside the model, round by round";
+            yield return "With `output.state`, [state.npz](../data-formats.md#statenpz) records the algorithm's additional "
+                + "state in each round";
     }
 
     /// <summary>The default as it would stand in the experiment file, or <c>required</c>.</summary>
@@ -172,7 +200,7 @@ internal static class AlgorithmPages
     private static void Append(StringBuilder text, IReadOnlyList<Algorithms.Catalogue.Option> options)
     {
         if (options.Count > 0)
-            text.Append("| option | default | allowed | |\n|---|---|---|---|\n");
+            text.Append("| option | default | allowed | description |\n|---|---|---|---|\n");
         foreach (var option in options)
             text.Append($"| `{option.Name}` | {Default(option)} | {Allowed.Values(option)} | {option.Summary} |\n");
     }
@@ -201,9 +229,9 @@ internal static class AlgorithmPages
 
     private static string Text(CompressionUse use) => use switch
     {
-        CompressionUse.Optional => "compresses updates in either direction, with error feedback where asked",
-        CompressionUse.Own => "`up` names the compressor that the algorithm applies",
-        _ => "refused",
+        CompressionUse.Optional => "can compress updates in either direction, with optional error feedback",
+        CompressionUse.Own => "`up` selects the compressor that the algorithm applies",
+        _ => "not supported",
     };
 
     private static string Needs(AlgorithmEntry entry)
@@ -212,15 +240,15 @@ internal static class AlgorithmPages
         if (entry.NeedsSingleStep || entry.Kind == AlgorithmKind.OneStep)
             needs.Add("`local.steps: 1`");
         if (entry.NeedsFullParticipation)
-            needs.Add("everybody in every round");
+            needs.Add("every client in every round");
         if (entry.NeedsModel is { } model)
             needs.Add($"`model.kind: {model}`");
         if (entry.NeedsLevels)
-            needs.Add("section `bilevel`");
+            needs.Add("the `bilevel` section");
         if (entry.NeedsAdapters)
             needs.Add("`model.parts.adapters`");
         if (entry.NeedsSharedData)
-            needs.Add("every client to hold all samples");
+            needs.Add("all samples on every client");
         if (entry.NeedsFixedTopology)
             needs.Add("the same graph in every round");
         return string.Join(", ", needs);
