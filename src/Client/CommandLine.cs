@@ -13,7 +13,7 @@ internal static partial class CommandLine
     {
         if (args.Contains(""))
         {
-            terminal.Error.WriteLine("error: An argument is empty, perhaps a variable of the shell that is not set; give a name.");
+            terminal.Error.WriteLine("error: An argument is empty. Check for an unset shell variable.");
             return ExitCode.BadInput;
         }
 
@@ -86,7 +86,8 @@ internal static partial class CommandLine
         parsed.CommandResult.Command is { Subcommands.Count: > 0 } && parsed.UnmatchedTokens is [var word, ..]
         ? [$"Unknown command '{word}'."]
         : parsed.Errors.Select(fault => WrongNumber().Replace(fault.Message, found =>
-            $"{found.Groups[2].Value}: '{found.Groups[1].Value}' is not a {(found.Groups[3].Value == "Double" ? "" : "whole ")}number."));
+            $"{found.Groups[2].Value}: '{found.Groups[1].Value}' is not "
+                + $"{(found.Groups[3].Value == "Double" ? "a number" : "an integer")}."));
 
     // The parser names types of .NET.
     [GeneratedRegex("^Cannot parse argument '(.*)' for option '(.*)' as expected type '.*System\\.(Int32|Int64|Double)\\]?'\\.$")]

@@ -1,16 +1,16 @@
 namespace Starling;
 
 /// <summary>
-/// The command line with algorithms, models and data of one's own. A file that ends in
-/// <c>return await StarlingTool.RunAsync(args, catalogue => …);</c> is run by <c>starling run my.cs experiment.yaml</c>.
+/// Runs Starling's command line with your own algorithms, models and data sources. A C# plug-in calls <c>return await
+/// StarlingTool.RunAsync(args, catalogue => …);</c> and is started with <c>starling run my.cs experiment.yaml</c>.
 /// </summary>
 public static class StarlingTool
 {
     /// <summary>Runs one command.</summary>
-    /// <param name="args">The command line, <c>run experiment.yaml</c> for example.</param>
-    /// <param name="extend">Adds kinds to what experiment files may name; null: none.</param>
+    /// <param name="args">The command-line arguments, for example <c>run experiment.yaml</c>.</param>
+    /// <param name="extend">Returns the catalogue with your types added, so that experiment files can name them; null adds nothing.</param>
     /// <returns>The exit code of the process.</returns>
-    /// <exception cref="InputException">Two kinds of a section have the same name.</exception>
+    /// <exception cref="InputException">Two types in the same section have the same name.</exception>
     public static Task<int> RunAsync(string[] args, Func<Catalogue, Catalogue>? extend = null)
     {
         var catalogue = extend?.Invoke(Catalogue.BuiltIn) ?? Catalogue.BuiltIn;
@@ -30,5 +30,5 @@ public static class StarlingTool
     private static IEnumerable<string> TakenTwice((string Name, IEnumerable<Kind> Kinds) list) =>
         from kind in list.Kinds.CountBy(kind => kind.Name)
         where kind.Value > 1
-        select $"{list.Name} of the catalogue: '{kind.Key}' is there already; choose another name";
+        select $"{list.Name} of the catalogue: '{kind.Key}' is already registered; choose another name";
 }

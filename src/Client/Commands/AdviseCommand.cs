@@ -7,35 +7,36 @@ internal sealed class AdviseCommand(Terminal terminal, Catalogue catalogue)
 {
     private const int MaxSteps = 1_000_000;
 
-    private readonly Argument<string> _file = new("file") { Description = "Experiment file with section devices." };
+    private readonly Argument<string> _file = new("file") { Description = "Experiment file with a devices section." };
     private readonly Option<string[]> _links = new("--links")
     {
-        Description = "A CSV with from, to, bits_per_second and latency_s, or reports of iperf3 -J; by default section network.",
+        Description = "Measured links: a CSV file with from, to, bits_per_second and latency_s, or iperf3 -J reports. Default: "
+            + "the network section.",
         HelpName = "FILE",
         Arity = ArgumentArity.OneOrMore,
         AllowMultipleArgumentsPerToken = true,
     };
     private readonly Option<double?> _target = new("--target-loss")
     {
-        Description = "Train until this test loss, and advise what is there soonest.",
+        Description = "Train until this test loss is reached, and recommend the fastest configuration.",
         HelpName = "LOSS",
     };
     private readonly Option<string?> _steps = new("--steps")
     {
-        Description = "Local steps between two exchanges to try; by default 1, 2, 4, … 512.",
+        Description = "Numbers of local steps between two exchanges to try. Default: 1, 2, 4, … 512.",
         HelpName = "H,H,…",
     };
     private readonly Option<string[]> _sets = SharedOptions.Sets();
     private readonly Option<string?> _output = new("--out")
     {
-        Description = "Folder for best.yaml, links.csv and the runs; by default runs/advice.",
+        Description = "Directory for best.yaml, links.csv and the runs. Default: runs/advice.",
         HelpName = "DIR",
     };
     private readonly Option<bool> _json = JsonLines.Option();
 
     public Command Create() => new ExampleCommand(
         "advise",
-        "Say how many local steps, and which pattern of exchange, suit measured links.",
+        "Recommend the number of local steps and the communication pattern for measured network links.",
         "starling advise examples/diloco/diloco.yaml --links examples/diloco/links.csv",
         "starling advise train.yaml --links iperf/*.json --target-loss 1.9 --steps 8,64")
     {
@@ -46,7 +47,7 @@ internal sealed class AdviseCommand(Terminal terminal, Catalogue catalogue)
     {
         var (target, steps) = (parsed.GetValue(_target), parsed.GetValue(_steps)?.Split(',').Select(StepsOf).ToArray());
         if (target is { } loss && !double.IsFinite(loss))
-            throw new InputException($"--target-loss: give a finite number instead of {loss}.");
+            throw new InputException($"--target-loss: expected a finite number, got {loss}.");
         var file = CheckedFile.Load("advise", [parsed.GetValue(_file)!], parsed.GetValue(_sets)!, catalogue).Single();
         var task = file.Naming(() => AdviceTask.Of(file.Experiment with { Recent = new() }, parsed.GetValue(_links)!, steps, target));
         var folder = parsed.GetValue(_output) ?? Path.Combine("runs", "advice");
@@ -57,10 +58,11 @@ internal sealed class AdviseCommand(Terminal terminal, Catalogue catalogue)
         else
             AdviceText.Write(terminal, advice, target, Path.Combine(folder, Adviser.BestFile));
         if (advice.Best is null)
-            throw new StarlingException($"No run reached a loss of {target}; give the file more rounds, or a higher --target-loss.");
+            throw new StarlingException(
+                $"No run reached a loss of {target}; increase rounds in the experiment file, or raise --target-loss.");
     }
 
     private static int StepsOf(string text) => int.TryParse(text, out var steps) && steps is >= 1 and <= MaxSteps
         ? steps
-        : throw new InputException($"--steps: '{text}' is not a whole number from 1 to {MaxSteps}; give a list such as 1,8,64.");
+        : throw new InputException($"--steps: '{text}' is not an integer from 1 to {MaxSteps}; pass a list such as 1,8,64.");
 }

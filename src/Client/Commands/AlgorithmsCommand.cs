@@ -8,12 +8,12 @@ internal static class AlgorithmsCommand
         string[] headings = ["name", "algorithm", "paper", "options [default]", "bytes (d parameters)"];
         var name = new Argument<string?>("name")
         {
-            Description = "One algorithm: its paper, its options, what it keeps and sends, and an example.",
+            Description = "Algorithm to describe: its paper, options, state, messages and an example.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var pages = new Option<string>("--pages")
         {
-            Description = "Write algorithms.md with a page for each algorithm, and experiment-file.md with every key, into this folder.",
+            Description = "Write the reference pages (algorithms.md, one page per algorithm, experiment-file.md) to this directory.",
             HelpName = "DIR",
         };
         return new ExampleCommand(
@@ -30,7 +30,7 @@ internal static class AlgorithmsCommand
         {
             var (one, folder) = (parsed.GetValue(name), parsed.GetValue(pages));
             if (one is not null && folder is not null)
-                throw new InputException($"--pages: it writes the pages of all algorithms; leave out '{one}', or --pages");
+                throw new InputException($"--pages: this option writes the pages of all algorithms; remove either '{one}' or --pages");
             if (folder is not null)
                 await WriteAsync(folder, catalogue, cancellation);
             else if (one is not null)
@@ -43,7 +43,7 @@ internal static class AlgorithmsCommand
     private static void Describe(string name, Terminal terminal, Catalogue catalogue)
     {
         var entry = catalogue.Algorithms.FirstOrDefault(entry => entry.Name == name) ?? throw new InputException(
-            $"name: there is no algorithm '{name}'; `starling algorithms` lists all"
+            $"name: unknown algorithm '{name}'; `starling algorithms` lists all algorithms"
             + Spelling.Suggest(name, catalogue.Algorithms.Select(entry => entry.Name)));
         foreach (var line in AlgorithmText.Of(entry, catalogue.Program))
             terminal.Out.WriteLine(line);

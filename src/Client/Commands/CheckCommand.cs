@@ -17,14 +17,14 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
 
     private readonly Argument<string?> _file = new("file")
     {
-        Description = "An experiment with the algorithm. Left out: a small one for each algorithm that the program adds.",
+        Description = "Experiment file that uses the algorithm. Default: a small experiment for each algorithm in the plug-in.",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string[]> _sets = SharedOptions.Sets();
 
     public Command Create() => new ExampleCommand(
         "check",
-        "Look for what makes the results of an algorithm depend on threads, on memory, on an interrupted round or on a restart.",
+        "Check that an algorithm is deterministic: thread count, reused memory, a retried round or a restart must not change its results.",
         "starling check fedmine.cs",
         "starling check fedmine.cs fedmine.yaml")
     {
@@ -48,7 +48,7 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
 
     private CheckedFile SmallExperiment(AlgorithmEntry algorithm, string[] sets)
     {
-        const string Name = "the small experiment";
+        const string Name = "the default experiment";
         string[] all = [.. AlgorithmPages.Sets(algorithm), .. sets];
         try
         {
@@ -58,7 +58,7 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
         {
             var program = catalogue.Program?.Name ?? "FILE.cs";
             throw new InputException(
-                [.. e.Faults, $"check: write an experiment that {algorithm.Name} can run, and use `starling check {program} FILE.yaml`."]);
+                [.. e.Faults, $"check: write an experiment that {algorithm.Name} supports and run `starling check {program} FILE.yaml`."]);
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
         {
             if (number == 0)
                 terminal.Out.WriteLine(experiment.Algorithm.Name);
-            terminal.Out.WriteLine($"  {(fault is null ? "holds " : "FAILS ")} {rule}");
+            terminal.Out.WriteLine($"  {(fault is null ? "passed" : "FAILED")} {rule}");
             if (fault is null)
                 continue;
             faults++;

@@ -31,7 +31,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
                 if (NamesUnknown(e) && catalogue.Program is null && ProgramOf(path) is { } program)
                 {
                     var name = System.IO.Path.GetFileName(program);
-                    faults.Add($"{path}: if {name} has what is unknown, use `starling {command} {program} {path}`.");
+                    faults.Add($"{path}: if the unknown name is defined in {name}, run `starling {command} {program} {path}`.");
                 }
             }
         }
@@ -108,7 +108,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     {
         var named = ExperimentPlaces.Name(failure, Path, Sets);
         return NamesUnknown(failure) && Experiment.Catalogue.Program is { } program
-            ? new([.. named.Faults, $"{Path}: the server needs the program, too; start it with `starling serve {program.Name}`."])
+            ? new([.. named.Faults, $"{Path}: the server also needs the plug-in; start it with `starling serve {program.Name}`."])
             : named;
     }
 

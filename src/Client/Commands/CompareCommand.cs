@@ -7,26 +7,27 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
 {
     private readonly Argument<string[]> _directories = new("run-dir")
     {
-        Description = "Run directories, or the folder of a study: that of `run --seeds`.",
+        Description = "Run directories, or a study directory written by `run --seeds`.",
         Arity = ArgumentArity.OneOrMore,
     };
     private readonly Option<string?> _baseline = new("--baseline")
     {
-        Description = "The arm that the others are compared with; by default the first one.",
+        Description = "The arm that the others are compared with. Default: the first.",
         HelpName = "ARM",
     };
-    private readonly Option<string> _at = WordOf("--at", "What all may spend alike.", "rounds", "bytes", "gradients", "seconds");
+    private readonly Option<string> _at = WordOf(
+        "--at", "The budget that is held equal across arms.", "rounds", "bytes", "gradients", "seconds");
     private readonly Option<string> _result = WordOf(
-        "--result", "What stands for a whole run: the mean of its last quarter, or its last or best evaluation.",
+        "--result", "How a run is scored: the mean of its last quarter, its last evaluation or its best evaluation.",
         "quarter", "last", "best");
     private readonly Option<double?> _target = new("--target")
     {
-        Description = "Accuracy that rounds and bytes are counted to; by default what the first arm, or every run, has reached.",
+        Description = "Target accuracy for counting rounds and bytes. Default: the accuracy that the first arm, or every run, reached.",
         HelpName = "ACCURACY",
     };
     private readonly Option<string> _output = new("--out")
     {
-        Description = "Folder for comparison.html and comparison.svg; of a study, also for its table and figure.",
+        Description = "Directory for comparison.html and comparison.svg, and for the table and figure of a study.",
         HelpName = "DIR",
         DefaultValueFactory = _ => ".",
     };
@@ -34,7 +35,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
 
     public Command Create() => new ExampleCommand(
         "compare",
-        "Compare runs, with the same seeds together: a table here, curves in comparison.html and comparison.svg.",
+        "Compare runs, paired by seed. Prints a table and writes curves to comparison.html and comparison.svg.",
         "starling compare runs/fedau/* runs/fedavg/*",
         "starling compare runs/quickstart/* --target 0.9 --out figures",
         "starling compare study --baseline fedprox --at bytes")
@@ -94,7 +95,8 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         await terminal.Out.WriteAsync(await Task.Run(() => TextOf(compared.Value), cancellation));
         if (runs is null)
         {
-            await terminal.Out.WriteLineAsync("\nFor curves, name the program of these runs: starling compare PROGRAM.cs run-dir...");
+            await terminal.Out.WriteLineAsync(
+                "\nTo plot curves, pass the plug-in that these runs used: starling compare PLUGIN.cs run-dir...");
             return;
         }
 

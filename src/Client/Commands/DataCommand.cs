@@ -3,23 +3,23 @@ namespace Starling.Client.Commands;
 /// <summary><c>starling data</c>: public data sets, where they lie on this machine, and how an experiment deals its data out.</summary>
 internal sealed class DataCommand(Terminal terminal, Catalogue catalogue)
 {
-    private readonly Argument<string> _name = new("name") { Description = "Name of the data set." };
+    private readonly Argument<string> _name = new("name") { Description = "Name of the dataset." };
     private readonly Option<bool> _json = JsonLines.Option();
 
     public Command Create() => new ExampleCommand(
         "data",
-        "Public data sets, and how an experiment deals its data out to clients.",
+        "List and download public datasets, and show how data is partitioned across clients.",
         "starling data list",
         "starling data fetch mnist",
         "starling data show examples/quickstart.yaml")
     {
-        new ExampleCommand("list", "List the public data sets and where they lie on this machine.", "starling data list")
+        new ExampleCommand("list", "List the public datasets and their local paths.", "starling data list")
         {
             _json,
         }.Does(ListAsync),
         new ExampleCommand(
             "fetch",
-            "Download a data set, unless it is here; an interrupted download goes on where it stopped.",
+            "Download a dataset if it is missing. An interrupted download is resumed.",
             "starling data fetch fashion-mnist")
         {
             _name, _json,
@@ -38,13 +38,13 @@ internal sealed class DataCommand(Terminal terminal, Catalogue catalogue)
 
         Tables.Write(
             terminal,
-            ["name", "what it is", "where", "licence"],
+            ["name", "description", "location", "licence"],
             DataCatalogue.All.Select(entry => (string[])[entry.Name, entry.Summary, Where(entry), entry.Licence]));
         return Task.CompletedTask;
 
         string Where(CatalogueEntry entry) => entry.Files.Count == 0
             ? "ships with Starling"
-            : store.Locate(entry) ?? $"not here ({TerminalNumbers.Bytes(entry.Bytes)} to fetch)";
+            : store.Locate(entry) ?? $"not downloaded ({TerminalNumbers.Bytes(entry.Bytes)})";
     }
 
     private async Task FetchAsync(ParseResult parsed, CancellationToken cancellation)

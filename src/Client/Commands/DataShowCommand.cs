@@ -7,14 +7,14 @@ internal sealed class DataShowCommand(Terminal terminal, Catalogue catalogue)
     private readonly Option<string[]> _sets = SharedOptions.Sets();
     private readonly Option<string?> _svg = new("--svg")
     {
-        Description = "Draw how many samples of each class each client has, as SVG.",
+        Description = "Plot the number of samples per class and client to an SVG file.",
         HelpName = "FILE",
     };
     private readonly Option<bool> _json = JsonLines.Option();
 
     public Command Create() => new ExampleCommand(
         "show",
-        "Show how an experiment deals its data out to clients: samples, classes, and how far each client is from the whole.",
+        "Show how data is partitioned across clients: samples, classes, and how non-IID each client's labels are.",
         "starling data show examples/quickstart.yaml",
         "starling data show examples/quickstart.yaml --set data.partition.alpha=0.1 --svg clients.svg")
     {

@@ -8,14 +8,14 @@ internal static class FormerCommands
     /// <summary><c>starling bench</c>.</summary>
     public static Command Bench()
     {
-        var command = new ExampleCommand("bench", "Was moved out of the tool.")
+        var command = new ExampleCommand("bench", "No longer part of the tool.")
         {
             new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore }, new Option<string>("--runs"),
         };
         command.Hidden = true;
         return command.Does((ParseResult _, CancellationToken _) => Task.FromException(new InputException(
-            "starling bench: benchmarks are no longer part of the tool; in a checkout of Starling use `bench/run`, such as "
-            + "`bench/run w1`.")));
+            "starling bench: benchmarks are no longer part of the tool; run `bench/run` in a checkout of Starling, for "
+                + "example `bench/run w1`.")));
     }
 
     /// <summary>An option without a value; whoever gives it reads what to use now.</summary>
@@ -27,7 +27,7 @@ internal static class FormerCommands
         option.Validators.Add(given =>
         {
             if (!given.Implicit)
-                given.AddError($"{name} is gone; {remedy}.");
+                given.AddError($"{name} was removed; {remedy}.");
         });
         return option;
     }

@@ -7,11 +7,11 @@ internal static class NewCommand
     {
         var name = new Argument<string>("name")
         {
-            Description = "Its name in experiment files: a-z, 0-9 and _. NAME.py: write it in Python.",
+            Description = "The algorithm's name in experiment files: a-z, 0-9 and _. Use NAME.py for a Python plug-in.",
         };
         var algorithm = new ExampleCommand(
             "algorithm",
-            "Write a federated algorithm of your own, in C# or Python, and an experiment with it, NAME.yaml.",
+            "Create a federated algorithm plug-in in C# or Python, and an experiment file NAME.yaml that uses it.",
             "starling new algorithm fedmine.py",
             "starling run fedmine.py fedmine.yaml",
             "starling new algorithm fedmine",
@@ -26,13 +26,13 @@ internal static class NewCommand
         };
         var experiment = new ExampleCommand(
             "experiment",
-            "Write a small experiment, NAME.yaml, whose comments say what else could stand there.",
+            "Create a small experiment file, NAME.yaml, with common alternatives in comments.",
             "starling new experiment first",
             "starling run first.yaml")
         {
             file,
         }.Does((parsed, _) => Task.FromResult(WriteExperiment(parsed.GetValue(file)!, terminal)));
-        return new Command("new", "Write an experiment, or a program with an algorithm of your own, to begin with.")
+        return new Command("new", "Create an experiment file or an algorithm plug-in from a template.")
         {
             experiment, algorithm,
         };
@@ -44,7 +44,7 @@ internal static class NewCommand
         if (!Regex.IsMatch(name, @"^[A-Za-z0-9][A-Za-z0-9._-]*\z"))
             throw new InputException($"name: '{name}' is not allowed; allowed: letters, digits, dots, hyphens and underscores");
         Write(($"{name}.yaml", Template.Read("experiment.yaml").Replace("NAME", name)));
-        terminal.Out.WriteLine($"{name}.yaml is written; run it with: starling run {name}.yaml");
+        terminal.Out.WriteLine($"Created {name}.yaml. Run it with: starling run {name}.yaml");
         return ExitCode.Done;
     }
 
@@ -53,22 +53,23 @@ internal static class NewCommand
         var isPython = Path.GetExtension(name) == ".py";
         name = isPython ? Path.GetFileNameWithoutExtension(name) : name;
         if (!Regex.IsMatch(name, @"^[a-z][a-z0-9_]*\z"))
-            throw new InputException($"name: '{name}' is not allowed; allowed: lower-case letters, digits and underscores, a letter first");
+            throw new InputException(
+                $"name: '{name}' is not allowed; allowed: lower-case letters, digits and underscores, starting with a letter");
         if (Catalogue.BuiltIn.Algorithms.Any(entry => entry.Name == name))
-            throw new InputException($"name: there is an algorithm '{name}' already; choose another name");
+            throw new InputException($"name: an algorithm named '{name}' already exists; choose another name");
         var file = isPython ? $"{name}.py" : $"{name}.cs";
         var experiment = Text("algorithm.yaml", name);
         if (isPython)
             experiment = experiment.Replace($"{name}.cs", file).Replace($"name: {name}", $"name: {TitleOf(name)}");
         Write((file, Text(isPython ? "algorithm.py.txt" : "algorithm.cs.txt", name)), ($"{name}.yaml", experiment));
-        terminal.Out.WriteLine($"{file} and {name}.yaml are written; run them with: starling run {file} {name}.yaml");
+        terminal.Out.WriteLine($"Created {file} and {name}.yaml. Run them with: starling run {file} {name}.yaml");
         return ExitCode.Done;
     }
 
     private static void Write(params (string Path, string Text)[] files)
     {
         if (files.FirstOrDefault(file => File.Exists(file.Path)).Path is { } taken)
-            throw new InputException($"{taken}: there is such a file already; choose another name, or remove it");
+            throw new InputException($"{taken}: the file already exists; choose another name, or remove it");
         foreach (var (path, text) in files)
             File.WriteAllText(path, text);
     }

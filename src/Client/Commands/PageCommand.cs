@@ -5,12 +5,12 @@ internal sealed class PageCommand(Terminal terminal)
 {
     private readonly Argument<string> _folder = new("dir")
     {
-        Description = "Folder of run directories.",
+        Description = "Directory that contains the runs.",
         DefaultValueFactory = _ => "runs",
     };
     private readonly Option<int> _port = new("--port")
     {
-        Description = "Port of this machine where the page is; 0: any that is free.",
+        Description = "Local port of the dashboard; 0 picks a free port.",
         HelpName = "PORT",
         DefaultValueFactory = _ => 5090,
     };
@@ -20,11 +20,11 @@ internal sealed class PageCommand(Terminal terminal)
         _port.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 0 or > 65535)
-                result.AddError("--port: give a port from 1 to 65535, or 0.");
+                result.AddError("--port: expected a port from 1 to 65535, or 0.");
         });
         return new ExampleCommand(
             "page",
-            "Show the runs of a folder in the browser, while they go on and afterwards, to this machine alone.",
+            "Serve a dashboard for the running and finished runs in a directory. It listens on localhost only.",
             "starling page",
             "starling page results --port 8000")
         {
@@ -36,7 +36,7 @@ internal sealed class PageCommand(Terminal terminal)
     {
         await using var server = await PageServer.StartAsync(parsed.GetValue(_folder)!, parsed.GetValue(_port), cancellation);
         await terminal.Out.WriteLineAsync($"page: {server.Url}");
-        await terminal.Out.WriteLineAsync("Stop it with Ctrl-C.");
+        await terminal.Out.WriteLineAsync("Press Ctrl-C to stop the dashboard.");
         await terminal.Out.FlushAsync(cancellation);
         var over = new TaskCompletionSource();
         await using var registration = cancellation.Register(over.SetResult);

@@ -9,7 +9,7 @@ internal static class PlanCommand
         var json = JsonLines.Option();
         return new ExampleCommand(
             "plan",
-            "Say what an experiment will cost before it starts: parameters, bytes, memory, and how well its graph mixes.",
+            "Estimate the cost of an experiment without running it: parameters, traffic, memory and the graph's spectral gap.",
             "starling plan examples/quickstart.yaml")
         {
             file, sets, json,

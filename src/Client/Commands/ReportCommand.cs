@@ -6,14 +6,14 @@ internal sealed class ReportCommand(Terminal terminal, Catalogue catalogue)
     private readonly Argument<string[]> _directories = new("run-dir") { Description = "Run directories.", Arity = ArgumentArity.OneOrMore };
     private readonly Option<string> _out = new("--out")
     {
-        Description = "Where the report of several runs goes.",
+        Description = "Output file for a report of several runs.",
         HelpName = "FILE",
         DefaultValueFactory = _ => "report.html",
     };
 
     public Command Create() => new ExampleCommand(
         "report",
-        "Write the report of a run again, or one file with several runs: curves to look at, mean and range over seeds.",
+        "Regenerate the HTML report of a run, or write one report for several runs with the mean and range over seeds.",
         "starling report runs/quickstart/20260101-120000-0123abcd",
         "starling report runs/fedau/* runs/fedavg/* --out figures/report.html")
     {

@@ -3,10 +3,13 @@ namespace Starling.Client.Commands;
 /// <summary><c>starling resume</c>: goes on with a run that was interrupted, or beyond its end.</summary>
 internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
 {
-    private readonly Argument<string> _directory = new("run-dir") { Description = "The run directory; with --server the experiment's id." };
+    private readonly Argument<string> _directory = new("run-dir")
+    {
+        Description = "The run directory, or the experiment id with --server.",
+    };
     private readonly Option<int?> _rounds = new("--rounds")
     {
-        Description = "Rounds in all: go on beyond the end, to the result of a run that had so many from the start.",
+        Description = "Extend the run to N rounds in total. The result is identical to a run started with N rounds.",
         HelpName = "N",
     };
     private readonly ServerOption _server = new(isAsked: false);
@@ -14,7 +17,7 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
 
     public Command Create() => new ExampleCommand(
         "resume",
-        "Go on with an interrupted run, to the same result as if it had not been interrupted.",
+        "Resume an interrupted run from its checkpoint. The result is identical to an uninterrupted run.",
         "starling resume runs/quickstart/20260101-120000-1a2b3c4d",
         "starling resume runs/quickstart/20260101-120000-1a2b3c4d --rounds 500",
         "starling resume quickstart-20260101-120000-1a2b3c4d --server http://127.0.0.1:5080")
@@ -29,7 +32,7 @@ internal sealed class ResumeCommand(Terminal terminal, Catalogue catalogue)
             return await new RunWatch(terminal, display).FollowAsync(
                 watch => Simulator.Resume(run, watch, cancellation, catalogue: catalogue, rounds: parsed.GetValue(_rounds)));
         if (parsed.GetValue(_rounds) is { } rounds)
-            throw new InputException($"--rounds: a run on a server ends as submitted; submit its file again with --set rounds={rounds}.");
+            throw new InputException($"--rounds: a run on a server cannot be extended; submit its file again with --set rounds={rounds}.");
         using var server = _server.Connect(parsed);
         var experiment = await server.Resume(run, cancellation);
         return await new RemoteWatch(terminal, display, server).FollowAsync(experiment.Id, root: null, cancellation);

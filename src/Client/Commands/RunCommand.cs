@@ -8,32 +8,32 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
     private readonly Argument<string[]> _files = SharedOptions.Files();
     private readonly Option<string?> _out = new("--out")
     {
-        Description = "Folder of run directories, in place of output.directory.",
+        Description = "Parent directory of the run directories. Overrides output.directory.",
         HelpName = "DIR",
     };
     private readonly Option<string[]> _sets = SharedOptions.Sets();
     private readonly Option<string?> _seeds = new("--seeds")
     {
-        Description = "Run every file with as many seeds, and compare them with the first one: a table and a figure.",
+        Description = "Run a study: run every file with N seeds, compare each with the first file, and write a table and a figure.",
         HelpName = "N",
     };
     private readonly Option<string[]> _tune = new("--tune")
     {
-        Description = "With --seeds: choose the best of these values first, for each file; may be given several times. "
-            + "A minus alone: try what each line of the input says, such as {\"local.learning_rate\": 0.07}, and print its result.",
+        Description = "With --seeds: first tune this hyperparameter over the listed values, for each file. Can be repeated. With --tune -, "
+            + "each line of standard input is one trial, such as {\"local.learning_rate\": 0.07}, and its result is printed.",
         HelpName = "KEY=A,B,...",
         Arity = ArgumentArity.OneOrMore,
     };
     private readonly ServerOption _server = new(isAsked: false);
     private readonly Option<bool> _page = new("--page")
     {
-        Description = "Serve a live page of the runs and print its address; it stays until Ctrl-C.",
+        Description = "Serve a live dashboard of the runs until Ctrl-C, and print its address.",
     };
     private readonly Displays _displays = new();
 
     public Command Create() => new ExampleCommand(
         "run",
-        "Run experiments, one after another, in this process or on a server. All files are checked before the first one runs.",
+        "Run experiments in sequence, in this process or on a server. All files are validated before the first one runs.",
         "starling run examples/quickstart.yaml",
         "starling run examples/quickstart.yaml --set local.learning_rate=0.05 --set seed=7",
         "starling run a.yaml b.yaml --out results --quiet",
@@ -67,7 +67,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         if (server is not null && files.Count > 1)
             await CheckAsync(files, server, cancellation);
         if (parsed.GetValue(_page) && files.Select(file => OutputOf(file).Directory).Distinct().Count() > 1)
-            throw new InputException("--page: these experiments have different folders in output.directory; give them one with --out.");
+            throw new InputException(
+                "--page: these experiments have different values of output.directory; set a common directory with --out.");
         await using var page = parsed.GetValue(_page) ? await OpenPageAsync(OutputOf(files[0]).Directory, cancellation) : null;
         var first = ExitCode.Done;
         foreach (var file in files)
@@ -114,7 +115,7 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
 
     private static int SeedsOf(string text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var seeds) && seeds is >= 1 and <= MostSeeds ? seeds
-        : throw new InputException($"--seeds: give a number from 1 to {MostSeeds} instead of {text}.");
+        : throw new InputException($"--seeds: expected an integer from 1 to {MostSeeds}, got {text}.");
 
     private void Check(ParseResult parsed, bool isRemote)
     {
@@ -123,19 +124,19 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
             if (parsed.GetValue(_files)!.Length > 1 || parsed.GetValue(_seeds) is not null || parsed.GetValue(_page))
             {
                 throw new InputException(
-                    "--tune -: it tries values for one file, on a seed of its own; leave other files, --seeds and --page out.");
+                    "--tune -: this mode tunes one file with a separate seed; remove the other files, --seeds and --page.");
             }
         }
         else if (parsed.GetValue(_tune) is { Length: > 0 } && parsed.GetValue(_seeds) is null)
-            throw new InputException("--tune: the best values are compared with several seeds; add --seeds 5.");
+            throw new InputException("--tune: tuning requires a study with several seeds; add --seeds 5.");
         if (isRemote && parsed.GetValue(_page))
-            throw new InputException("--page: a server shows its runs itself, at the root of its HTTP address; leave the option out.");
+            throw new InputException("--page: a server has its own dashboard at the root of its HTTP address; remove the option.");
     }
 
     private async Task<IAsyncDisposable> OpenPageAsync(string directory, CancellationToken cancellation)
     {
         var page = await PageServer.StartAsync(Directory.CreateDirectory(directory).FullName, port: 0, cancellation);
-        await terminal.Error.WriteLineAsync($"page: {page.Url} (until Ctrl-C; later: starling page {directory})");
+        await terminal.Error.WriteLineAsync($"page: {page.Url} (until Ctrl-C; reopen it with: starling page {directory})");
         return page;
     }
 

@@ -5,7 +5,7 @@ internal static class SchemaCommand
 {
     public static Command Create(Terminal terminal, Catalogue catalogue) => new ExampleCommand(
         "schema",
-        "Print the JSON schema of experiment files, for completion and checks in an editor.",
+        "Print the JSON schema of experiment files, for completion and validation in an editor.",
         "starling schema > starling.schema.json")
         .Does((_, _) => terminal.Out.WriteLineAsync(ExperimentJsonSchema.Write(catalogue)));
 }

@@ -40,7 +40,8 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, RunO
         {
         }
 
-        throw new InputException($"--tune -, line {number}: give the values to try, such as {{ \"local.learning_rate\": 0.07 }}.");
+        throw new InputException(
+            $"--tune -, line {number}: expected a JSON object of values to try, such as {{ \"local.learning_rate\": 0.07 }}.");
     }
 
     private static object AnswerOf(StudyRun run, int tried) => Search.ResultsOf([run]) switch

@@ -8,7 +8,7 @@ internal static class SharedOptions
 
     public static Option<string[]> Sets() => new("--set")
     {
-        Description = "Override a key of the file; may be given several times.",
+        Description = "Override a key of the experiment file. Can be repeated.",
         HelpName = "KEY=VALUE",
         Arity = ArgumentArity.OneOrMore,
     };
@@ -18,7 +18,7 @@ internal static class SharedOptions
     public static void FromZero<T>(this Option<T> option) => option.Validators.Add(result =>
     {
         if (result.GetValueOrDefault<T>() is int value and < 0)
-            result.AddError($"{option.Name}: give a whole number from 0 instead of {value}.");
+            result.AddError($"{option.Name}: expected an integer >= 0, got {value}.");
     });
 
     /// <summary>The value of an environment variable; null where it is empty or not set.</summary>

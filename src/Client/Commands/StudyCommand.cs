@@ -28,7 +28,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             }
             catch (OperationCanceledException)
             {
-                terminal.Error.WriteLine("Go on with the same command: what is done stays.");
+                terminal.Error.WriteLine("Run the same command again to resume the study. Completed work is kept.");
                 throw;
             }
 

@@ -3,18 +3,18 @@ namespace Starling.Client.Commands;
 /// <summary><c>starling time</c>: how long an experiment takes in simulated time, without training anything.</summary>
 internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
 {
-    private readonly Argument<string> _file = new("file") { Description = "Experiment file with section devices." };
+    private readonly Argument<string> _file = new("file") { Description = "Experiment file with a devices section." };
     private readonly Option<string[]> _sets = SharedOptions.Sets();
     private readonly Option<string?> _output = new("--out")
     {
-        Description = "Folder for rounds.csv, events.npz and timeline.json, which ui.perfetto.dev opens.",
+        Description = "Directory for rounds.csv, events.npz and timeline.json (open it in ui.perfetto.dev).",
         HelpName = "DIR",
     };
     private readonly Option<bool> _json = JsonLines.Option();
 
     public Command Create() => new ExampleCommand(
         "time",
-        "Say how long an experiment takes in simulated time, without training: the events are those of the run.",
+        "Compute the simulated time of an experiment without training. The events are the same as in a full run.",
         "starling time examples/asynchrony/fedbuff.yaml",
         "starling time experiment.yaml --set schedule.kind=asynchronous --out timing")
     {
@@ -28,14 +28,14 @@ internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
         if (setup.HasExternalClients)
         {
             throw new InputException(
-                $"{parsed.GetValue(_file)}: data.external_clients: external clients work in real time, which nobody knows beforehand.");
+                $"{parsed.GetValue(_file)}: data.external_clients: external clients run in real time, which cannot be predicted.");
         }
 
         if (setup.Time is null)
         {
             throw new InputException(
-                $"{parsed.GetValue(_file)}: devices: missing; it says how long clients compute, "
-                + "such as { kind: constant, per_sample: 5ms }.");
+                $"{parsed.GetValue(_file)}: devices: missing; add this section to set the clients' compute time, "
+                + "for example { kind: constant, per_sample: 5ms }.");
         }
 
         var plan = parsed.GetValue(_output) is { } output ? TimingFiles.Write(output, setup, cancellation)

@@ -3,11 +3,11 @@ namespace Starling.Client.Commands;
 /// <summary><c>starling topology</c>: how well a graph mixes, and what it costs.</summary>
 internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
 {
-    private readonly Argument<string> _kind = new("kind") { Description = "Kind of graph, as topology.kind of an experiment file." };
+    private readonly Argument<string> _kind = new("kind") { Description = "Type of graph, as in topology.kind of an experiment file." };
     private readonly Option<int> _nodes = new("--nodes") { Description = "Number of nodes.", HelpName = "N", Required = true };
     private readonly Option<ulong> _seed = new("--seed")
     {
-        Description = "Seed of graphs that are drawn; 0 where it is not given.",
+        Description = "Seed for random graphs. Default: 0.",
         HelpName = "N",
     };
     private readonly Option<string[]> _sets = SharedOptions.Sets();
@@ -15,7 +15,7 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
 
     public Command Create() => new ExampleCommand(
         "topology",
-        "Say how well a graph mixes, and how many messages one mixing takes.",
+        "Show the spectral gap of a graph and the number of messages per mixing step.",
         "starling topology ring --nodes 16",
         "starling topology random-regular --nodes 100 --set degree=4 --seed 7")
     {
@@ -35,13 +35,13 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
     {
         yield return ("nodes", $"{report.Nodes}");
         yield return ("neighbours", $"{report.MinDegree} to {report.MaxDegree}, {Number(report.MeanDegree)} on average");
-        yield return ("messages", $"{report.Messages} per mixing");
+        yield return ("messages", $"{report.Messages} per mixing step");
         yield return ("lambda", Number(report.Lambda));
         yield return ("spectral gap", Number(report.SpectralGap));
         if (report.PeriodLength > 1)
-            yield return ("over a cycle", $"lambda {Number(report.PeriodLambda)} in {report.PeriodLength} mixings");
+            yield return ("over a cycle", $"lambda {Number(report.PeriodLambda)} in {report.PeriodLength} mixing steps");
         if (!report.Fixed && report.PeriodLength == 1)
-            yield return ("drawn", "anew as it goes on; these are the figures of the first graph");
+            yield return ("random", "the graph is resampled during a run; these figures are for the first graph");
         if (report.Note is { } note)
             yield return ("note", note);
     }

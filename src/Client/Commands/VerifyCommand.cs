@@ -5,11 +5,11 @@ internal static class VerifyCommand
 {
     public static Command Create(Terminal terminal, Catalogue catalogue)
     {
-        var directory = new Argument<string>("run-dir") { Description = "The run directory; or the folder or study.zip of a study." };
-        var runs = new Option<int?>("--runs") { Description = "Of a study, run as many runs again, and not all.", HelpName = "N" };
+        var directory = new Argument<string>("run-dir") { Description = "A run directory, a study directory or a study.zip." };
+        var runs = new Option<int?>("--runs") { Description = "For a study: repeat only N of its runs.", HelpName = "N" };
         return new ExampleCommand(
             "verify",
-            "Run a finished run again in memory, compare every round, and name the first one that differs.",
+            "Repeat a finished run or study in memory, compare every round, and report the first one that differs.",
             "starling verify runs/quickstart/20260101-120000-1a2b3c4d",
             "starling verify study.zip --runs 3")
         {
@@ -20,7 +20,7 @@ internal static class VerifyCommand
             if (File.Exists(path) || File.Exists(Path.Combine(path, StudyFile.Name)))
                 return Verify(StudyVerification.Run(path, parsed.GetValue(runs), catalogue, cancellation), terminal);
             if (parsed.GetValue(runs) is not null)
-                throw new InputException($"--runs: {path} is one run, and no study; leave the option out.");
+                throw new InputException($"--runs: {path} is a single run, not a study; remove the option.");
             var result = Simulator.Verify(path, cancellation, catalogue: catalogue);
             foreach (var note in result.Notes)
                 terminal.Error.WriteLine(note);
@@ -36,19 +36,20 @@ internal static class VerifyCommand
     {
         foreach (var fault in study.Differing)
             terminal.Out.WriteLine($"differs: {fault}");
-        var how = study.SameKernels ? "to the last bit" : "within 0.1 % of the training loss, since other kernels computed them";
+        var how = study.SameKernels ? "is bit-identical" : "agrees within 0.1 % of the training loss (other kernels computed them)";
         if (study.Differing.Count == 0)
-            terminal.Out.WriteLine($"identical: every round of {study.Runs} runs agrees {how}, and table and figure follow from them.");
+            terminal.Out.WriteLine($"identical: every round of {study.Runs} runs {how}, and the tables match the runs.");
         return study.Differing.Count == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 
     private static string Describe(VerificationResult result) => result switch
     {
-        { Agrees: true, SameKernels: true } => "identical: every round and the final parameters agree to the last bit.",
-        { Agrees: true } => "agrees: other kernels computed the run or a part of it, so training losses were compared, within 0.1 %.",
+        { Agrees: true, SameKernels: true } => "identical: every round and the final parameters are bit-identical.",
+        { Agrees: true } => "agrees: training losses match within 0.1 %. Other kernels computed all or part of the run, so bits "
+            + "were not compared.",
         { FirstDifference: { } round, SameKernels: false } =>
-            $"differs: other kernels computed the run or a part of it, and in round {round} the training loss is the first beyond 0.1 %.",
-        { FirstDifference: { } round } => $"differs: round {round} is the first that is not the same.",
-        _ => "differs: every round is the same, the final parameters are not.",
+            $"differs: the training loss first differs by more than 0.1 % in round {round}. Other kernels computed all or part of the run.",
+        { FirstDifference: { } round } => $"differs: round {round} is the first that does not match.",
+        _ => "differs: every round matches, but the final parameters do not.",
     };
 }

@@ -55,22 +55,22 @@ internal static class AdviceText
     {
         var enough = SignificantDigits.Percent(Adviser.Enough, 0);
         yield return best.Computing >= Adviser.Enough
-            ? $"Advice: {Name(best)}: the fewest that compute {enough} of the time."
-            : $"Advice: {Name(best)}. None computes {enough} of the time: try more --steps.";
+            ? $"Advice: {Name(best)}. This is the fewest steps with which clients compute {enough} of the time."
+            : $"Advice: {Name(best)}. No option lets clients compute {enough} of the time; try larger --steps.";
         if (advice.Paces.FirstOrDefault(pace => pace.Choice.Steps == best.Choice.Steps && pace != best) is { } second)
             yield return Second(second, second.SecondsPerStep / best.SecondsPerStep);
-        yield return "What so many steps cost in quality, --target-loss finds out.";
+        yield return "Use --target-loss to measure how this many local steps affect model quality.";
     }
 
     private static IEnumerable<string> ByTime(LinkAdvice advice, AdviceRow best)
     {
-        yield return $"Advice: {Name(best.Pace)}: there after {Time(best)}, at this seed.";
+        yield return $"Advice: {Name(best.Pace)}. It reaches the target after {Time(best)} with this seed.";
         if (advice.Rows.Where(row => row != best && row.Nanoseconds is not null).MinBy(row => row.Nanoseconds) is { } second)
             yield return Second(second.Pace, (double)second.Nanoseconds!.Value / best.Nanoseconds!.Value);
     }
 
     private static string Second(Pace pace, double ratio) =>
-        $"Second: {Name(pace)}, which takes {(ratio == 1 ? "as long" : $"{TerminalNumbers.Percent(ratio - 1)} longer")}.";
+        $"Runner-up: {Name(pace)}, which takes {(ratio == 1 ? "as long" : $"{TerminalNumbers.Percent(ratio - 1)} longer")}.";
 
     private static string Name(Pace pace) => $"{pace.Choice.Steps} step{(pace.Choice.Steps == 1 ? "" : "s")}, {pace.Choice.Pattern}";
 

@@ -5,7 +5,8 @@ internal static class AlgorithmText
 {
     private const int Width = 80;
     private const string Symbols =
-        "Sizes are bytes: d is the number of parameters, C what the compressor makes of them, Q the gossip steps, T_w the warm-up rounds.";
+        "Sizes are in bytes: d is the number of parameters, C their compressed size, Q the number of gossip steps, T_w the number "
+            + "of warm-up rounds.";
 
     /// <summary>The lines.</summary>
     /// <param name="program">The user's program that the example needs; null: none.</param>
@@ -20,8 +21,8 @@ internal static class AlgorithmText
         [
             .. Wrapped($"{entry.Name}: {entry.Title}", 0), .. Wrapped(entry.Paper, 0),
             "", "Options", .. entry.Options.Count > 0 ? Listed(options) : ["  None."],
-            "", "What it keeps and sends", .. Listed(facts), .. Wrapped(Symbols, 2),
-            .. entry.Details.Count > 0 ? ["", "What decides the digits", .. Listed(details)] : Array.Empty<string>(),
+            "", "State and messages", .. Listed(facts), .. Wrapped(Symbols, 2),
+            .. entry.Details.Count > 0 ? ["", "Implementation details", .. Listed(details)] : Array.Empty<string>(),
             "", "Example", "  starling new experiment",
             string.Join(" \\\n", sets.Prepend($"  starling run {(program is null ? "" : program.Name + " ")}experiment.yaml")),
         ];

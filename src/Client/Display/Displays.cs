@@ -9,7 +9,7 @@ internal sealed class Displays
     public Displays() => _json.Validators.Add(result =>
     {
         if (result.GetValue(_quiet) && result.GetValue(_json))
-            result.AddError("--quiet and --json exclude each other.");
+            result.AddError("--quiet and --json cannot be used together.");
     });
 
     public Option[] All => [_quiet, _json];

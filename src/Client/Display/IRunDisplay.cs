@@ -64,6 +64,6 @@ internal sealed record PlanView(
     /// <summary>One line, and one for each note.</summary>
     public override string ToString() =>
         $"{Name}: {Algorithm}, {Clients} clients, {Parameters:N0} parameters, {Rounds} rounds"
-        + (DoneRounds > 0 ? $", {DoneRounds} of them done" : "")
+        + (DoneRounds > 0 ? $", {DoneRounds} already done" : "")
         + string.Concat(Notes.Select(note => $"\n{note}"));
 }

@@ -26,7 +26,7 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         var rows = Rows(section, path, "").ToArray();
         var hasKinds = rows.Any(row => row.With.Length > 0);
         return string.Concat(rows.Select(Line).Prepend(hasKinds ? "|---|---|---|---|---|\n" : "|---|---|---|---|\n")
-            .Prepend(Line(new("key", "with", "default", "allowed", ""))));
+            .Prepend(Line(new("key", "with", "default", "allowed", "description"))));
 
         string Line(Row row)
         {
@@ -86,14 +86,14 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         var (path, other) = _described.Find(known =>
             known.Path != "" && !section.Kinds.Except(known.Section.Kinds).Any() && !section.Keys.Except(known.Section.Keys).Any());
         return other is null ? null
-            : section.Kinds.Count == other.Kinds.Count ? $"as `{path}`"
-            : $"as `{path}`, of {section.Selector} {string.Join(", ", section.Kinds.Select(kind => kind.Name))}";
+            : section.Kinds.Count == other.Kinds.Count ? $"same as `{path}`"
+            : $"same as `{path}`, with {section.Selector} {string.Join(", ", section.Kinds.Select(kind => kind.Name))}";
     }
 
     private static string With(string[] having, IReadOnlyList<Kind> kinds)
     {
         var others = kinds.Select(kind => kind.Name).Except(having).ToArray();
-        return others.Length == 0 ? "" : others.Length < having.Length / 2 ? $"all but {Listed(others)}" : Listed(having);
+        return others.Length == 0 ? "" : others.Length < having.Length / 2 ? $"all except {Listed(others)}" : Listed(having);
     }
 
     private static string Default(Use use) =>

@@ -25,12 +25,12 @@ internal static class PartitionRows
         yield return ("samples", $"{report.TrainSamples} for training, {report.TestSamples} for testing");
         yield return ("clients", $"{report.Clients}, each with {Text(report.SamplesPerClient, " samples")}");
         if (external > 0)
-            yield return ("external", $"{external} more clients, with data of their own that are not shown");
+            yield return ("external", $"{external} more clients with their own data (not shown)");
         yield return ("classes", report.ClassesPerClient is { } held
-            ? $"{report.Classes}, of which a client has {Text(held)}"
-            : "none, since labels are numbers");
+            ? $"{report.Classes} in total; a client has {Text(held)}"
+            : "none (the labels are continuous)");
         if (report.Distance is { } distance)
-            yield return ("distance", $"{Text(distance)}: total variation from the labels of all");
+            yield return ("distance", $"{Text(distance)}: total variation from the global label distribution");
         foreach (var note in report.Notes)
             yield return ("note", note);
     }

@@ -31,7 +31,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
         {
             var code = Failures.Report(failure, terminal.Error);
             var program = ProgramFile.Running is { } running ? $" {running.Name}" : "";
-            var remedy = code == ExitCode.Diverged ? "The run directory is kept:" : $"Go on with: starling resume{program}";
+            var remedy = code == ExitCode.Diverged ? "The run directory is kept:" : $"Resume with: starling resume{program}";
             if (_directory is not null)
                 terminal.Error.WriteLine($"{remedy} {_directory}");
             return code;

@@ -36,7 +36,7 @@ internal sealed class StudyDisplay(Terminal terminal, Study study) : IDisposable
     {
         if (!terminal.IsInteractive)
         {
-            var what = step.IsTrial ? "to choose values" : $"seed {step.Run.Experiment.Seed}";
+            var what = step.IsTrial ? "tuning" : $"seed {step.Run.Experiment.Seed}";
             lock (_lock)
             {
                 terminal.Out.WriteLine($"run {step.Done}/{study.Runs}: {step.Run.Arm}, {what}{Left()}");

@@ -26,7 +26,7 @@ internal sealed class ProgramFile(string path)
             return null;
         return File.Exists(name)
             ? new(Path.GetFullPath(name))
-            : throw new InputException($"{name}: there is no such program; `starling new algorithm NAME` writes one to begin with.");
+            : throw new InputException($"{name}: plug-in not found; create one with `starling new algorithm NAME`.");
     }
 
     /// <summary>What <see cref="StarlingTool"/> is told of the program that calls it; null where nothing was loaded for it.</summary>
@@ -49,7 +49,7 @@ internal sealed class ProgramFile(string path)
         AssemblyLoadContext.Default.Resolving += (context, name) =>
             packages.ResolveAssemblyToPath(name) is { } found ? context.LoadFromAssemblyPath(found) : null;
         var entry = AssemblyLoadContext.Default.LoadFromAssemblyPath(assembly).EntryPoint
-            ?? throw new InputException($"{path}: it has no entry point; end it with `return await StarlingTool.RunAsync(args, …);`.");
+            ?? throw new InputException($"{path}: the plug-in has no entry point; add `return await StarlingTool.RunAsync(args, …);`.");
         object? code;
         try
         {
@@ -63,7 +63,7 @@ internal sealed class ProgramFile(string path)
         return _isTakenUp
             ? code as int? ?? ExitCode.Done
             : throw new InputException(
-                $"{path}: it does not call the command line; end it with `return await StarlingTool.RunAsync(args, …);`.");
+                $"{path}: the plug-in does not call Starling; add `return await StarlingTool.RunAsync(args, …);`.");
     }
 
     // Its code runs in processes of its own.

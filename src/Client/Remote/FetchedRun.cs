@@ -15,7 +15,7 @@ internal static class FetchedRun
         var (name, id) = (FileName(experiment.Name), FileName(experiment.Id));
         var folder = Path.GetFullPath(Path.Combine(root, name, id));
         if (Path.Exists(folder))
-            throw new InputException($"{folder} is there already; move it away, or choose another folder with --out.");
+            throw new InputException($"{folder} already exists; move it, or choose another directory with --out.");
         var patience = new Patience(TimeProvider.System);
         while (!await TryAsync())
             await patience.PauseAsync(cancellation);
@@ -31,7 +31,7 @@ internal static class FetchedRun
             }
             catch (ServerException e) when (e.IsAway && patience.IsLeft)
             {
-                report($"The download broke off and begins again. {e.Message}");
+                report($"The download was interrupted and is restarting. {e.Message}");
                 return false;
             }
         }
@@ -68,5 +68,5 @@ internal static class FetchedRun
         name is not ("" or "." or "..") && name.AsSpan().IndexOfAny("/\\:\0") < 0
             ? name
             : throw new StarlingException(
-                $"The server sent a file name that is none: '{name}'. Nothing was kept; this is not a server to trust.");
+                $"The server sent an invalid file name: '{name}'. Nothing was saved. Do not trust this server.");
 }

@@ -25,7 +25,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
         var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(
             id, experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
-        return display.Directory ?? throw new ServerException("The study stops; go on with the same command.", code);
+        return display.Directory ?? throw new ServerException("The study was stopped; run the same command again to resume it.", code);
     }
 
     // A server that took one run of the study comes back. If it took this one, too, and could not say so, it runs twice, to the same bits.

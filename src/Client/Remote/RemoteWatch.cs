@@ -45,7 +45,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             var code = Failures.Report(failure, terminal.Error);
             if (code is ExitCode.Interrupted or ExitCode.Unreachable)
                 terminal.Error.WriteLine(
-                    $"The experiment goes on at the server; watch it with: starling watch {id} {server.Options}");
+                    $"The experiment continues on the server; watch it with: starling watch {id} {server.Options}");
             return code;
         }
     }
@@ -61,7 +61,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             { State: State.Diverged } => throw new ServerException(over.Message, ExitCode.Diverged),
             { State: State.Cancelled } => throw new StarlingException(
                 $"Experiment {id} was cancelled after round {over.RoundsDone}. "
-                + $"Go on with: starling resume {id} {server.Options}"),
+                + $"Resume with: starling resume {id} {server.Options}"),
             _ => throw new StarlingException(over.Message),
         };
     }
@@ -75,7 +75,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             await foreach (var message in server.Watch(id, (_progress?.Round ?? 0) + 1, cancellation))
             {
                 if (_isBroken)
-                    display.Waits("The connection is there again; the next round is under way.");
+                    display.Waits("Reconnected; the next round is in progress.");
                 _isBroken = false;
                 _hasAnswered = true;
                 _patience.Renew();
@@ -87,7 +87,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
 
             if (last is { State: not (State.Queued or State.Running) })
                 return last;
-            var early = $"{server.Address}: the server stopped telling of experiment {id} before it was over; watch it again.";
+            var early = $"{server.Address}: the server closed the stream before experiment {id} ended; watch it again.";
             throw new ServerException(early) { IsAway = true };
         }
         catch (ServerException e) when (e.IsAway && _hasAnswered && _patience.IsLeft)
@@ -95,7 +95,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             // Silence alone may be that of a long round; asked again, a server that is there answers at once.
             var isBroken = last is null || !e.IsSilence;
             if (isBroken && !_isBroken)
-                display.Waits($"The connection to {server.Address} is broken; connecting again. The experiment goes on there.");
+                display.Waits($"Lost the connection to {server.Address}; reconnecting. The experiment continues on the server.");
             _isBroken |= isBroken;
             return null;
         }

@@ -106,7 +106,7 @@ internal sealed class ServerConnection : IDisposable
         }
         catch (TimeoutException)
         {
-            throw new RpcException(new(StatusCode.DeadlineExceeded, $"Nothing was heard for {_silence.TotalSeconds} seconds."));
+            throw new RpcException(new(StatusCode.DeadlineExceeded, $"No response for {_silence.TotalSeconds} seconds."));
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class ServerConnection : IDisposable
             || failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown =>
             new ServerException(
                 $"{Address}: the server cannot be reached: "
-                + ServerChannel.Explain(failure, Address, "Start one with `starling serve`, or name another with --server."))
+                + ServerChannel.Explain(failure, Address, "Start a server with `starling serve`, or pass another address with --server."))
             {
                 IsAway = true,
             },

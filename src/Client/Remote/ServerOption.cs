@@ -9,13 +9,13 @@ internal sealed class ServerOption(bool isAsked = true)
     private readonly Option<string?> _server = new("--server")
     {
         Description = isAsked
-            ? $"The server's address; by default STARLING_SERVER, else {Usual}."
+            ? $"The server address. Default: STARLING_SERVER, or {Usual}."
             : "Run on this server instead of in this process.",
         HelpName = "URL",
     };
     private readonly Option<string?> _token = new("--token-file")
     {
-        Description = "File that holds a token of the server; by default the token is that in STARLING_TOKEN.",
+        Description = "File that contains the authentication token. Default: the token in STARLING_TOKEN.",
         HelpName = "FILE",
     };
 
@@ -36,7 +36,7 @@ internal sealed class ServerOption(bool isAsked = true)
         var text = parsed.GetValue(_server) ?? SharedOptions.Variable("STARLING_SERVER") ?? Usual;
         return Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https" && address.PathAndQuery == "/"
             ? address
-            : throw new InputException($"--server: '{text}' is not the address of a server; {Usual} is one.");
+            : throw new InputException($"--server: '{text}' is not a server address; expected a URL such as {Usual}.");
     }
 
     /// <summary>The token, or null.</summary>

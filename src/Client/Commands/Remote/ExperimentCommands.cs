@@ -5,18 +5,18 @@ internal sealed class ExperimentCommands(Terminal terminal)
 {
     private readonly Argument<string> _id = new("id")
     {
-        Description = "The experiment's id, as `starling submit` and `starling list` print it.",
+        Description = "The experiment id, as printed by `starling submit` and `starling list`.",
     };
     private readonly ServerOption _server = new();
     private readonly Displays _displays = new();
     private readonly Option<string> _folder = new("--out")
     {
-        Description = "Folder of run directories.",
+        Description = "Parent directory of the run directories.",
         HelpName = "DIR",
         DefaultValueFactory = _ => "runs",
     };
 
-    public Command Watch() => Create("watch", "Show the rounds of an experiment on a server until it is over.", _displays.All)
+    public Command Watch() => Create("watch", "Follow an experiment on a server until it ends.", _displays.All)
         .Does(async (parsed, cancellation) =>
         {
             using var server = _server.Connect(parsed);
@@ -24,7 +24,7 @@ internal sealed class ExperimentCommands(Terminal terminal)
             return await watch.FollowAsync(parsed.GetValue(_id)!, root: null, cancellation);
         });
 
-    public Command Cancel() => Create("cancel", "Stop an experiment on a server; it can be resumed.")
+    public Command Cancel() => Create("cancel", "Stop an experiment on a server. You can resume it later.")
         .Does(async (parsed, cancellation) =>
         {
             using var server = _server.Connect(parsed);
@@ -33,7 +33,7 @@ internal sealed class ExperimentCommands(Terminal terminal)
         });
 
     public Command Fetch() => Create(
-        "fetch", "Bring the run directory of a complete experiment from a server to DIR/NAME/ID.", _folder)
+        "fetch", "Download the run directory of a completed experiment from a server to DIR/NAME/ID.", _folder)
         .Does(async (parsed, cancellation) =>
         {
             using var server = _server.Connect(parsed);

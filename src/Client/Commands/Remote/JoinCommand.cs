@@ -6,13 +6,13 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     private readonly ServerOption _server = new();
     private readonly Option<string> _experiment = new("--experiment")
     {
-        Description = "The experiment's id; by default the only one that waits for clients.",
+        Description = "The experiment id. Default: the only experiment that is waiting for clients.",
         HelpName = "ID",
         DefaultValueFactory = _ => "",
     };
     private readonly Option<int> _client = new("--client-id")
     {
-        Description = "Number of this client, as its token says.",
+        Description = "This client's id. It must match the token.",
         HelpName = "N",
         Required = true,
     };
@@ -29,23 +29,23 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<string?> _model = new("--model")
     {
-        Description = "The file of the experiment's model, where it is in one, such as a module of TorchScript.",
+        Description = "The model file, if the experiment's model is loaded from one (for example a TorchScript module).",
         HelpName = "FILE",
     };
     private readonly Option<string> _state = new("--state")
     {
-        Description = "Folder for this client's state between rounds; whoever loses it cannot go on.",
+        Description = "Directory for the client state between rounds. The client cannot resume without it.",
         HelpName = "DIR",
         Required = true,
     };
     private readonly Option<int> _retry = new("--retry-seconds")
     {
-        Description = "For how long a server that is away, or an experiment that waits for clients, is sought.",
+        Description = "How many seconds to wait for an unreachable server, or for an experiment that accepts clients.",
         DefaultValueFactory = _ => 300,
     };
     private readonly Option<int?> _secure = new("--secure")
     {
-        Description = "Take part in secure sums of at least N clients, 3 to 151, and in nothing else.",
+        Description = "Take part only in secure aggregation with at least N clients (3 to 151).",
         HelpName = "N",
     };
 
@@ -55,7 +55,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         _retry.FromZero();
         return new ExampleCommand(
             "join",
-            "Take part in a server's experiment as a client whose data stay here.",
+            "Join an experiment on a server as an external client. The data stays on this machine.",
             "starling join --server https://example.org:5080 --token-file token --client-id 5 --data mine.npz --state state",
             "starling join net.py --client-id 5 --data mine.npz --state state")
         {
@@ -79,14 +79,15 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     private JoinRequest Read(ParseResult parsed)
     {
         if (parsed.GetValue(_secure) is { } least and (< 3 or > 151))
-            throw new InputException($"--secure: {least} is not from 3 to 151. A sum of fewer hides nobody, and a client sees no more.");
+            throw new InputException(
+                $"--secure: {least} is not from 3 to 151. Fewer than 3 clients give no privacy, and a client sees at most 151.");
         var path = parsed.GetValue(_data)!;
         var samples = Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
             ? DataLoader.LoadOwn(CsvSource.Kind, ("path", path), ("label", parsed.GetValue(_label)))
             : DataLoader.LoadOwn(NpzSource.Kind, ("path", path));
         var model = parsed.GetValue(_model);
         if (model is not null && !File.Exists(model))
-            throw new InputException($"--model: there is no file {model}.");
+            throw new InputException($"--model: file {model} not found.");
         var states = Path.GetFullPath(parsed.GetValue(_state)!);
         return new(_server.Address(parsed), parsed.GetValue(_experiment)!, parsed.GetValue(_client), samples, states)
         {

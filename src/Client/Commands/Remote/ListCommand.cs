@@ -10,7 +10,7 @@ internal static class ListCommand
         var json = JsonLines.Option();
         var server = new ServerOption();
         return new ExampleCommand(
-            "list", "List the experiments of a server.", "starling list", "starling list --server https://starling.example:5080 --json")
+            "list", "List the experiments on a server.", "starling list", "starling list --server https://starling.example:5080 --json")
         {
             json, server.All,
         }.Does(async (parsed, cancellation) =>

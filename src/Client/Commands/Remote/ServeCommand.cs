@@ -9,27 +9,27 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
     private readonly StorageOptions _storage = new();
     private readonly Option<string?> _urls = new("--urls")
     {
-        Description = "Where to listen: for gRPC, then for JSON over HTTP; by default ports 5080 and 5081 of this machine alone.",
+        Description = "Addresses to listen on: first gRPC, then JSON over HTTP. Default: ports 5080 and 5081 on localhost.",
         HelpName = "GRPC,HTTP",
     };
     private readonly Option<bool> _insecure = new("--insecure")
     {
-        Description = "Listen beyond this machine without TLS or tokens: for a network that is yours alone.",
+        Description = "Accept remote connections without TLS or tokens. Use this only on a private network that you control.",
     };
     private readonly Option<string?> _certificate = new("--cert")
     {
-        Description = "Certificate for TLS: PEM, or a .pfx file whose password is in STARLING_CERT_PASSWORD.",
+        Description = "TLS certificate: a PEM file, or a .pfx file whose password is in STARLING_CERT_PASSWORD.",
         HelpName = "FILE",
     };
     private readonly Option<string?> _key = new("--key") { Description = "Private key of the certificate, PEM.", HelpName = "FILE" };
     private readonly Option<string> _devices = new("--device")
     {
-        Description = "Where models are computed: auto, cpu, or GPUs such as cuda:0,cuda:1.",
+        Description = "Compute devices: auto, cpu, or GPUs such as cuda:0,cuda:1.",
         DefaultValueFactory = _ => "auto",
     };
     private readonly Option<string[]> _hosts = new("--hosts")
     {
-        Description = "More names by which the server may be asked for over HTTP.",
+        Description = "Additional host names that the server accepts in HTTP requests.",
         HelpName = "NAME",
         AllowMultipleArgumentsPerToken = true,
     };
@@ -38,11 +38,11 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         new("--reflection") { Description = "Let gRPC clients with a token list services and messages (gRPC server reflection)." };
     private readonly Option<bool> _dashboard = new("--dashboard")
     {
-        Description = "Serve Orleans' dashboard to administrators, at /dashboard of the HTTP port; give it to all servers of a cluster.",
+        Description = "Serve the Orleans dashboard to administrators at /dashboard on the HTTP port. Set it on every server of a cluster.",
     };
     private readonly Option<LogLevel> _level = new("--log-level")
     {
-        Description = "Least severity of the messages in the log: debug, information, warning or error.",
+        Description = "Minimum log level: debug, information, warning or error.",
         HelpName = "LEVEL",
         DefaultValueFactory = _ => LogLevel.Information,
     };
@@ -50,7 +50,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
 
     public Command Create() => new ExampleCommand(
         "serve",
-        "Run a server: it takes experiments over gRPC and HTTP, runs them, and goes on with them when it is started again.",
+        "Start a server that accepts experiments over gRPC and HTTP, runs them, and resumes them after a restart.",
         "starling serve",
         "starling serve --data /var/lib/starling --urls https://0.0.0.0:5080,https://0.0.0.0:5081 --cert server.pem --key server.key")
     {
@@ -99,7 +99,8 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         Uri?[] urls = [.. text.Split(',').Select(url => Uri.TryCreate(url, UriKind.Absolute, out var read) ? read : null)];
         return urls is [{ } grpc, { } http]
             ? [grpc, http]
-            : throw new InputException("--urls: give two, for gRPC and for HTTP: http://127.0.0.1:5080,http://127.0.0.1:5081");
+            : throw new InputException("--urls: expected two addresses, for gRPC and HTTP, such as "
+                + "http://127.0.0.1:5080,http://127.0.0.1:5081");
     }
 
     private static string Text(Uri url) => url.GetLeftPart(UriPartial.Authority);
@@ -110,22 +111,24 @@ internal sealed class ClusterOption
 {
     private readonly Option<string?> _cluster = new("--cluster")
     {
-        Description = "Join the cluster of this name; its servers use the same --database, and each its own --data.",
+        Description = "Join the cluster with this name. Its servers share one --database, and each has its own --data.",
         HelpName = "NAME",
     };
     private readonly Option<string> _advertise = new("--advertise")
     {
-        Description = "Address by which the cluster's other servers reach this one; beyond this machine only with --cert, unless "
-            + "--insecure is given.",
+        Description = "Address at which the other servers of the cluster reach this one. A non-loopback address requires "
+            + "--cert or --insecure.",
         HelpName = "IP",
         DefaultValueFactory = _ => $"{IPAddress.Loopback}",
     };
-    private readonly Option<int> _silo = Port("--silo-port", "Port of the traffic between a cluster's servers; for them alone.", 11111);
-    private readonly Option<int> _gateway = Port("--gateway-port", "Port of a cluster's gateway; for its servers alone.", 30000);
+    private readonly Option<int> _silo = Port(
+        "--silo-port", "Port for traffic between silos (Orleans server processes). Expose it only within the cluster.", 11111);
+    private readonly Option<int> _gateway = Port(
+        "--gateway-port", "Port of the Orleans gateway. Expose it only within the cluster.", 30000);
     private readonly Option<string?> _authority = new("--cluster-authority")
     {
-        Description = "Certificate of the authority that issues the servers' certificates; by default all servers of the cluster have "
-            + "the same --cert.",
+        Description = "Certificate of the certificate authority that issues the servers' certificates. Without it, all servers of the "
+            + "cluster must use the same --cert.",
         HelpName = "FILE",
     };
 
@@ -140,7 +143,7 @@ internal sealed class ClusterOption
         var text = parsed.GetValue(_advertise);
         return IPAddress.TryParse(text, out var address)
             ? new(name, address, Checked(parsed, _silo), Checked(parsed, _gateway), parsed.GetValue(_authority))
-            : throw new InputException($"--advertise: '{text}' is no IP address.");
+            : throw new InputException($"--advertise: '{text}' is not an IP address.");
     }
 
     private static Option<int> Port(string name, string description, int usual) =>
@@ -148,5 +151,5 @@ internal sealed class ClusterOption
 
     private static int Checked(ParseResult parsed, Option<int> option) => parsed.GetValue(option) is > 0 and <= 65535 and var port
         ? port
-        : throw new InputException($"{option.Name}: give a port from 1 to 65535.");
+        : throw new InputException($"{option.Name}: expected a port from 1 to 65535.");
 }

@@ -8,14 +8,14 @@ internal sealed class StorageOptions
 
     private readonly Option<string> _data = new("--data")
     {
-        Description = "Folder of everything that the server keeps.",
+        Description = "Directory in which the server stores its data.",
         HelpName = "DIR",
         DefaultValueFactory = _ => "starling-data",
     };
     private readonly Option<string?> _tokens = new("--tokens")
     {
         Description =
-            "Folder of the list of tokens, which several servers may share; by default the database, or else the folder of --data.",
+            "Directory of the token list, which servers may share. Default: the database if there is one, otherwise --data.",
         HelpName = "DIR",
     };
 
@@ -23,8 +23,8 @@ internal sealed class StorageOptions
     private readonly Option<string?> _database = new("--database")
     {
         Description =
-            $"PostgreSQL database that keeps experiments, in place of files; by default {Variable}, or the content of the file that "
-                + $"{FileVariable} names.",
+            $"Store experiments in this PostgreSQL database instead of in files. Default: {Variable}, or the contents of the file named "
+                + $"by {FileVariable}.",
         HelpName = "CONNECTION",
     };
 

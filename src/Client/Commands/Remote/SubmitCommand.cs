@@ -5,13 +5,13 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
 {
     private readonly Argument<string[]> _files = SharedOptions.Files();
     private readonly Option<string[]> _sets = SharedOptions.Sets();
-    private readonly Option<bool> _watch = new("--watch") { Description = "Show their rounds until they are over, one after another." };
+    private readonly Option<bool> _watch = new("--watch") { Description = "Follow each experiment in turn until it ends." };
     private readonly ServerOption _server = new();
     private readonly Displays _displays = new();
 
     public Command Create() => new ExampleCommand(
         "submit",
-        "Give experiments to a server, with the files that they name. All are taken, or none.",
+        "Submit experiments and their input files to a server. If one is rejected, none is submitted.",
         "starling submit examples/quickstart.yaml",
         "starling submit a.yaml b.yaml --server https://starling.example:5080 --token-file token --watch")
     {

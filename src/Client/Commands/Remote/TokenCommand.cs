@@ -8,30 +8,30 @@ internal sealed class TokenCommand(Terminal terminal)
     // A string, so that other commands do not load the server's assembly for it.
     private readonly Option<string> _role = new("--role")
     {
-        Description = "admin: everything; client: take part as one client; metrics: read /metrics.",
+        Description = "admin: full access; client: join as one external client; metrics: read /metrics.",
         Required = true,
     };
     private readonly Option<int?> _client = new("--client")
     {
-        Description = "The client that its bearer may be, 0-based.",
+        Description = "The client id that the token is valid for, starting at 0.",
         HelpName = "NUMBER",
     };
     private readonly Option<double?> _expires = new("--expires")
     {
-        Description = "Days until it ceases to be valid; by default never.",
+        Description = "Days until the token expires. Default: never.",
         HelpName = "DAYS",
     };
-    private readonly Argument<string> _id = new("id") { Description = "The token's id: its part before the dot." };
+    private readonly Argument<string> _id = new("id") { Description = "The token id: the part before the dot." };
 
     public Command Create()
     {
         _client.FromZero();
         _role.AcceptOnlyFromAmong("admin", "client", "metrics");
-        return new ExampleCommand("token", "Who may use a server.", "starling token create --role admin", "starling token list")
+        return new ExampleCommand("token", "Manage authentication tokens.", "starling token create --role admin", "starling token list")
         {
             new ExampleCommand(
                 "create",
-                "Make a token and print it; it is kept as a hash and cannot be shown again. A running server takes it up at once.",
+                "Create a token and print it once; only its hash is stored. A running server accepts it immediately.",
                 "starling token create --role admin",
                 "starling token create --role client --client 3 --expires 30")
             {
@@ -39,7 +39,7 @@ internal sealed class TokenCommand(Terminal terminal)
             }.Does(CreateAsync),
             new ExampleCommand("list", "List the tokens of a server.", "starling token list") { _storage.All }.Does(ListAsync),
             new ExampleCommand(
-                "revoke", "Take a token back; a running server turns it away at once.", "starling token revoke 1a2b3c4d")
+                "revoke", "Revoke a token. A running server rejects it immediately.", "starling token revoke 1a2b3c4d")
             {
                 _id, _storage.All,
             }.Does(RevokeAsync),
@@ -66,7 +66,7 @@ internal sealed class TokenCommand(Terminal terminal)
     private Task RevokeAsync(ParseResult parsed, CancellationToken cancellation)
     {
         Tokens(parsed).Revoke(parsed.GetValue(_id)!);
-        return terminal.Out.WriteLineAsync("The token is not valid any more.");
+        return terminal.Out.WriteLineAsync("The token has been revoked.");
     }
 
     private Tokens Tokens(ParseResult parsed) => _storage.Read(parsed).Tokens(TimeProvider.System);
