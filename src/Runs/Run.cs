@@ -1,6 +1,6 @@
 namespace Starling;
 
-/// <summary>A complete run: what its folder holds, as objects.</summary>
+/// <summary>A completed run: gives access to the contents of its run directory.</summary>
 public sealed class Run
 {
     private readonly RunFolder _folder;
@@ -9,7 +9,7 @@ public sealed class Run
 
     /// <summary>Opens a run.</summary>
     /// <param name="folder">The run directory, such as <c>runs/NAME/ID</c>.</param>
-    /// <exception cref="InputException">It holds no complete run.</exception>
+    /// <exception cref="InputException">The directory does not contain a completed run.</exception>
     public Run(string folder)
     {
         _folder = new(Path.GetFullPath(folder));
@@ -22,36 +22,36 @@ public sealed class Run
     /// <summary>Full path of the run directory.</summary>
     public string Folder => _folder.Path;
 
-    /// <summary>What was measured in each round, in order; what a round did not measure is null.</summary>
+    /// <summary>The metrics of each round, in order. A metric that was not measured in a round is null.</summary>
     public IReadOnlyList<RoundRecord> Rounds { get; }
 
-    /// <summary>What each client had and did, ascending; with more than 100,000 clients, those that took part.</summary>
+    /// <summary>Statistics per client, ordered by id. With more than 100,000 clients, only participants are listed.</summary>
     public IReadOnlyList<RunClient> Clients => _clients.Value;
 
-    /// <summary>The trained model: the tensors' names, shapes and numbers. Without a server, the mean of the nodes' models.</summary>
+    /// <summary>The trained model as named tensors. For a decentralised run, the average of the nodes' models.</summary>
     public IReadOnlyList<SafeTensor> Model => _model.Value;
 
-    /// <summary>SHA-256 of the model's parameters: equal experiments give equal ones.</summary>
+    /// <summary>SHA-256 of the final parameters. The same experiment with the same kernel signature gives the same hash.</summary>
     public string FinalHash => Manifest.Hashes.Final!;
 
-    /// <summary>Name, seed, hashes, versions, and what differential privacy promises.</summary>
+    /// <summary>The name, seed, hashes, versions and differential privacy guarantee of the run.</summary>
     public Manifest Manifest { get; }
 
-    /// <summary>Sentences on what stands out in the result, what matters most first.</summary>
+    /// <summary>Notable findings about the result, such as overfitting, most important first.</summary>
     public IReadOnlyList<string> Observations => Manifest.Observations;
 
-    /// <summary>What was to be known before the first round, such as how labels became classes; empty for a run that was opened.</summary>
+    /// <summary>Notes from the setup, such as how labels were mapped to classes. Empty for a run opened from disk.</summary>
     public IReadOnlyList<string> Notes { get; internal init; } = [];
 
-    /// <summary>Its name and what came out.</summary>
+    /// <summary>Returns the name, the number of rounds and the run directory.</summary>
     public override string ToString() => $"{Manifest.Name}: {Rounds.Count} rounds, {Folder}";
 }
 
 /// <summary>One client, or node, of a run.</summary>
-/// <param name="Client">Its number, 0-based.</param>
-/// <param name="Samples">Its training samples; null where it joined from outside.</param>
-/// <param name="ClassCounts">How many of them each class has; empty where labels are numbers, or nobody knows.</param>
-/// <param name="Participation">Share of the rounds that it took part in, 0 to 1.</param>
+/// <param name="Client">The client id, starting at 0.</param>
+/// <param name="Samples">The number of training samples; null for an external client.</param>
+/// <param name="ClassCounts">The number of samples per class; empty if the labels are continuous or unknown.</param>
+/// <param name="Participation">The fraction of rounds in which it participated, 0 to 1.</param>
 /// <param name="BytesUp">Bytes that it sent.</param>
 /// <param name="BytesDown">Bytes that it received.</param>
 public sealed record RunClient(

@@ -23,8 +23,10 @@ internal static class RunCharts
             .. requested.Append(ExtraColumns.Epsilon).Select(column => new Chart(
                 TitleOf(column.Name), Quantity.Rounds, column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number),
                 [Curve(column.Name, records, r => (double?)column.Of(r))])),
-            new("Elements cut in the secure sum", Quantity.Rounds, new("", Unit.Share), [Curve("cut", records, ExtraOf(ExtraColumns.Cut))]),
-            new("Silent clients", Quantity.Rounds, new("", Unit.Count), [Curve("silent", records, ExtraOf(ExtraColumns.Silent))]),
+            new("Elements clipped in secure aggregation", Quantity.Rounds, new("", Unit.Share), [
+                Curve("clipped", records, ExtraOf(ExtraColumns.Cut)),
+            ]),
+            new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(ExtraColumns.Silent))]),
             new("Test accuracy over simulated time", new("", Unit.Seconds), Quantity.Accuracy, [
                 Series.Of("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
             ]),
@@ -34,10 +36,10 @@ internal static class RunCharts
                     Curve("largest", records, r => r.ExtraOf("staleness_max")))
                 : []),
             new("Consensus distance", Quantity.Rounds, Quantity.Loss, [Curve("consensus distance", records, r => r.ConsensusDistance)]),
-            new("Bytes so far", Quantity.Rounds, new("", Unit.Bytes), isDecentralised
+            new("Cumulative bytes", Quantity.Rounds, new("", Unit.Bytes), isDecentralised
                 ? [Curve("to neighbours", up)]
                 : [Curve("up", up), Curve("down", down) with { Dashed = true }]),
-            new("Wall time so far", Quantity.Rounds, new("", Unit.Seconds), [Curve("rounds", work), Curve("evaluation", evaluation)]),
+            new("Cumulative wall time", Quantity.Rounds, new("", Unit.Seconds), [Curve("rounds", work), Curve("evaluation", evaluation)]),
         ];
         return [.. charts.Where(chart => !chart.IsEmpty)];
     }
@@ -49,7 +51,7 @@ internal static class RunCharts
         if (tested.Length > 0)
         {
             yield return new("Clients by accuracy on their own test samples", Quantity.Accuracy, new("", Unit.Count), [
-                .. tested.Select(kind => Series.Of(kind.Model == "own" ? "own models" : "common model", Outline(kind.Histogram)) with
+                .. tested.Select(kind => Series.Of(kind.Model == "own" ? "personal models" : "global model", Outline(kind.Histogram)) with
                 {
                     Dashed = kind.Model != "own",
                 }),

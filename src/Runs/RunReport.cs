@@ -10,7 +10,7 @@ internal sealed class RunReport(
     RunFolder folder, Experiment experiment, Manifest manifest, IReadOnlyList<RoundRecord> records, RunViews views)
 {
     private const string TimelineNote =
-        "A line is an aggregation; framed is the update for which it waited. timeline.json shows more in ui.perfetto.dev.";
+        "Each line is an aggregation; the update that it waited for is outlined. Open timeline.json in ui.perfetto.dev for more.";
 
     /// <summary>Reads what a complete run has left.</summary>
     /// <exception cref="InputException">It is no complete run, or has no views.json, as those of the first version.</exception>
@@ -49,7 +49,7 @@ internal sealed class RunReport(
     private static string ConfigurationOf(string text)
     {
         var configuration = RunConfiguration.Of(text);
-        var others = $"{configuration.Defaults.Count} more keys: defaults, and what the machine chose";
+        var others = $"{configuration.Defaults.Count} more keys: defaults and automatically chosen values";
         return Facts(configuration.Written) + Html.Folded(others, Facts(configuration.Defaults));
 
         static string Facts(IEnumerable<ConfiguredKey> keys) => Html.Facts(keys.Select(key => (key.Name, key.Value)));
@@ -90,9 +90,9 @@ internal sealed class RunReport(
         yield return (PageNumbers.Number(last?.TrainLoss), "final training loss");
         if (!isStale && time is { } later)
             yield return later;
-        yield return (PageNumbers.Bytes(records.Sum(r => (double)r.BytesUp)), views.IsDecentralised ? "sent to neighbours" : "sent up");
+        yield return (PageNumbers.Bytes(records.Sum(r => (double)r.BytesUp)), views.IsDecentralised ? "sent to neighbours" : "uploaded");
         if (!views.IsDecentralised)
-            yield return (PageNumbers.Bytes(records.Sum(r => (double)r.BytesDown)), "sent down");
+            yield return (PageNumbers.Bytes(records.Sum(r => (double)r.BytesDown)), "downloaded");
         yield return (PageNumbers.Seconds(manifest.WallSeconds), "wall time");
     }
 
@@ -103,7 +103,7 @@ internal sealed class RunReport(
         ("data", manifest.Hashes.Data),
         ("partition", manifest.Hashes.Partition),
         ("resolved experiment", manifest.Hashes.Experiment),
-        ("kernel signature", $"{manifest.KernelSignature}{(manifest.MixedKernels ? "; others before it, or beside it" : "")}"),
+        ("kernel signature", $"{manifest.KernelSignature}{(manifest.MixedKernels ? "; other kernels computed part of the run" : "")}"),
         ("objective path", views.ObjectivePath),
         ("Starling", manifest.Version),
         .. manifest.Packages.OrderBy(package => package.Key, StringComparer.Ordinal).Select(package => (package.Key, package.Value)),
@@ -146,7 +146,7 @@ internal static class ParticipationTables
         var isDeclared = busiest.Any(client => client.Declared is not null);
         string[] rates = isDeclared ? ["declared rate", "measured rate"] : ["measured rate"];
         return Html.Facts(Summary(records, views))
-            + Html.Paragraph($"The {busiest.Count} {views.Member}s with the most local steps, for which a synchronous round waits:")
+            + Html.Paragraph($"The {busiest.Count} {views.Member}s with the most local steps (a synchronous round waits for them):")
             + Html.Table(
                 [views.Member, "samples", "rounds", "local steps", .. rates, "bytes up", "bytes down"],
                 busiest.Select(client => Row(client, isDeclared)));
@@ -158,12 +158,12 @@ internal static class ParticipationTables
         yield return ("participants per round", $"mean {PageNumbers.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");
         yield return ("rounds without participants", $"{records.Count(r => r.Participants == 0)}");
         if (records.Any(r => r.ExtraOf(ExtraColumns.Silent.Name) is not null))
-            yield return ("clients that fell silent, over all rounds", $"{records.Sum(r => r.ExtraOf(ExtraColumns.Silent.Name))}");
-        yield return ($"{member}s that never took part", $"{data.NeverTookPart} of {views.Clients}");
+            yield return ("client dropouts over all rounds", $"{records.Sum(r => r.ExtraOf(ExtraColumns.Silent.Name))}");
+        yield return ($"{member}s that never participated", $"{data.NeverTookPart} of {views.Clients}");
         if (data.Samples is [var fewest, var median, var most])
             yield return ($"samples per {member}", $"median {median}, from {fewest} to {most}");
         if (data.External > 0)
-            yield return ($"external {member}s", $"{data.External} of {views.Clients}, with samples of their own");
+            yield return ($"external {member}s", $"{data.External} of {views.Clients}, with their own data");
     }
 
     private static string[] Row(BusyClient client, bool isDeclared) =>

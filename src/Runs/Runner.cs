@@ -3,7 +3,7 @@ using Starling.Reports.Comparison;
 
 namespace Starling;
 
-/// <summary>Runs experiments in this process, as <c>starling run</c> does: to the same files, and to the same bits.</summary>
+/// <summary>Runs experiments in this process. It writes the same files as <c>starling run</c>, with bit-identical results.</summary>
 /// <example>
 /// <code>
 /// using Starling;
@@ -15,28 +15,29 @@ namespace Starling;
 public static class Runner
 {
     /// <summary>
-    /// Reads an experiment. It is a record, so that <c>with { Rounds = 50 }</c> makes another one, which is checked when it is run.
+    /// Loads an experiment file. The result is a record, so <c>with { Rounds = 50 }</c> creates a modified copy, which is validated when
+    /// you run it.
     /// </summary>
-    /// <param name="file">The file; paths in it are relative to its folder.</param>
-    /// <param name="set">What shall be otherwise than in the file: <c>["seed=2", "algorithm.name=scaffold"]</c>.</param>
-    /// <param name="catalogue">What the file may name, with algorithms, models or data of your own; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The file is missing or wrong; all faults at once, each with its line.</exception>
+    /// <param name="file">The experiment file. Paths in it are relative to its directory.</param>
+    /// <param name="set">Overrides, as with <c>--set</c>: <c>["seed=2", "algorithm.name=scaffold"]</c>.</param>
+    /// <param name="catalogue">A catalogue with your own algorithms, models or data sources; null uses the built-in one.</param>
+    /// <exception cref="InputException">The file is missing or invalid. All errors are reported together, with line numbers.</exception>
     public static Experiment Load(string file, IReadOnlyList<string>? set = null, Catalogue? catalogue = null) =>
         ExperimentFile.Load(file, set, catalogue);
 
-    /// <summary>As <see cref="Load"/>, for an experiment that stands in the program.</summary>
-    /// <param name="yaml">What a file would hold; paths in it are relative to the working directory.</param>
-    /// <param name="set">What shall be otherwise than in the text.</param>
-    /// <param name="catalogue">What the text may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The text is wrong; all faults at once, each with its line.</exception>
+    /// <summary>Like <see cref="Load"/>, but reads the experiment from a string.</summary>
+    /// <param name="yaml">The experiment as YAML. Paths in it are relative to the working directory.</param>
+    /// <param name="set">Overrides, as with <c>--set</c>.</param>
+    /// <param name="catalogue">A catalogue with your own types; null uses the built-in one.</param>
+    /// <exception cref="InputException">The YAML is invalid. All errors are reported together, with line numbers.</exception>
     public static Experiment Parse(string yaml, IReadOnlyList<string>? set = null, Catalogue? catalogue = null) =>
         ExperimentFile.Parse(yaml, "experiment.yaml", set, catalogue);
 
-    /// <summary>Runs an experiment to its end, on all cores.</summary>
+    /// <summary>Runs an experiment to completion, by default on all cores.</summary>
     /// <param name="experiment">The experiment.</param>
     /// <param name="each">Called after every round, on the thread that runs it.</param>
-    /// <param name="cancellation">Stops between two steps; the run directory can be resumed.</param>
-    /// <returns>The run, whose folder is below <c>output.directory</c>: <c>runs</c>, if the experiment does not say otherwise.</returns>
+    /// <param name="cancellation">Stops the run between two steps. It can be resumed later.</param>
+    /// <returns>The completed run. Its directory is under <c>output.directory</c>, by default <c>runs</c>.</returns>
     /// <exception cref="InputException">The experiment cannot be run; nothing was written.</exception>
     /// <exception cref="DivergedException">A loss or parameter became infinite or NaN.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was cancelled.</exception>
@@ -47,18 +48,19 @@ public static class Runner
         return new(result.Directory) { Notes = observer.Notes };
     }
 
-    /// <summary>As <see cref="Run"/>, on another thread.</summary>
+    /// <summary>Like <see cref="Run"/>, but runs on a background thread.</summary>
     /// <param name="experiment">The experiment.</param>
     /// <param name="each">Called after every round, on the thread that runs it.</param>
-    /// <param name="cancellation">Stops between two steps; the run directory can be resumed.</param>
+    /// <param name="cancellation">Stops the run between two steps. It can be resumed later.</param>
     public static Task<Run> RunAsync(
         this Experiment experiment, Action<RoundRecord>? each = null, CancellationToken cancellation = default) =>
         Task.Run(() => experiment.Run(each, cancellation), cancellation);
 
-    /// <summary>Puts runs side by side, as <c>starling compare</c> does. The result's text is the table.</summary>
+    /// <summary>Compares runs, as <c>starling compare</c> does. Call <c>ToString()</c> on the result to get the table.</summary>
     /// <param name="runs">The runs, at least one.</param>
     /// <param name="target">
-    /// Test accuracy that rounds and bytes are counted to, above 0 and at most 1; null: the highest per cent that every run reached.
+    /// The target test accuracy for counting rounds and bytes, above 0 and at most 1; null uses the highest whole percentage that every run
+    /// reached.
     /// </param>
     public static RunComparison Compare(IEnumerable<Run> runs, double? target = null) =>
         RunComparison.Load([.. runs.Select(run => run.Folder)], target);

@@ -2,15 +2,15 @@ using Starling.Reports.Studies;
 
 namespace Starling.Reports;
 
-/// <summary>Runs experiments in this process.</summary>
-/// <param name="time">Names run directories.</param>
-/// <param name="target">Where models are computed; null: what key <c>device</c> says.</param>
+/// <summary>Runs, resumes and verifies experiments in this process. <see cref="Runner"/> offers a simpler interface.</summary>
+/// <param name="time">The clock whose time is used in the names of run directories.</param>
+/// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>
 public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
 {
-    /// <summary>Runs an experiment from its beginning, in a new run directory.</summary>
+    /// <summary>Runs an experiment from the first round, in a new run directory.</summary>
     /// <param name="experiment">The experiment.</param>
-    /// <param name="observer">Is told of every round.</param>
-    /// <param name="cancellation">Stops the run; what is done is saved and can be resumed.</param>
+    /// <param name="observer">Is notified after every round.</param>
+    /// <param name="cancellation">Stops the run. Progress is saved, so the run can be resumed.</param>
     /// <exception cref="InputException">The experiment cannot be run; nothing was written.</exception>
     /// <exception cref="DivergedException">A loss or parameter is not finite; the run directory is kept.</exception>
     /// <exception cref="OperationCanceledException">The run was stopped; the run directory can be resumed.</exception>
@@ -20,7 +20,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         return RunRead(experiment, observer, cancellation);
     }
 
-    /// <summary>As <see cref="Run"/>, for an experiment that was read from a file, and so has been checked.</summary>
+    /// <summary>Like <see cref="Run"/>, for an experiment that was already validated when its file was read.</summary>
     internal RunResult RunRead(Experiment experiment, IRunObserver observer, CancellationToken cancellation)
     {
         var setup = Load(experiment, target);
@@ -29,7 +29,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         return Continue(setup, folder, observer, cancellation);
     }
 
-    /// <summary>As <see cref="RunRead"/>, but a run that is there already is taken up, or left as it is where it is over.</summary>
+    /// <summary>Like <see cref="RunRead"/>, but resumes an existing run, or leaves it unchanged if it has ended.</summary>
     /// <returns>The run directory.</returns>
     internal string RunMissing(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
     {
@@ -47,17 +47,18 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         return Continue(setup, folder, observer, cancellation).Directory;
     }
 
-    /// <summary>Takes up a run where its last checkpoint left it.</summary>
+    /// <summary>Resumes a run from its last checkpoint.</summary>
     /// <param name="directory">The run directory.</param>
-    /// <param name="observer">Is told of every round that is run now.</param>
+    /// <param name="observer">Is notified after every newly computed round.</param>
     /// <param name="cancellation">Stops the run.</param>
-    /// <param name="target">Where models are computed; null: what key <c>device</c> says.</param>
-    /// <param name="catalogue">What its experiment file may name; null: what comes with Starling.</param>
+    /// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>
+    /// <param name="catalogue">The types that its experiment file may name; null uses the built-in catalogue.</param>
     /// <param name="rounds">
-    /// Rounds in all, more than the run has, finished or not: it becomes the run that had so many from the start. Null: those of its file.
+    /// Extends the run, finished or not, to this total number of rounds. The result is identical to a run that was started with that
+    /// number. Null keeps the number in its experiment file.
     /// </param>
     /// <exception cref="InputException">
-    /// The directory holds no run, or a damaged one, or one that cannot go on for so many rounds; nothing was written.
+    /// The run is missing or corrupt, or cannot be extended to that many rounds. Nothing was written.
     /// </exception>
     public static RunResult Resume(
         string directory, IRunObserver observer, CancellationToken cancellation, ComputeTarget? target = null, Catalogue? catalogue = null,
@@ -81,7 +82,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         if (rounds is not null && !File.Exists(folder.Checkpoint))
         {
             throw new InputException(
-                $"{folder.Checkpoint}: there is no checkpoint to go on from; run all rounds in a new run directory with "
+                $"{folder.Checkpoint}: there is no checkpoint to resume from; start a new run with "
                 + $"`starling run {folder.Experiment} --set rounds={rounds}`.");
         }
 
@@ -91,19 +92,19 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         if (program is not null && !setup.Runtime.Continues(program.States))
         {
             throw new InputException(
-                $"{folder.Path}: it keeps {program.States}, and {catalogue!.Program!.Name} has {setup.Runtime.Layout} now; go on with "
-                + $"`starling resume {Path.Combine(folder.Inputs, program.Name)} {folder.Path}`, the program it began with.");
+                $"{folder.Path}: the checkpoint stores {program.States}, but {catalogue!.Program!.Name} now has {setup.Runtime.Layout}; "
+                    + $"resume with the original plug-in: `starling resume {Path.Combine(folder.Inputs, program.Name)} {folder.Path}`.");
         }
 
         return Continue(setup, folder, observer, cancellation, isLonger: rounds is not null);
     }
 
-    /// <summary>Runs a run directory's experiment again in memory and compares every round.</summary>
+    /// <summary>Repeats a stored run in memory and compares every round with the recorded one.</summary>
     /// <param name="directory">The run directory.</param>
     /// <param name="cancellation">Stops the verification.</param>
-    /// <param name="target">Where models are computed; null: what key <c>device</c> says.</param>
-    /// <param name="catalogue">What its experiment file may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The directory holds no complete run.</exception>
+    /// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>
+    /// <param name="catalogue">The types that its experiment file may name; null uses the built-in catalogue.</param>
+    /// <exception cref="InputException">The directory does not contain a completed run.</exception>
     public static VerificationResult Verify(
         string directory, CancellationToken cancellation, ComputeTarget? target = null, Catalogue? catalogue = null)
     {
@@ -118,19 +119,19 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         return ledger.Compare(setup, manifest, ModelFiles.Hash(loop.Rounds.Models));
     }
 
-    /// <summary>Makes an experiment ready to run in this process. Writes nothing.</summary>
+    /// <summary>Prepares an experiment to run in this process, without writing any files.</summary>
     /// <param name="experiment">The experiment.</param>
-    /// <param name="target">Where models are computed; null: what key <c>device</c> says.</param>
-    /// <exception cref="InputException">The experiment cannot be run, or not in one process.</exception>
+    /// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>
+    /// <exception cref="InputException">The experiment is invalid, or needs a server.</exception>
     public static RunSetup Load(Experiment experiment, ComputeTarget? target = null) => experiment.Data.ExternalClients == 0
         ? ExperimentSetup.Load(experiment, target)
         : throw new InputException(
-            $"data.external_clients: {experiment.Data.ExternalClients} clients join a server; "
+            $"data.external_clients: {experiment.Data.ExternalClients} external clients need a server; "
             + "start `starling serve` and submit the file with `starling submit FILE`.");
 
     private static Experiment ExperimentOf(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
         ? ExperimentFile.LoadStored(folder.Experiment, catalogue)
-        : throw new InputException($"{folder.Path}: there is no such run directory; it is printed at the end of `starling run`.");
+        : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
 
     private static RunResult Continue(
         RunSetup setup, RunFolder folder, IRunObserver observer, CancellationToken cancellation, bool isLonger = false)
@@ -143,9 +144,8 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             && new DrySchedule(setup, DryRun.Of(setup)).RegularShares is null)
         {
             throw new InputException(
-                "algorithm.weighting: inverse_probability counts how often each client's update is added up in all rounds, so that a "
-                + "longer run is another one; "
-                + $"run it anew with `starling run {folder.Experiment} --set rounds={setup.Experiment.Rounds}`.");
+                "algorithm.weighting: inverse_probability counts each client's updates over all rounds, so the run cannot be extended; "
+                    + $"start a new run with `starling run {folder.Experiment} --set rounds={setup.Experiment.Rounds}`.");
         }
 
         if (isLonger && KeyOfAllRounds(setup.Experiment) is { } key)
@@ -188,11 +188,11 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         }
     }
 
-    /// <summary>What moves over all rounds, however many there are, so that a longer run is another one; null: nothing.</summary>
+    /// <summary>The setting that depends on the total number of rounds and so prevents extending the run, or null.</summary>
     internal static string? KeyOfAllRounds(Experiment experiment) => experiment switch
     {
-        { Local.Curriculum: not null } => "local.curriculum.pacing: what clients learn from",
-        { Participation.Kind: "difficulty" } => "participation.pacing: who is admitted",
+        { Local.Curriculum: not null } => "local.curriculum.pacing: the selection of samples",
+        { Participation.Kind: "difficulty" } => "participation.pacing: the selection of clients",
         _ when new[] { experiment.Algorithm.Options["schedule"] as OptionValues, experiment.Local.Schedule }
             .Any(schedule => schedule?.Any(key => key is { Name: "total", Value: null }) == true) =>
             "schedule.total: the learning rate",
@@ -200,16 +200,16 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     };
 
     private static InputException AnotherRun(RunFolder folder, string key, int rounds, string sets = "") => new(
-        $"{key} follows from the number of rounds, so that a longer run is another one; "
-        + $"run it anew with `starling run {folder.Experiment} --set rounds={rounds}{sets}`.");
+        $"{key} depends on the total number of rounds, so the run cannot be extended; start a new run with `starling run "
+            + $"{folder.Experiment} --set rounds={rounds}{sets}`.");
 
     private static InputException NothingLeft(RunFolder folder, Experiment experiment, int done) => new(done >= experiment.Rounds
-        ? $"rounds: {experiment.Rounds} is not beyond the {done} rounds that {folder.Path} has; give more than {done}."
+        ? $"rounds: {folder.Path} already has {done} rounds; use a number greater than {done} instead of {experiment.Rounds}."
         : experiment.Evaluation.StopAtSeconds is not null && experiment.Evaluation.StopAtAccuracy is null
-        ? $"evaluation.stop_at_seconds: {folder.Path} reached {experiment.Evaluation.StopAtSeconds} in round {done}, and so would a longer "
-                + "run; "
-            + $"run it anew with `starling run {folder.Experiment} --set evaluation.stop_at_seconds=null --set rounds={experiment.Rounds}`."
-        : $"evaluation.stop_at_accuracy: {folder.Path} reached {experiment.Evaluation.StopAtAccuracy} in round {done}, and so would a "
-            + $"longer run; run it anew with `starling run {folder.Experiment} --set evaluation.stop_at_accuracy=null "
-            + $"--set rounds={experiment.Rounds}`.");
+        ? $"evaluation.stop_at_seconds: {folder.Path} reached {experiment.Evaluation.StopAtSeconds} in round {done}, and a longer run "
+            + $"would also stop there; start a new run with `starling run {folder.Experiment} --set evaluation.stop_at_seconds=null --set "
+            + $"rounds={experiment.Rounds}`."
+        : $"evaluation.stop_at_accuracy: {folder.Path} reached {experiment.Evaluation.StopAtAccuracy} in round {done}, and a longer run "
+            + $"would also stop there; start a new run with `starling run {folder.Experiment} --set evaluation.stop_at_accuracy=null --set "
+            + $"rounds={experiment.Rounds}`.");
 }

@@ -16,13 +16,13 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
         get
         {
             if (File.Compression.Up.Kind != "none")
-                yield return "Compressed updates cannot be added on the way: of the patterns, only the ring was tried.";
+                yield return "Compressed updates cannot be aggregated in transit, so only the ring pattern was tried.";
             if (Links.Count > 0 && File.Network?.Sites is not null)
-                yield return "The sites of the file count for hierarchical alone; the other patterns go over --links.";
+                yield return "The sites in the experiment file apply only to the hierarchical pattern; the other patterns use --links.";
             if (File.Local.LearningRateDecay != 1 || File.Algorithm.Options["schedule"] is not null
                 || (File.Local.Schedule is { } schedule && schedule["clock"] is not "step"))
             {
-                yield return "A learning rate of the file changes by rounds, whatever their number of steps.";
+                yield return "A learning rate in the experiment file changes per round, regardless of the number of local steps.";
             }
         }
     }
@@ -39,13 +39,14 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
             links = [edges.Options.Text("path")];
         List<string> faults = [.. FaultsOf(file, hasLinks: links.Count > 0)];
         if (steps.Count == 0 || !steps.All(Allows))
-            faults.Add($"algorithm: a round of it has {(most == 1 ? "one step" : $"more than {late} steps")}; give such --steps.");
+            faults.Add($"algorithm: it needs {(most == 1 ? "exactly one step" : $"more than {late} steps")} per round; adjust --steps.");
         if (faults.Count > 0)
             throw new InputException(faults);
         var setup = Simulator.Load(file.Network is { Kind: "edges" } ? file with { Network = null } : file);
         return setup.Clients is > 1 and <= MaxClients
             ? new(file, setup, links, [.. steps.Distinct().Order()], target)
-            : throw new InputException($"data.clients: advice is for 2 to {MaxClients} clients, not {setup.Clients}; use `starling time`.");
+            : throw new InputException($"data.clients: advise supports 2 to {MaxClients} clients, not {setup.Clients}; "
+                + "use `starling time`.");
 
         bool Allows(int number) => number > late && number <= most;
     }
@@ -55,15 +56,16 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
         if (!AlgorithmSetup.EntryOf(file).AddsOneVector)
         {
             var allowed = file.Catalogue.Algorithms.Where(entry => entry.AddsOneVector).Select(entry => entry.Name);
-            yield return $"algorithm.name: advice is for algorithms that add one vector over all clients: {string.Join(", ", allowed)}.";
+            yield return "algorithm.name: advise supports only algorithms that sum one vector over all clients: "
+                + $"{string.Join(", ", allowed)}.";
         }
 
         if (file.Devices is null or { Kind: "durations" })
-            yield return "devices: advice needs the time of a sample; give it, such as { kind: constant, per_sample: 5ms }.";
+            yield return "devices: advise needs the compute time per sample; set it, for example { kind: constant, per_sample: 5ms }.";
         if (file.Local.Steps is null)
-            yield return "local.epochs: advice counts steps, as many for all clients; give local.steps.";
+            yield return "local.epochs: advise needs the same number of steps on every client; set local.steps instead.";
         if (!hasLinks && file.Network is null)
-            yield return "network: missing; describe the links there, or give measured ones with --links.";
+            yield return "network: missing; describe the links in this section, or pass measured links with --links.";
         (string Key, bool IsSet)[] others =
         [
             ("participation", file.Participation.Kind != "full"),
@@ -74,6 +76,6 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
             ("network.server", !hasLinks && (file.Network?.Server.Up ?? file.Network?.Server.Down) is not null),
         ];
         foreach (var (key, _) in others.Where(other => other.IsSet))
-            yield return $"{key}: advice begins with rounds in which all clients add up among themselves; remove it.";
+            yield return $"{key}: advise starts from synchronous all-reduce rounds among all clients; remove this setting.";
     }
 }

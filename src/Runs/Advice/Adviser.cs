@@ -113,7 +113,7 @@ internal sealed class Adviser
         if (Enumerable.Range(0, _choices.Clients).Except(inTime.Select(update => update.Client)).ToArray() is { Length: > 0 } late)
         {
             yield return $"A quorum of {row.Pace.Choice.Quorum} never waits for client{(late.Length > 1 ? "s" : "")} "
-                + $"{string.Join(", ", late)}, whose data count late and less.";
+                + $"{string.Join(", ", late)}, whose updates arrive late and count less.";
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed class PartitionSvg
 
     private static int ClassTop => BarTop + BarHeight + Gap;
 
-    private string Title => _report.Classes == 0 ? "Samples of each client" : "Samples of each class at each client";
+    private string Title => _report.Classes == 0 ? "Samples per client" : "Samples per class and client";
 
     private int PlotBottom => _report.Classes == 0 ? BarTop + BarHeight : ClassTop + _classes.Length;
 
@@ -130,7 +130,7 @@ internal sealed class PartitionSvg
             Add($"<text x=\"{Left + x:0.#}\" y=\"{PlotBottom + 19}\" text-anchor=\"middle\">{client}</text>\n");
         }
 
-        var note = _clients.Each == 1 ? "" : $" (a column is the mean of {_clients.Each})";
+        var note = _clients.Each == 1 ? "" : $" (each column averages {_clients.Each} clients)";
         Add($"<text x=\"{Left + (_clients.Length / 2)}\" y=\"{PlotBottom + 38}\" text-anchor=\"middle\">client{note}</text>\n");
     }
 

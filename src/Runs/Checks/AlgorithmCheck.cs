@@ -8,7 +8,7 @@ namespace Starling.Reports.Checks;
 internal sealed class AlgorithmCheck(Experiment experiment)
 {
     private const int Threads = 4, MostRounds = 6, Interrupted = 2;
-    private const string Unwritten = "a vector made by Empty() is read before it is written, or after it was given back";
+    private const string Unwritten = "a vector from Empty() is read before it is written, or after it was released";
 
     private readonly int _rounds = Math.Min(experiment.Rounds, MostRounds);
 
@@ -18,50 +18,51 @@ internal sealed class AlgorithmCheck(Experiment experiment)
     public IEnumerable<(string Rule, string? Fault)> Run()
     {
         if (experiment.Rounds <= Interrupted)
-            throw new InputException($"rounds: a check needs more than {Interrupted}");
+            throw new InputException($"rounds: a check needs more than {Interrupted} rounds");
         var entry = AlgorithmSetup.EntryOf(experiment);
         if (entry is { NeedsSingleUploads: true, Name: var name })
         {
             throw new InputException(
-                $"algorithm.name: {name} has no rounds, and a check runs round after round; run it twice and compare the hashes");
+                $"algorithm.name: {name} has no synchronous rounds, which a check needs; run it twice and compare the hashes");
         }
 
         if (experiment.Schedule is not null)
-            throw new InputException("schedule: a check runs round after round; leave this section out");
+            throw new InputException("schedule: a check needs synchronous rounds; remove this section");
         var first = new CheckedRounds(experiment, threads: 1);
         var expected = Enumerable.Range(1, _rounds).Select(first.Run).ToArray();
         yield return Work(entry, first);
         yield return (
-            $"{Threads} threads give the bits that one gives.",
-            Difference(expected, new(experiment, Threads), "clients change something that they share: a field, or a static one"));
+            $"Results with {Threads} threads and with one thread are bit-identical.",
+            Difference(expected, new(experiment, Threads), "clients modify shared data, such as an instance field or a static field"));
         yield return (
-            "Memory that was used before does not show.",
+            "Results do not depend on the contents of reused memory.",
             WithPoison(() => Difference(expected, new(experiment, threads: 1), Unwritten)));
         yield return (
-            "A round that is interrupted and run again gives the same.",
+            "A round that is interrupted and retried gives the same result.",
             first.CallsOf(Interrupted) == 0 ? null
-            : Difference(expected, Interrupt(first.CallsOf(Interrupted) / 2), "a method changes a state it got, or a field", Interrupted));
+            : Difference(
+                expected, Interrupt(first.CallsOf(Interrupted) / 2), "a method modifies its input state or a field", Interrupted));
         yield return (
-            "A run that is stopped and taken up again gives the same.",
-            Difference(expected, Restart(), "something lasts from round to round that is in no state", Interrupted + 1));
+            "A run that is stopped and resumed gives the same result.",
+            Difference(expected, Restart(), "data is kept between rounds outside the server and client state", Interrupted + 1));
     }
 
     private (string Rule, string? Fault) Work(AlgorithmEntry entry, CheckedRounds done) => entry switch
     {
-        { AsksForLosses: true } => ("Clients ask for losses alone, as the algorithm's entry states.", done.Gradients == 0 ? null
-            : $"clients computed {done.Gradients} gradients of a sample; remove AsksForLosses from the algorithm's entry."),
+        { AsksForLosses: true } => ("Clients compute only losses, as the algorithm's entry declares.", done.Gradients == 0 ? null
+            : $"clients computed {done.Gradients} per-sample gradients; remove AsksForLosses from the algorithm's entry."),
         _ when done.Gradients == 0 && done.CallsOf(Interrupted) > 0 =>
-            ("Clients ask for losses alone, which simulated times do not count.", null),
+            ("Clients compute only losses, which simulated time does not count.", null),
         { HasUnevenWork: true } or { IsAsynchronous: true } =>
-            ("What clients compute does not follow from their samples and steps, as the algorithm's entry says.", null),
+            ("Client work is not determined by samples and steps, as the algorithm's entry declares.", null),
         _ when experiment.Bilevel is not null =>
-            ("A direction of two levels takes gradients of the upper samples, too, which simulated times count roughly.", null),
-        { NeedsLayer: not null } => ("Clients read layers of other models, too, which simulated times count roughly.", null),
-        _ when done.CallsOf(Interrupted) == 0 => ("Clients compute in a process of their own, where gradients are not counted.", null),
-        _ => ("Clients compute as many gradients as the algorithm's entry states, so that simulated times are right.",
+            ("Bilevel steps also compute gradients on upper-level samples, which simulated time only approximates.", null),
+        { NeedsLayer: not null } => ("Clients also evaluate layers of other models, which simulated time only approximates.", null),
+        _ when done.CallsOf(Interrupted) == 0 => ("Clients run in a separate process, where gradients are not counted.", null),
+        _ => ("Clients compute as many gradients as the algorithm's entry declares, so simulated time is correct.",
             done.Gradients == done.ExpectedGradients ? null
-            : $"clients computed {done.Gradients} gradients of a sample where {done.ExpectedGradients} were expected; "
-                + "set Passes of the algorithm's entry to the gradients per sample and local step."),
+            : $"clients computed {done.Gradients} per-sample gradients, but {done.ExpectedGradients} were expected; "
+                + "set Passes in the algorithm's entry to the number of gradients per sample and local step."),
     };
 
     private static string? Difference(string[] expected, CheckedRounds rounds, string cause, int from = 1)

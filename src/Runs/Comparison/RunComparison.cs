@@ -2,7 +2,7 @@ using Starling.Reports.Studies;
 
 namespace Starling.Reports.Comparison;
 
-/// <summary>Several runs side by side: a row each, and curves over rounds, bytes and simulated time.</summary>
+/// <summary>Compares runs: a table with one row per run, and curves over rounds, bytes and simulated time.</summary>
 public sealed class RunComparison
 {
     private readonly IReadOnlyList<Chart> _charts;
@@ -19,10 +19,10 @@ public sealed class RunComparison
     /// <summary>The runs, in the order given.</summary>
     public IReadOnlyList<ComparedRun> Runs { get; }
 
-    /// <summary>The test accuracy that rounds and bytes are counted to, 0 to 1; null where none was measured, and for text.</summary>
+    /// <summary>The target test accuracy for counting rounds and bytes, 0 to 1; null if none was measured, and for text.</summary>
     public double? Target { get; }
 
-    /// <summary>The test loss that stands in its place where all runs are of language models; else null.</summary>
+    /// <summary>The target test loss, which replaces the accuracy if all runs train language models; otherwise null.</summary>
     internal double? TargetLoss { get; }
 
     /// <summary>One row per run.</summary>
@@ -46,7 +46,7 @@ public sealed class RunComparison
 
     private bool HasTimes => Runs.Any(run => run.Records[^1].SimulatedSeconds is not null);
 
-    /// <summary>The rows as texts, one for each of <see cref="Columns"/>.</summary>
+    /// <summary>The formatted rows, with one cell for each of <see cref="Columns"/>.</summary>
     public IEnumerable<IReadOnlyList<string>> Table => Rows.Select(row => row.Cells(HasTimes));
 
     /// <summary><see cref="Table"/> as text, a line for each run.</summary>
@@ -58,18 +58,18 @@ public sealed class RunComparison
         return string.Join(Environment.NewLine, Note is null ? rows : rows.Append(Note));
     }
 
-    /// <summary>What to know of the numbers in <see cref="Table"/>; null: nothing.</summary>
+    /// <summary>A footnote for <see cref="Table"/>, or null.</summary>
     public string? Note => Rows.All(row => row.IsExact) ? null
-        : "≤ means at most: the run was not evaluated in the rounds just before, and may have reached the target there.";
+        : "≤ marks an upper bound: the run was not evaluated in the preceding rounds and may have reached the target earlier.";
 
     /// <summary>Reads run directories; an incomplete run is compared by the rounds it has.</summary>
     /// <param name="directories">Run directories, at least one.</param>
     /// <param name="target">
-    /// Test accuracy that rounds and bytes are counted to, above 0 and at most 1; null: the highest per cent that every run reached.
-    /// Where all runs are on text, a test loss above 0.
+    /// The target test accuracy for counting rounds and bytes, above 0 and at most 1; null uses the highest whole percentage that every run
+    /// reached. If all runs use text data, a test loss above 0.
     /// </param>
-    /// <param name="catalogue">What their experiment files may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">Directories hold no run; one message for each.</exception>
+    /// <param name="catalogue">The types that their experiment files may name; null uses the built-in catalogue.</param>
+    /// <exception cref="InputException">A directory contains no run. There is one message per directory.</exception>
     public static RunComparison Load(IReadOnlyList<string> directories, double? target = null, Catalogue? catalogue = null) =>
         Load(directories, target, catalogue, "compare");
 
@@ -96,15 +96,15 @@ public sealed class RunComparison
         }
 
         faults.AddRange(runs.GroupBy(run => run.Directory).Where(same => same.Count() > 1)
-            .Select(same => $"{same.Key}: this run is named twice; name each run once."));
+            .Select(same => $"{same.Key}: this run is listed twice; list each run once."));
         if (AreOfText(runs) && target is <= 0 or double.PositiveInfinity or double.NaN)
-            faults.Add($"target: {target} is no test loss; use a number above 0.");
+            faults.Add($"target: {target} is not a valid test loss; use a number > 0.");
         if (!AreOfText(runs) && target is <= 0 or > 1 or double.NaN)
-            faults.Add($"target: {target} is not an accuracy; use a number above 0 and at most 1.");
+            faults.Add($"target: {target} is not a valid accuracy; use a number > 0 and <= 1.");
         return faults.Count == 0 ? new(runs, target) : throw new InputException([.. faults]);
     }
 
-    /// <summary>Writes table and curves as a page that needs nothing but itself.</summary>
+    /// <summary>Writes the table and curves as a self-contained HTML page.</summary>
     public void WriteHtml(string path) => WriteHtml(path, CompareArms());
 
     /// <summary>The same with a comparison of its experiments that has been made.</summary>
@@ -246,7 +246,7 @@ internal static class RunLabels
     }
 }
 
-/// <summary>What a run reached, and what it took. A value is null where it was not measured or not reached.</summary>
+/// <summary>The results and costs of a run. A value is null if it was not measured or the target was not reached.</summary>
 /// <param name="Label">The run's label.</param>
 /// <param name="Rounds">Rounds finished.</param>
 /// <param name="FinalAccuracy">Last test accuracy, 0 to 1.</param>
@@ -343,6 +343,6 @@ public sealed record ComparedRun(string Directory, Experiment Experiment, IReadO
         var run = new ComparedRun(folder.Path, experiment, MetricsCsv.Read(folder.Metrics));
         return run.Records.Count > 0
             ? run
-            : throw new InputException($"{directory}: this run has no finished round; take it up with `starling resume {directory}`.");
+            : throw new InputException($"{directory}: this run has no completed round; resume it with `starling resume {directory}`.");
     }
 }

@@ -25,7 +25,7 @@ internal static class ClientObservations
             return null;
         int[] absent = [.. Enumerable.Range(0, run.Clients).Where(client => run.Totals.Of(client).Rounds == 0)];
         return absent.Length == 0 ? null
-            : $"{Names(absent, run.Clients)} never took part, so that the model has learned nothing from "
+            : $"{Names(absent, run.Clients)} never participated, so the model learned nothing from "
                 + $"{(absent.Length == 1 ? "its" : "their")} data."
                 + ToReachAll(run.Experiment);
     });
@@ -36,12 +36,12 @@ internal static class ClientObservations
         // One in twenty: fewer cost less than a longer run does.
         var empty = run.Records.Count(r => r.Participants == 0 && !SecureObservations.IsVoid(r));
         return empty == 0 || 20 * empty < run.Records.Count ? null
-            : $"{empty} of {run.Records.Count} rounds had no participants and left the model as it was."
+            : $"{empty} of {run.Records.Count} rounds had no participants and left the model unchanged."
                 + run.Experiment switch
                 {
-                    { Schedule.Kind: "periodic" } => " A longer schedule.every leaves clients more time.",
+                    { Schedule.Kind: "periodic" } => " Increase schedule.every to give clients more time.",
                     { Participation.Kind: "full" or "uniform" } => "",
-                    _ => " Set participation: { kind: uniform, count: … } for rounds that always have some.",
+                    _ => " Set participation: { kind: uniform, count: … } so that every round has participants.",
                 };
     });
 
@@ -61,8 +61,8 @@ internal static class ClientObservations
         }
 
         return 5 * few > run.Clients ? null
-            : $"At least half of all updates came from {few} of the {run.Clients} clients, so that the model may fit the data of the "
-                + "others less well. Algorithms such as fedau make up for it.";
+            : $"At least half of all updates came from {few} of the {run.Clients} clients, so the model may fit the other clients' data "
+                + "less well. Algorithms such as fedau correct this bias.";
     });
 
     /// <summary>The models of nodes do not come closer, and are worse for it.</summary>
@@ -70,24 +70,24 @@ internal static class ClientObservations
         run.Mixing is { } mixing && Trend.Of(run.Records, r => r.ConsensusDistance) is { } distance
         && distance.Last >= Shrunk * distance.Middle
         && run.Records[^1] is { MeanNodeAccuracy: { } own, TestAccuracy: { } common } && own <= common - Behind
-            ? $"The nodes' models do not come closer: their own test accuracy is {Percent(own)} on average, and that of their average "
-                + $"model {Percent(common)}.{Closer(TopologyReport.Of(mixing))}"
+            ? $"The nodes are not reaching consensus: their mean test accuracy is {Percent(own)}, but their averaged model reaches "
+                + $"{Percent(common)}.{Closer(TopologyReport.Of(mixing))}"
             : null);
 
     private static string ToReachAll(Experiment experiment) => experiment switch
     {
-        { Devices: not null, Schedule: not null } => " See columns late and lost of clients.csv.",
+        { Devices: not null, Schedule: not null } => " See the columns late and lost in clients.csv.",
         { Schedule: not null } or { Data.ExternalClients: > 0 } => "",
-        { Participation.Kind: "trace" } => " That follows from the trace in section participation.",
-        _ => " It takes more rounds, or more participants in a round, to reach all.",
+        { Participation.Kind: "trace" } => " This is determined by the trace in the participation section.",
+        _ => " Use more rounds, or more participants per round, to reach every client.",
     };
 
     private static string Closer(TopologyReport graph) => graph switch
     {
-        { Fixed: false } => " A graph with more edges brings them closer.",
+        { Fixed: false } => " A denser graph improves consensus.",
         { SpectralGap: > 0.99 } => "",
-        _ => $" A graph with more edges brings them closer: the spectral gap is {SignificantDigits.Of(graph.SpectralGap, 2)}, and 1 where "
-            + "all nodes are neighbours.",
+        _ => $" A denser graph improves consensus: the spectral gap is {SignificantDigits.Of(graph.SpectralGap, 2)}, compared with 1 "
+            + "for a complete graph.",
     };
 
     private static long Places(ObservedRun run) => run.Records.Sum(r => (long)r.Participants);

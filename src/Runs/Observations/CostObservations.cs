@@ -19,17 +19,17 @@ internal static class CostObservations
             return null;
         if (run.Records.Count(r => r.ExtraOf(ExtraColumns.Silent.Name) > 0) is > 0 and var silent)
         {
-            return $"Clients in use are idle for {Percent(idle)} of the simulated time: rounds wait for the slowest, and {silent} of "
-                + $"{run.Records.Count} for clients that fell silent. Lower secure_aggregation.phase_seconds to give these up sooner.";
+            return $"Participating clients are idle for {Percent(idle)} of the simulated time: rounds wait for stragglers, and {silent} of "
+                + $"{run.Records.Count} waited for clients that dropped out. Lower secure_aggregation.phase_seconds to time out sooner.";
         }
 
         var (slowest, count) = last.CountBy(client => client).MaxBy(pair => pair.Value);
-        return $"Clients in use are idle for {Percent(idle)} of the simulated time, since rounds wait for the slowest, most often for "
-            + $"client {slowest} ({count} of {run.Records.Count} rounds)."
+        return $"Participating clients are idle for {Percent(idle)} of the simulated time because rounds wait for stragglers, most often "
+            + $"for client {slowest} ({count} of {run.Records.Count} rounds)."
             + (run.Algorithm.NeedsFullParticipation || run.Experiment.Schedule?.Options["wait_for"] is not null
                 || AlgorithmSetup.NeedsEverybody(run.Experiment) is not null
                 ? ""
-                : " Set schedule.wait_for to end a round before the last have answered.");
+                : " Set schedule.wait_for to end a round before the slowest clients reply.");
     });
 
     /// <summary>Messages take longer than the clients' work.</summary>
@@ -37,8 +37,8 @@ internal static class CostObservations
     {
         var (work, messages) = (run.Times?.Sum(time => (double)time.Work) ?? 0, run.Times?.Sum(time => (double)time.Down + time.Up) ?? 0);
         return messages == 0 || messages < Most * (work + messages) ? null
-            : $"Clients spend {Percent(messages / (work + messages))} of their simulated time on sending and receiving, and the rest on "
-                + $"computing. {Shorter(run)}";
+            : $"Clients spend {Percent(messages / (work + messages))} of their simulated time on communication and the rest on "
+                + $"computation. {Shorter(run)}";
     });
 
     /// <summary>Messages are compressed in one direction, and nearly all bytes go in the other.</summary>
@@ -49,14 +49,14 @@ internal static class CostObservations
         if (run.Mixing is not null || isUp == isDown || (isUp ? down : up) < Dominant * (up + down))
             return null;
         return isUp
-            ? $"Only uploads are compressed, and {Percent(down / (up + down))} of all bytes went down, from the server to the clients. "
+            ? $"Only uploads are compressed, and downloads from the server account for {Percent(down / (up + down))} of all bytes. "
                 + (CanCompressDown(run)
-                    ? "Set compression.down to make those fewer."
-                    : "Compare algorithms by the bytes of both directions.")
-            : $"Only downloads are compressed, and {Percent(up / (up + down))} of all bytes went up, from the clients to the server. "
-                + (run.Experiment.SecureAggregation is null ? "Set compression.up to make those fewer."
-                    : run.Experiment.SecureAggregation.Bits == 32 ? "With secure_aggregation.bits: 16 they are half as many."
-                    : "Those of a secure sum cannot be fewer.");
+                    ? "Set compression.down to reduce them."
+                    : "Count both directions when you compare algorithms.")
+            : $"Only downloads are compressed, and uploads to the server account for {Percent(up / (up + down))} of all bytes. "
+                + (run.Experiment.SecureAggregation is null ? "Set compression.up to reduce them."
+                    : run.Experiment.SecureAggregation.Bits == 32 ? "Set secure_aggregation.bits: 16 to halve them."
+                    : "With secure aggregation, they cannot be reduced further.");
     });
 
     // Over the whole time, so that a long round counts more than a short one.
@@ -75,12 +75,12 @@ internal static class CostObservations
 
     private static string Shorter(ObservedRun run) => run.Algorithm switch
     {
-        _ when run.Experiment.SecureAggregation is { Bits: 32 } => "With secure_aggregation.bits: 16 updates are half as long.",
+        _ when run.Experiment.SecureAggregation is { Bits: 32 } => "Set secure_aggregation.bits: 16 to halve the size of updates.",
         { Compression: not CompressionUse.None }
             when run.Experiment.SecureAggregation is null && !IsCompressed(run.Experiment.Compression.Up) =>
-            "Set compression to make messages shorter.",
-        { Kind: AlgorithmKind.Federated } => "With more local steps in a round (local.steps) fewer messages are needed.",
-        _ => "See with `starling time FILE` what faster links would change.",
+            "Set compression to reduce the message size.",
+        { Kind: AlgorithmKind.Federated } => "More local steps per round (local.steps) reduce the number of messages needed.",
+        _ => "Use `starling time FILE` to see the effect of faster links.",
     };
 
     private static bool CanCompressDown(ObservedRun run) =>

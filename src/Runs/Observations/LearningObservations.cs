@@ -22,7 +22,7 @@ internal static class LearningObservations
     /// <summary>The final model is no better than a constant answer.</summary>
     public static Observation NoBetterThanOneClass { get; } = new("no_better_than_one_class", run =>
         run is { IsComplete: true, LargestClass: { } share } && run.Records is [.., { TestAccuracy: { } accuracy }] && accuracy <= share
-            ? $"The final test accuracy, {Percent(accuracy)}, is no better than always answering with the most frequent class "
+            ? $"The final test accuracy, {Percent(accuracy)}, is no better than always predicting the most frequent class "
                 + $"({Percent(share)}). {Better(run.Experiment)}"
             : null);
 
@@ -50,9 +50,9 @@ internal static class LearningObservations
         var (best, last) = (run.Records.MaxBy(r => r.TestAccuracy)!, run.Records[^1]);
         if (best.TestAccuracy - last.TestAccuracy < Fall || Overfits.In(run) is not null)
             return null;
-        return $"Test accuracy was best in round {best.Round} ({Percent(best.TestAccuracy)}) and has fallen to "
-            + $"{Percent(last.TestAccuracy)} since. The saved model is that of the last round"
-            + (run.CanGoOn ? $"; run it again with `--set rounds={best.Round}` for the better one." : ".");
+        return $"Test accuracy peaked in round {best.Round} ({Percent(best.TestAccuracy)}) and then fell to "
+            + $"{Percent(last.TestAccuracy)}. The saved model is from the last round"
+            + (run.CanGoOn ? $"; rerun with `--set rounds={best.Round}` to get the better one." : ".");
     });
 
     /// <summary>Accuracy goes up and down from one evaluation to the next.</summary>
@@ -65,9 +65,9 @@ internal static class LearningObservations
         var isPartial = run.Records.Any(r => r.Participants < run.Clients);
         return size < Jump || 2 * turns < changes.Count
             ? null
-            : $"Test accuracy goes up and down by {Points(size)} percentage points on average from one evaluation to the next. "
+            : $"Test accuracy fluctuates by {Points(size)} percentage points on average between evaluations. "
                 + (isPartial
-                    ? "Try more participants in a round, and if that does not help, a smaller local.learning_rate."
+                    ? "Try more participants per round, and if that does not help, a smaller local.learning_rate."
                     : "Try a smaller local.learning_rate.");
     });
 
@@ -88,9 +88,9 @@ internal static class LearningObservations
 
     private static string Better(Experiment experiment) => experiment switch
     {
-        { Attack: null } => "Try more rounds, or another local.learning_rate.",
-        { Aggregation: null or { IsMean: true } } => "Set aggregation to a rule that withstands attacks, such as median.",
-        _ => "Another kind of aggregation may withstand the attack.",
+        { Attack: null } => "Try more rounds, or a different local.learning_rate.",
+        { Aggregation: null or { IsMean: true } } => "Set aggregation to a Byzantine-robust rule, such as median.",
+        _ => "A different aggregation rule may withstand the attack.",
     };
 
     private static Trend? Accuracy(ObservedRun run) => Trend.Of(run.Records, r => r.TestAccuracy);
@@ -99,11 +99,11 @@ internal static class LearningObservations
     {
         var (rounds, more) = (trend.RoundsOfLast, 2 * run.Experiment.Rounds);
         var program = run.Experiment.Catalogue.Program is { } file ? $" {file.Name}" : "";
-        return $"{what} at the end: on average {text(trend.Last)} in the last {rounds} rounds, {text(trend.Before)} in the {rounds} "
-            + "before. "
+        return $"{what} at the end: it averaged {text(trend.Last)} in the last {rounds} rounds and {text(trend.Before)} in the "
+            + $"previous {rounds}. "
             + (run.CanGoOn
-                ? $"Go on with `starling resume{program} RUN_DIR --rounds {more}`{Price(run, more)}."
-                : $"Run it again with `--set rounds={more}`.");
+                ? $"Continue training with `starling resume{program} RUN_DIR --rounds {more}`{Price(run, more)}."
+                : $"Rerun with `--set rounds={more}`.");
     }
 
     // What more rounds tell of the data. A trace may not have so many.

@@ -32,7 +32,7 @@ internal sealed record ComparedArms(
     {
         var longer = comparison.Arms.Where(arm => comparison.Spent(arm, Budget.Rounds) > comparison.Most).Select(arm => arm.Name).ToArray();
         return comparison.Options.At == Budget.Rounds && longer.Length > 0
-            ? $" Later rounds of {string.Join(", ", longer)} do not count here."
+            ? $" Later rounds of {string.Join(", ", longer)} are not included."
             : "";
     }
 }

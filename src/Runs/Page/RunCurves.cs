@@ -49,7 +49,7 @@ internal sealed record RunCurves(
         var columns = names.Zip(MetricsCsv.ReadNumbers(path, names)).ToDictionary();
         return !columns["round"].Contains(null)
             ? OfColumns(measured, name => columns[name], isDecentralised)
-            : throw new InputException($"{path}: a row has no round; the file is damaged.");
+            : throw new InputException($"{path}: a row has no round number; the file is corrupt.");
     }
 
     /// <summary>The curves of some rounds, the first of a run.</summary>

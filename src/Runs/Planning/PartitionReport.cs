@@ -65,9 +65,9 @@ public sealed class PartitionReport
     /// <exception cref="InputException">There are no such clients, or more than a million.</exception>
     public static PartitionReport Of(FederatedData data) => data.Partition.Clients switch
     {
-        0 => throw new InputException("data.clients: there are no simulated clients, and nobody sees the data of external ones."),
+        0 => throw new InputException("data.clients: there are no simulated clients, and the data of external clients is not visible."),
         > MostClients => throw new InputException(
-            $"data.clients: the samples of {data.Partition.Clients:N0} clients take too long to look at; give at most {MostClients:N0}."),
+            $"data.clients: {data.Partition.Clients:N0} clients are too many to analyse; use at most {MostClients:N0}."),
         _ => new(data),
     };
 

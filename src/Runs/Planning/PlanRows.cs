@@ -9,7 +9,7 @@ internal static class PlanRows
         var dim = setup.Architecture.Layout.Dim;
         yield return ("experiment", $"{experiment.Name}: {experiment.Algorithm.Name}, {experiment.Rounds} rounds");
         var external = setup.HasExternalClients ? $" ({experiment.Data.ExternalClients} external)" : "";
-        var inRound = $"{Number(plan.Participants)} in a round"
+        var inRound = $"{Number(plan.Participants)} per round"
             + (setup.NewExchanges is not null ? " on average"
                 : AlgorithmSetup.EntryOf(experiment).HasUnevenWork ? ""
                 : $", each with {Steps(plan.LocalSteps)}");
@@ -21,7 +21,7 @@ internal static class PlanRows
         yield return ("parameters", $"{dim:N0} ({TerminalNumbers.Bytes(4L * dim)}), {setup.Architecture.Path}");
         if (setup.Problem.Parts?.Layout is { } parts)
         {
-            var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - dim:N0} of all these in adapters";
+            var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - dim:N0} of these are in adapters";
             yield return ("parts", $"{parts.Shared.Dim:N0} shared, {parts.Personal.Dim:N0} personal, {parts.Frozen.Dim:N0} frozen{more}");
         }
 
@@ -29,13 +29,13 @@ internal static class PlanRows
             yield return (traffic.FromRound == 1 ? "bytes" : $"from round {traffic.FromRound}", Bytes(traffic, setup, plan));
         if (plan.Late is { } late)
         {
-            yield return ("new later", $"{Bytes(late.First)}, when a client first takes part after round 1");
-            yield return ("returning", $"{Bytes(late.Returning)}, when it has missed a round");
+            yield return ("late joiner", $"{Bytes(late.First)}, when a client first participates after round 1");
+            yield return ("returning", $"{Bytes(late.Returning)}, after a client has missed a round");
         }
 
         if (setup.Secure is not null)
-            yield return ("secure sum", SecurePlan.Row(setup));
-        yield return ("in all", InAll(experiment, plan));
+            yield return ("secure aggregation", SecurePlan.Row(setup));
+        yield return ("total", InAll(experiment, plan));
         var states = $"{TerminalNumbers.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
         yield return ("memory", $"{TerminalNumbers.Bytes(memory.Data)} of data, {states}");
         yield return ("disk", Disk(plan.Disk));
@@ -46,7 +46,7 @@ internal static class PlanRows
             yield return row;
         if (plan.Topology is { } graph)
         {
-            yield return ("graph", $"{graph.Messages} messages per mixing, {graph.MinDegree} to {graph.MaxDegree} neighbours");
+            yield return ("graph", $"{graph.Messages} messages per mixing step, {graph.MinDegree} to {graph.MaxDegree} neighbours");
             var note = graph.Note is { } text ? $"; {text}" : "";
             yield return ("spectral gap", $"{Number(graph.SpectralGap)} (lambda {Number(graph.Lambda)}){note}");
         }
@@ -63,7 +63,7 @@ internal static class PlanRows
             return $"{TerminalNumbers.Bytes(traffic.MessageUp)} from each client to others, {Bytes(traffic.RoundUp)} {everyRound}";
         return plan.Topology is null
             ? $"{Bytes(new Messages(traffic.MessageUp, traffic.MessageDown))} per participant and round"
-                + (plan.Late is null ? "" : " while it misses none") + $", {Bytes(traffic.RoundUp + traffic.RoundDown)} {everyRound}"
+                + (plan.Late is null ? "" : " if it misses no round") + $", {Bytes(traffic.RoundUp + traffic.RoundDown)} {everyRound}"
             : $"{TerminalNumbers.Bytes(traffic.MessageUp)} to "
                 + $"{(setup.NewExchanges is null ? "each neighbour per round" : "the other node per exchange")}, "
                 + $"{Bytes(traffic.RoundUp)} {everyRound}";
@@ -79,36 +79,36 @@ internal static class PlanRows
         var sent = !experiment.IsDecentralised ? Bytes(new Messages(plan.TotalUp, plan.TotalDown)) : TerminalNumbers.Bytes(plan.TotalUp);
         var bytes = $"{sent} over all rounds";
         if (experiment is { Data.ExternalClients: > 0, Schedule.Kind: not "rounds" })
-            return $"about {bytes}; how many updates come is not known beforehand";
+            return $"about {bytes}; the number of updates is not known in advance";
         if (experiment.Participation.Options["then"] is OptionValues then && then.Text("kind") == "bernoulli")
-            return $"about {bytes}; how many of the admitted clients take part depends on who they are";
+            return $"about {bytes}; the number of participants depends on which clients are admitted";
         if (plan.Time?.Rounds < experiment.Rounds)
         {
-            return $"at most {bytes}, fewer since {experiment.Evaluation.StopAtSeconds} of simulated time end the run in round "
+            return $"at most {bytes}; the limit of {experiment.Evaluation.StopAtSeconds} of simulated time ends the run in round "
                 + $"{plan.Time.Rounds}";
         }
 
         return (experiment.Data.ExternalClients > 0, experiment.Evaluation.StopAtAccuracy) switch
         {
             (true, null) =>
-                $"at least {bytes}, if every external client answers in time; one that missed a round, and a retried round, add to it",
+                $"at least {bytes}, if every external client replies in time; missed and retried rounds add to this",
             (true, { } goal) =>
-                $"{bytes}, if every external client answers in time and no round reaches an accuracy of "
+                $"{bytes}, if every external client replies in time and no round reaches an accuracy of "
                     + $"{SignificantDigits.Percent(goal, 1)}",
-            (false, { } goal) => $"at most {bytes}, fewer where an accuracy of {SignificantDigits.Percent(goal, 1)} ends the run",
+            (false, { } goal) => $"at most {bytes}; fewer if the run stops early at an accuracy of {SignificantDigits.Percent(goal, 1)}",
             _ => bytes,
         };
     }
 
     private static string Steps(StepPlan? steps) =>
-        steps is null ? "as many local steps as its samples ask for"
+        steps is null ? "a number of local steps that depends on its samples"
         : steps.Min == steps.Max ? $"{steps.Min} local steps"
         : $"{steps.Min} to {steps.Max} local steps (mean {Number(steps.Mean)})";
 
     private static string Disk(DiskPlan disk) =>
-        $"{TerminalNumbers.Bytes(disk.Models)} of models, {TerminalNumbers.Bytes(disk.States)} of states while it runs"
+        $"{TerminalNumbers.Bytes(disk.Models)} of models, {TerminalNumbers.Bytes(disk.States)} of state during the run"
         + (disk.Trajectory == 0 ? "" : $", {TerminalNumbers.Bytes(disk.Trajectory)} for output.trajectory")
-        + (disk.Evaluation == 0 ? "" : $", about {TerminalNumbers.Bytes(disk.Evaluation)} of results for section evaluation");
+        + (disk.Evaluation == 0 ? "" : $", about {TerminalNumbers.Bytes(disk.Evaluation)} of evaluation results");
 
     private static string Clients(MemoryPlan memory) => memory.ClientState == 0
         ? "no client state"

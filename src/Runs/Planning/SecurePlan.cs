@@ -16,11 +16,11 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
         var clients = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
         var course = Complete(rounds.Begin(1, [.. Enumerable.Range(0, clients)]));
         var holders = Math.Min(clients, SecureCourse.MostNeighbours + 1);
-        var stay = $"{SecureCourse.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must stay";
+        var stay = $"{SecureCourse.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must not drop out";
         var isFixed = setup.Experiment.Participation.Kind is "full" or "uniform" && setup.Time is not { TakesAll: false };
-        return $"{(isFixed ? "" : "up to ")}{clients} clients, {stay}; steps of {grid.Step:G2}; "
+        return $"{(isFixed ? "" : "up to ")}{clients} clients, {stay}; quantization step {grid.Step:G2}; "
             + $"{TerminalNumbers.Bytes(course.Up(0) - rounds.Integers)} up and {TerminalNumbers.Bytes(course.Down(0))} down "
-            + "more per participant";
+            + "of overhead per participant";
     }
 
     /// <summary>Bytes of all clients in all exchanges of a sum, beside the model.</summary>

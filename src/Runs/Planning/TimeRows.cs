@@ -8,7 +8,7 @@ internal static class TimeRows
     public static IEnumerable<(string Name, string Text)> Of(TimePlan plan, RunSetup setup)
     {
         if (plan.Seconds is { } seconds)
-            yield return ("simulated", $"{TerminalNumbers.Duration(TimeSpan.FromSeconds((double)seconds))} in all{Idle(plan)}");
+            yield return ("simulated", $"{TerminalNumbers.Duration(TimeSpan.FromSeconds((double)seconds))} in total{Idle(plan)}");
         foreach (var row in setup.Time?.AllReduce is { } pattern ? Exchange(pattern, plan, setup) : [])
             yield return row;
         if (setup.Experiment.IsDecentralised)
@@ -23,7 +23,7 @@ internal static class TimeRows
         }
 
         if (plan.Versions > 1)
-            yield return ("versions", $"clients work with up to {plan.Versions} versions of the model at a time");
+            yield return ("versions", $"clients use up to {plan.Versions} model versions at a time");
     }
 
     private static IEnumerable<(string Name, string Text)> Exchange(AllReduce pattern, TimePlan plan, RunSetup setup)
@@ -37,13 +37,13 @@ internal static class TimeRows
         var plain = 8L * (setup.Problem.Layout.Dim / turns) * (clients - 1) / clients;
         if (setup.Experiment.Compression.Up.Kind != "none" && bytes >= plain)
         {
-            yield return ("note", $"compression.up: it gains nothing with {clients} clients, who pass each other's updates on; without it "
-                + $"each sends {TerminalNumbers.Bytes(plain)}");
+            yield return ("note", $"compression.up: it saves nothing with {clients} clients, who forward each other's updates; "
+                + $"without it, each sends {TerminalNumbers.Bytes(plain)}");
         }
     }
 
     private static string Idle(TimePlan plan) =>
-        plan.IdleShare is { } idle ? $", of which clients in use are idle for {Percent(idle)}" : "";
+        plan.IdleShare is { } idle ? $"; participating clients are idle for {Percent(idle)} of it" : "";
 
     private static string Histogram(IReadOnlyList<long> staleness, long updates)
     {

@@ -6,7 +6,7 @@ namespace Starling.Reports.Results;
 
 /// <summary>model.npz, model.safetensors and model.pt, and the hash of the parameters.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete("Starling.Run.Model has the parameters of a run.", DiagnosticId = "STARLING1")]
+[Obsolete("Use Starling.Run.Model to read the parameters of a run.", DiagnosticId = "STARLING1")]
 public static class ModelFiles
 {
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

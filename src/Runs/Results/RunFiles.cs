@@ -5,7 +5,7 @@ namespace Starling.Reports.Results;
 
 /// <summary>The files that stand in a run directory from the start, and those written at its end.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-[Obsolete("Starling.Runner runs experiments, and Starling.Run reads what they leave.", DiagnosticId = "STARLING1")]
+[Obsolete("Use Starling.Runner to run experiments and Starling.Run to read their results.", DiagnosticId = "STARLING1")]
 public sealed class RunFiles(RunFolder folder, RunSetup setup)
 {
     private const int MostColumns = 10_000;

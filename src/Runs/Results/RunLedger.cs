@@ -150,7 +150,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         if (rows.Count < round - 1)
         {
             throw new InputException(
-                $"{_folder.Metrics}: rows before round {round} are missing; delete {_folder.Checkpoint} to start the run again.");
+                $"{_folder.Metrics}: rows before round {round} are missing; delete {_folder.Checkpoint} to restart the run.");
         }
 
         // The row that was written has the whole wall time; the checkpoint's ends before the checkpoint.

@@ -23,9 +23,9 @@ internal sealed class RunLock : IDisposable
         catch (IOException e) when (_lock is null && File.Exists(folder.Lock))
         {
             throw new StarlingException(
-                $"{folder.Path}: another process is at work on this run "
+                $"{folder.Path}: this run is locked by another process "
                 + $"({(File.Exists(owner) ? File.ReadAllText(owner) : "just started")}); "
-                + "wait until it is done, or stop it first.", e);
+                + "wait for it to finish, or stop it first.", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -37,7 +37,7 @@ internal static class RunProgram
     {
         var remedy = running is null
             ? $"use `starling {command} {program.Name} {folder.Path}`"
-            : $"{command} takes one program: put what {program.Name} adds into {running}, too";
-        return new($"{folder.Path}: it was made with {program.Name}; {remedy}.");
+            : $"{command} accepts only one plug-in, so copy the definitions of {program.Name} into {running}";
+        return new($"{folder.Path}: this run used the plug-in {program.Name}; {remedy}.");
     }
 }

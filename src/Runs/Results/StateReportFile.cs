@@ -21,7 +21,7 @@ internal sealed class StateReportFile : IGrowingFile
         if (opened.Rounds().Take(rounds).Count() < rounds)
         {
             file.Dispose();
-            throw new InputException($"{folder.GrowingState}: damaged, fewer than {rounds} rounds are left; begin the run anew.");
+            throw new InputException($"{folder.GrowingState}: the file is corrupt and has fewer than {rounds} rounds; start a new run.");
         }
 
         file.SetLength(file.Position);

@@ -26,8 +26,8 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
         var (open, repeated) = (runs.Count(run => !run.IsOver), groups.Sum(group => group.Length) - arms.Sum(arm => arm.Runs.Count));
         string?[] found =
         [
-            open > 0 ? $"Left out: {open} that are not complete; `starling resume` ends them." : null,
-            repeated > 0 ? $"Left out: {repeated} that repeat an experiment with the same seed." : null,
+            open > 0 ? $"Incomplete runs excluded: {open}. Finish them with `starling resume`." : null,
+            repeated > 0 ? $"Duplicate runs excluded (same experiment and seed): {repeated}." : null,
         ];
         notes = [.. found.OfType<string>()];
         return arms;

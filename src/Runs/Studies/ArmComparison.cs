@@ -33,15 +33,15 @@ internal sealed class ArmComparison
         Options = options;
         var baseline = options.Baseline is null ? arms[0] : arms.FirstOrDefault(arm => arm.Name == options.Baseline)
             ?? throw new InputException(
-                $"--baseline: there is no arm {options.Baseline}; there are {string.Join(", ", arms.Select(arm => arm.Name))}.");
+                $"--baseline: unknown arm {options.Baseline}; the arms are {string.Join(", ", arms.Select(arm => arm.Name))}.");
         Arms = [baseline, .. arms.Where(arm => arm != baseline)];
         Seeds = [.. Arms.Select(arm => arm.Runs.Select(run => run.Seed)).Aggregate((some, others) => some.Intersect(others)).Order()];
         Measure = Measure.All.FirstOrDefault(measure => Runs.All(run => run.IsDiverged || run.Has(measure)))
-            ?? throw new InputException("Nothing that all of these runs have says how good they are; evaluate them on test samples.");
+            ?? throw new InputException("These runs have no evaluation metric in common; evaluate them on test samples.");
         if (options.Target is { } wanted && !(wanted > 0 && (wanted <= 1 || !Measure.IsShare)))
         {
-            var most = Measure.IsShare ? " and at most 1" : "";
-            throw new InputException($"--target: {wanted} is no {Measure.Title}; use a number above 0{most}.");
+            var most = Measure.IsShare ? " and <= 1" : "";
+            throw new InputException($"--target: {wanted} is not a valid {Measure.Title}; use a number > 0{most}.");
         }
 
         _cheapest = CheapestAt(options.At);
@@ -129,8 +129,8 @@ internal sealed class ArmComparison
     {
         var arm = Arms.First(arm => RunsOf(arm).Any(run => !run.IsDiverged) && Spent(arm, budget) is null);
         return budget == Budget.Seconds
-            ? $"--at seconds: {arm.Name} has no simulated time; give all experiments the section devices."
-            : $"--at {budget.ToString().ToLowerInvariant()}: nobody knows how many {arm.Name} took: its metrics.csv does not say it.";
+            ? $"--at seconds: {arm.Name} has no simulated time; add a devices section to every experiment."
+            : $"--at {budget.ToString().ToLowerInvariant()}: the metrics.csv of {arm.Name} does not record this quantity.";
     }
 
     // The whole per cent that the baseline ends with; of a loss, two digits.

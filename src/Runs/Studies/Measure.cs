@@ -9,7 +9,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     /// <summary>All of them; the first one that every run has measured is taken.</summary>
     public static IReadOnlyList<Measure> All { get; } =
     [
-        new("personal_accuracy", "own accuracy", IsShare: true),
+        new("personal_accuracy", "personal accuracy", IsShare: true),
         new("test_accuracy", "accuracy", IsShare: true),
         new("test_loss", "test loss", IsShare: false),
         new("train_loss", "training loss", IsShare: false),

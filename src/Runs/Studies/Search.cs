@@ -40,7 +40,7 @@ internal static class Search
     {
         var (measure, results) = ResultsOf(runs);
         if (results.OfType<double>().ToArray() is not { Length: > 0 } known)
-            throw new InputException($"{arm}: nothing that was tried came to an end; try smaller learning rates.");
+            throw new InputException($"{arm}: every tuning run diverged; try smaller learning rates.");
         var best = Array.IndexOf(results, measure!.Best(known));
         var tried = candidates.Zip(results, (one, result) => new Tried(one.Values, result));
         return (candidates[best], new(candidates[best].Values, [.. tried]));
@@ -61,7 +61,7 @@ internal static class Search
         {
             var chosen = same.First().Found.Chosen.Keys.Select(key =>
                 $"{key} {string.Join(", ", same.Select(arm => $"{arm.Found.Chosen[key]} for {arm.Arm}"))}");
-            yield return $"Chosen among {same.Key.Count}: {string.Join("; ", chosen)}.";
+            yield return $"Best of {same.Key.Count} tuning candidates: {string.Join("; ", chosen)}.";
         }
 
         foreach (var (arm, found, isPrivate) in arms)
@@ -69,11 +69,11 @@ internal static class Search
             foreach (var (key, value) in found.Chosen)
             {
                 if (EndOf(found, key) is var (end, further))
-                    yield return $"{arm}: {key} {value} is the best and the {end} that was tried: try {further} ones.";
+                    yield return $"{arm}: the best {key}, {value}, is the {end} value tried; try {further} values.";
             }
 
             if (isPrivate)
-                yield return $"{arm}: its ε is that of one run, without the search.";
+                yield return $"{arm}: ε covers a single run and does not include the hyperparameter search.";
         }
 
         var (fewest, most) = (arms.Min(arm => arm.Found.Tried.Count), arms.Max(arm => arm.Found.Tried.Count));

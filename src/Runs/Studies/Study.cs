@@ -3,26 +3,26 @@ namespace Starling.Reports.Studies;
 /// <summary>An experiment that is run with several seeds.</summary>
 /// <param name="Name">Its name in the table.</param>
 /// <param name="File">Name of its file.</param>
-/// <param name="Candidates">The experiments among which the best is chosen first; one: there is nothing to choose.</param>
+/// <param name="Candidates">The hyperparameter candidates, of which the best is chosen first. A single candidate means no tuning.</param>
 internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candidate> Candidates)
 {
-    /// <summary>The first of them.</summary>
+    /// <summary>The experiment of the first candidate.</summary>
     public Experiment Experiment => Candidates[0].Experiment;
 }
 
-/// <summary>A run of a study that has come to its end.</summary>
-/// <param name="Run">Which one.</param>
-/// <param name="Done">How many runs are over.</param>
-/// <param name="IsTrial">Whether it was made to choose values by.</param>
+/// <summary>Reports that a run of a study has ended.</summary>
+/// <param name="Run">The run.</param>
+/// <param name="Done">The number of runs that have ended.</param>
+/// <param name="IsTrial">Whether it is a tuning run.</param>
 internal sealed record StudyStep(PlannedRun Run, int Done, bool IsTrial);
 
 /// <summary>
-/// Experiments that are run with the same seeds and compared, in a folder of their own: its runs, study.json, the table in four forms, and
-/// the figure in two.
+/// Runs several experiments (arms) with the same seeds and compares them. The study directory holds the runs, study.json, the table in four
+/// formats and the figure in two.
 /// </summary>
 internal sealed class Study
 {
-    /// <summary>Folder of the runs to choose values by, in that of the study.</summary>
+    /// <summary>The subdirectory of the study that holds the tuning runs.</summary>
     public const string TrialFolder = "tuning";
 
     private readonly IReadOnlyList<PlannedArm> _arms;
@@ -33,12 +33,12 @@ internal sealed class Study
     private int _done;
     private (long Done, long Run) _before;
 
-    /// <summary>Plans a study, or the rest of one that was interrupted or gets more seeds or arms. Writes nothing.</summary>
-    /// <param name="folder">Full path of its folder.</param>
+    /// <summary>Plans a new study, or the remaining runs of one that was interrupted or gains seeds or arms. Writes nothing.</summary>
+    /// <param name="folder">Full path of the study directory.</param>
     /// <param name="arms">Its arms, the baseline first.</param>
-    /// <param name="seeds">Number of seeds: that of the first arm, and the next ones.</param>
-    /// <param name="elsewhere">Runs them elsewhere; null: this process does.</param>
-    /// <exception cref="InputException">The arms cannot be compared, or the folder has another study; all faults.</exception>
+    /// <param name="seeds">The number of consecutive seeds, starting at the seed of the first arm.</param>
+    /// <param name="elsewhere">Executes a run on a server; null runs everything in this process.</param>
+    /// <exception cref="InputException">The arms are not comparable, or the directory holds a different study.</exception>
     public Study(string folder, IReadOnlyList<PlannedArm> arms, int seeds, RunOne? elsewhere = null)
     {
         (Folder, _arms, _elsewhere) = (folder, arms, elsewhere);
@@ -72,31 +72,31 @@ internal sealed class Study
         Rounds = _trials.Sum(run => (long)run.Experiment.Rounds) + _runner.Rounds;
     }
 
-    /// <summary>Full path of its folder.</summary>
+    /// <summary>Full path of the study directory.</summary>
     public string Folder { get; }
 
-    /// <summary>Number of runs, those to choose values by included.</summary>
+    /// <summary>The number of runs, including tuning runs.</summary>
     public int Runs => _trials.Length + (_arms.Count * _file.Seeds.Count);
 
-    /// <summary>Share of all rounds that are over, 0 to 1.</summary>
+    /// <summary>The fraction of all rounds that are done, 0 to 1.</summary>
     public double Progress => Math.Min(1, (double)(_before.Done + _runner.RoundsDone) / Rounds);
 
-    /// <summary>Share of all rounds that were run now, 0 to 1: the others took no time.</summary>
+    /// <summary>The fraction of all rounds computed by this invocation, 0 to 1. Reused rounds are not counted.</summary>
     public double Worked => (double)(_before.Run + _runner.RoundsRun) / Rounds;
 
     private long Rounds { get; }
 
-    /// <summary>What will be run.</summary>
+    /// <summary>Describes the planned runs.</summary>
     public override string ToString()
     {
-        var trials = _trials.Length == 0 ? "" : $"{Count(_trials.Length, "run")} to choose values, then ";
+        var trials = _trials.Length == 0 ? "" : $"{Count(_trials.Length, "tuning run")}, then ";
         return $"{trials}{Count(_arms.Count, "arm")}, {Count(_file.Seeds.Count, "seed")}: "
             + $"{Count(_arms.Count * _file.Seeds.Count, "run")}, {_runner.Places} at a time";
     }
 
-    /// <summary>Runs what is missing, and writes table and figure.</summary>
+    /// <summary>Executes the missing runs, then writes the table and the figure.</summary>
     /// <param name="ended">Called after each run, by one thread at a time.</param>
-    /// <param name="cancellation">Stops all runs; the same study goes on from there.</param>
+    /// <param name="cancellation">Stops all runs. Running the same study again resumes them.</param>
     /// <returns>The table.</returns>
     public async Task<StudyTable> RunAsync(Action<StudyStep> ended, CancellationToken cancellation)
     {
@@ -124,7 +124,7 @@ internal sealed class Study
         return table;
     }
 
-    /// <summary>Writes table and figure into a folder.</summary>
+    /// <summary>Writes the table and the figure to a directory.</summary>
     public static void Write(StudyTable table, string folder)
     {
         var figure = StudyFigure.Draw(table.Comparison);
@@ -178,20 +178,21 @@ internal static class StudyRules
     /// <param name="folder">Its folder.</param>
     public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms, StudyFile former, string folder)
     {
-        var remedy = $"choose another folder with --out, or delete {Path.Combine(folder, StudyFile.Name)} to begin anew: its runs stay";
+        var remedy = $"choose another directory with --out, or delete {Path.Combine(folder, StudyFile.Name)} to start over (runs are kept)";
         if (former.Baseline != arms[0].Name)
         {
-            yield return $"{folder}: this study has the baseline {former.Baseline}, not {arms[0].Name}; name {former.Baseline} first, or "
+            yield return $"{folder}: the baseline of this study is {former.Baseline}, not {arms[0].Name}; list {former.Baseline} first, or "
                 + $"{remedy}.";
         }
 
         var missing = former.Arms.Select(arm => arm.Name).Except(arms.Select(arm => arm.Name)).ToArray();
         if (missing.Length > 0)
-            yield return $"{folder}: this study also has {string.Join(", ", missing)}, and forgets no arm; name all of them, or {remedy}.";
+            yield return $"{folder}: this study also has {string.Join(", ", missing)}, and arms cannot be removed; list all "
+                + $"arms, or {remedy}.";
         foreach (var (arm, before) in arms.Join(former.Arms, arm => arm.Name, before => before.Name, (arm, before) => (arm, before)))
         {
             if (before.Experiment is { } hash && hash != HashOf(arm))
-                yield return $"{arm.File}: this study has another experiment of that name, or chose its values in another way; {remedy}.";
+                yield return $"{arm.File}: the study already has an arm of this name with different settings or tuning values; {remedy}.";
         }
 
         foreach (var fault in former.ChangesIn(folder))
@@ -208,8 +209,8 @@ internal static class StudyRules
         where alike.Count() > 1
         from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
         where same.Count() > 1
-        select $"{string.Join(", ", same.Select(arm => arm.File))}: these are the same experiment; leave "
-            + $"{(same.Count() == 2 ? "one" : "all but one")} out.";
+        select $"{string.Join(", ", same.Select(arm => arm.File))}: these files describe the same experiment; remove "
+            + $"{(same.Count() == 2 ? "one" : "all but one")}.";
 
     private static string TextOf(Experiment experiment) =>
         new ResolvedFile(experiment with { Name = "arm", Seed = 1, Parallelism = 1, MaxMemory = null }).Text;
@@ -219,6 +220,6 @@ internal static class StudyRules
         var seed = arms[0].Experiment.Seed;
         var tests = arms.Select(arm => ExperimentSetup.LoadData(arm.Experiment with { Seed = seed }).Test?.Sha256).ToArray();
         return arms.Zip(tests).Where(arm => arm.Second != tests[0])
-            .Select(arm => $"{arm.First.File}: data: it is tested on other samples than {arms[0].File}; give both the same test samples.");
+            .Select(arm => $"{arm.First.File}: data: the test set differs from that of {arms[0].File}; use the same one in both.");
     }
 }

@@ -56,7 +56,7 @@ internal sealed class StudyFigure
         {
             Budget.Bytes => (UnitScale.For(Unit.Bytes, last).Size, $"all messages, {UnitScale.For(Unit.Bytes, last).Name}"),
             Budget.Seconds => (UnitScale.For(Unit.Seconds, last).Size, $"simulated time, {UnitScale.For(Unit.Seconds, last).Name}"),
-            Budget.Gradients => (1, "gradients of single samples"),
+            Budget.Gradients => (1, "per-sample gradients"),
             _ => (1, "round"),
         };
         var x = new Scale([0, last / size], Left, Split - 14);
@@ -73,7 +73,7 @@ internal sealed class StudyFigure
         {
             var from = x.At((1 - StudyRun.Late) * _comparison.Most / size);
             _shapes.Add(new Line([new(from, _bottom), new(from, Top)], "#94a3b8", 0.6, [2, 2]));
-            Say(from + 3, _bottom - 4, "what counts", colour: Faint);
+            Say(from + 3, _bottom - 4, "scored", colour: Faint);
         }
 
         var areas = curves.Select((curve, i) => (Shape)new Area(
@@ -118,7 +118,7 @@ internal sealed class StudyFigure
         var ticks = isCompared ? Ticks.Linear(_unit * ends.Min(), _unit * ends.Max(), whole: false) : [];
         if (isCompared)
         {
-            Say(Split + 4, 9, $"More than {names[0]}{(_comparison.Measure.IsShare ? ", percentage points" : "")}", isBold: true);
+            Say(Split + 4, 9, $"Difference vs {names[0]}{(_comparison.Measure.IsShare ? ", percentage points" : "")}", isBold: true);
             var x = new Scale(ticks, left, Width - 10);
             var zero = Array.FindIndex(ticks, tick => Math.Abs(tick) < 1e-9);
             var step = (int)Math.Ceiling(ticks.Length * RoomOfTick / (Width - 10 - left));

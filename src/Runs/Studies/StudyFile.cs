@@ -54,14 +54,14 @@ internal sealed record StudyFile
             return null;
         var content = File.ReadAllBytes(path);
         if (DocumentVersion.IsNewer(content))
-            throw new InputException($"{path}: a newer version of Starling wrote this study; update this one to read it.");
+            throw new InputException($"{path}: a newer version of Starling wrote this study; upgrade Starling to read it.");
         try
         {
             return JsonSerializer.Deserialize<StudyFile>(content, _options) ?? throw new JsonException("It is null.");
         }
         catch (JsonException e)
         {
-            throw new InputException($"{path}: this is not the file of a study: {e.Message} Delete it to begin anew; its runs stay.");
+            throw new InputException($"{path}: not a valid study file: {e.Message} Delete it to start over; the runs are kept.");
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed record StudyFile
         string[] remarks =
         [
             .. tuned.Length == 0 ? [] : Search.Notes(tuned),
-            .. Level < 0.05 ? ["Second look: seeds were added after a table was made, so that this one claims less."] : (string[])[],
+            .. Level < 0.05 ? ["Seeds were added after an earlier table, so a stricter significance level applies."] : (string[])[],
         ];
         return new(new(arms, options), remarks);
     }
@@ -92,7 +92,7 @@ internal sealed record StudyFile
         from run in Arms.SelectMany(arm => arm.Runs)
         let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
         where File.Exists(metrics) && StudiedRun.HashOf(metrics) != run.MetricsSha256
-        select $"{metrics}: this file was changed after the study; delete its run directory, and repeat the command of the study.";
+        select $"{metrics}: this file was changed after the study; delete its run directory and rerun the study command.";
 
     private IReadOnlyList<Arm> ReadArms(string folder)
     {
@@ -101,11 +101,11 @@ internal sealed record StudyFile
             from run in Arms.SelectMany(arm => arm.Runs)
             let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
             where !File.Exists(metrics)
-            select $"{metrics}: this run of the study is gone; go on with the command that began the study, to have it anew.");
+            select $"{metrics}: this run of the study is missing; rerun the study command to recreate it.");
 
         var missing = Arms.Where(arm => arm.Runs.Count < Seeds.Count).Select(arm => arm.Name).ToArray();
         if (missing.Length > 0)
-            faults.Add($"{folder}: runs of {string.Join(", ", missing)} are missing; go on with the command that began the study.");
+            faults.Add($"{folder}: runs of {string.Join(", ", missing)} are missing; rerun the study command to complete them.");
         return faults.Count > 0 ? throw new InputException(faults)
             : [.. Arms.Select(arm => Arm.Of(arm.Name, [.. arm.Runs.Select(run => StudyRun.Read(Path.Combine(folder, run.Folder)))]))];
     }

@@ -20,11 +20,11 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         var (measure, seeds) = (comparison.Measure, comparison.Rows.Max(row => row.Seeds));
         var first = $"{RunCharts.TitleOf(measure.Column)}{(measure.IsShare ? " in %" : "")}: {What()} {Most()}";
         if (seeds == 1)
-            return $"{first}, of one seed: another one may turn the order round. Add --seeds 5.";
-        var paired = comparison.Arms.Count == 1 ? "" : " Differences are formed seed by seed; their intervals, "
-            + "and so \"better\" and \"worse\", hold for all arms together "
+            return $"{first}, from a single seed. Another seed may change the ranking; add --seeds 5.";
+        var paired = comparison.Arms.Count == 1 ? "" : " Differences are paired by seed. Their confidence intervals "
+            + "and verdicts hold jointly for all arms "
             + $"at {SignificantDigits.Of(100 * (1 - comparison.Options.Level))} %.";
-        return $"{first}, ± standard deviation over {seeds} seeds.{paired} \"to {numbers.Target}\": median of the first such round.";
+        return $"{first}, ± standard deviation over {seeds} seeds.{paired} \"to {numbers.Target}\": median rounds to reach it.";
     }
 
     private string What() => comparison.Options.Result switch
@@ -56,9 +56,10 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
                     continue;
                 var whose = ratio > 1 ? Baseline : arm;
                 var difference = comparison.Differences(budget, whose)[i];
-                var verdict = comparison.Rows[i + 1].VerdictOn(difference);
-                var result = difference is null ? "was not evaluated where it counts" : numbers.Signed(difference);
-                yield return $"With the {NameOf(budget)} of {whose.Name}: {arm.Name} {result}{(verdict == "" ? "." : $", {verdict}.")}";
+                var verdict = StudyTable.Wording(comparison.Rows[i + 1].VerdictOn(difference));
+                var result = difference is null ? "has no evaluation to score" : numbers.Signed(difference);
+                yield return $"Within the {NameOf(budget)} used by {whose.Name}: {arm.Name} {result}"
+                    + (verdict == "" ? "." : $", {verdict}.");
             }
         }
     }
@@ -80,7 +81,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         var others = comparison.Arms.Skip(1).Where(arm => comparison.RunsOf(arm).Zip(comparison.RunsOf(Baseline))
             .Any(pair => comparison.Seeds.Count > 0 && pair.First.Manifest.Hashes.Data != pair.Second.Manifest.Hashes.Data)).ToArray();
         if (others.Length > 0)
-            yield return $"Not the data of {Baseline.Name}: {Names(others)}; such a difference says nothing of the algorithms.";
+            yield return $"The data of {Names(others)} differs from that of {Baseline.Name}, so this is not a fair test of the algorithms.";
     }
 
     private IEnumerable<string> Doubts()
@@ -88,9 +89,9 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         foreach (var row in comparison.Rows)
         {
             if (row.IsSame)
-                yield return $"{row.Name} is the same as {Baseline.Name} to the bit; does its option take effect?";
+                yield return $"{row.Name} is bit-identical to {Baseline.Name}; check that its options take effect.";
             else if (row.Results is null && row.Diverged == 0)
-                yield return $"{row.Name}: not evaluated in the part that counts; evaluate more often, or use --result last.";
+                yield return $"{row.Name}: no evaluation in the scored part of the run; evaluate more often, or use --result last.";
         }
 
         var open = comparison.Rows.Where(row => row.Verdict == "open" && row.Difference is { Mean: not 0 }).ToArray();
@@ -99,14 +100,14 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             var prices = open.Select(row => row.Difference!.SeedsToShow(row.Seeds) is <= MostSeeds and var seeds
                 ? $"{row.Name} about {seeds}"
                 : $"{row.Name} more than {MostSeeds:N0}");
-            yield return $"Seeds that would show an open difference: {string.Join(", ", prices)}.";
+            yield return $"Seeds needed for a significant difference: {string.Join(", ", prices)}.";
         }
 
         if (comparison.Seeds.Count == 0 && comparison.Arms.Count > 1)
-            yield return "No seed is common to all arms, so that nothing is said of their differences.";
+            yield return "The arms have no seed in common, so no differences are reported.";
         var left = comparison.Seeds.Count == 0 ? 0 : comparison.Arms.Sum(arm => arm.Runs.Count - comparison.RunsOf(arm).Count);
         if (left > 0)
-            yield return $"Left out: {left} {(left == 1 ? "run" : "runs")} with seeds that not all arms have.";
+            yield return $"Excluded: {left} {(left == 1 ? "run" : "runs")} with seeds that not all arms have.";
     }
 
     private static string Names(IEnumerable<Arm> arms) => string.Join(", ", arms.Select(arm => arm.Name));

@@ -59,7 +59,7 @@ internal static class StudyPackage
         foreach (var name in package.Files)
             Write(Within(folder, name, path), package.ReadBytes(name));
         if (!package.Files.Contains(InputList) || !package.Files.Contains(StudyFile.Name))
-            throw new InputException($"{path}: this is not the package of a study, which `starling run --seeds` writes as {Name}.");
+            throw new InputException($"{path}: not a study package; pass the {Name} that `starling run --seeds` writes.");
         var (faults, beside) = (new List<string>(), Path.GetDirectoryName(Path.GetFullPath(path))!);
         foreach (var (run, inputs) in InputsOf(package.ReadBytes(InputList), path))
         {
@@ -69,7 +69,7 @@ internal static class StudyPackage
                 if (places.FirstOrDefault(place => File.Exists(place) && StudiedRun.HashOf(place) == hash) is { } found)
                     Write(Within(folder, $"{run}/inputs/{name}", path), File.ReadAllBytes(found));
                 else
-                    faults.Add($"{path}: it lacks {name}, which was too large for it; put that file (SHA-256 {hash}) beside the package.");
+                    faults.Add($"{path}: {name} was too large to include; put that file (SHA-256 {hash}) next to the package.");
             }
         }
 
@@ -85,7 +85,7 @@ internal static class StudyPackage
         }
         catch (JsonException e)
         {
-            throw new InputException($"{path}: {InputList} is damaged: {e.Message}");
+            throw new InputException($"{path}: {InputList} is corrupt: {e.Message}");
         }
     }
 
@@ -124,6 +124,6 @@ internal static class StudyPackage
         var full = Path.GetFullPath(Path.Combine(folder, name));
         return full.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
             ? full
-            : throw new InputException($"{path}: {name} would lie outside of the package; it was not made by Starling.");
+            : throw new InputException($"{path}: {name} points outside of the package; Starling did not create this archive.");
     }
 }

@@ -38,7 +38,7 @@ internal static class TimelineSvg
     }
 
     private static string Limit(TimedRound[] rounds) => rounds.Any(round => round.Updates.Count < round.Count)
-        ? $", of each the {rounds.Max(round => round.Updates.Count)} last updates"
+        ? $", last {rounds.Max(round => round.Updates.Count)} updates of each"
         : "";
 
     private static void DrawRound(StringBuilder svg, TimedRound round, int[] clients, Func<double, double> x)

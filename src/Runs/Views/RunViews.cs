@@ -90,7 +90,8 @@ public sealed record RunViews
         var file = new FileInfo(folder.Views);
         return !file.Exists ? null
             : file.Length > MostBytes
-            ? throw new InputException($"{folder.Views}: it has {file.Length} bytes, which none that Starling wrote has; delete it.")
+            ? throw new InputException($"{folder.Views}: the file is too large ({file.Length} bytes) to have been written by "
+                + "Starling; delete it.")
             : Parse(File.ReadAllBytes(folder.Views), folder.Views);
     }
 
@@ -101,14 +102,14 @@ public sealed record RunViews
     internal static RunViews Parse(ReadOnlySpan<byte> content, string path)
     {
         if (DocumentVersion.IsNewer(content))
-            throw new InputException($"{path}: a newer version of Starling wrote this file; update this one to see its pictures.");
+            throw new InputException($"{path}: a newer version of Starling wrote this file; upgrade Starling to see its charts.");
         try
         {
             return JsonSerializer.Deserialize<RunViews>(content, _reading) ?? throw new JsonException("It is null.");
         }
         catch (JsonException e)
         {
-            throw new InputException($"{path}: this file is damaged: {e.Message} Delete it to do without its pictures.");
+            throw new InputException($"{path}: the file is corrupt: {e.Message} Delete it to continue without its charts.");
         }
     }
 }

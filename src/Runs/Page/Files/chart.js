@@ -44,7 +44,7 @@ class Chart {
     this.kept = lines.map(line => thin(line, view.isLogX, view.isLogY, points / 2, view.zoom ?? undefined));
     const missing = lines.filter((_, i) => this.kept[i].length === 0).map(line => line.label);
     this.empty.hidden = missing.length === 0;
-    this.empty.textContent = `Without ${this.kind.title.toLowerCase()} over ${AXES[view.x].name}${view.zoom ? " here" : ""}: ${missing.join(", ")}.`;
+    this.empty.textContent = `No data for ${this.kind.title.toLowerCase()} over ${AXES[view.x].name}${view.zoom ? " in this range" : ""}: ${missing.join(", ")}.`;
     this.details.hidden = missing.length === lines.length;
     this.details.refill();
     this.ranges = missing.length === lines.length ? null : this.fit();

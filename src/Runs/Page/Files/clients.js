@@ -1,7 +1,7 @@
 // The clients of a run: who took part, whose data have which labels, and how well the model does for each.
 "use strict";
 
-const ATTENDANCE = { taken: "who took part", staleness: "staleness of updates" };
+const ATTENDANCE = { taken: "participants", staleness: "staleness of updates" };
 
 function participationView(run, { participation }, member) {
   const place = element("div");
@@ -9,7 +9,7 @@ function participationView(run, { participation }, member) {
   const show = kind => {
     const map = new HeatMap(maps[kind], {
       rows: member, columns: "round", marks: margin(participation),
-      show: kind === "taken" ? value => maps[kind].rows_each * maps[kind].columns_each === 1 ? "took part" : `${share(value)} took part`
+      show: kind === "taken" ? value => maps[kind].rows_each * maps[kind].columns_each === 1 ? "participated" : `${share(value)} participated`
         : value => `staleness ${digits(value)}`,
       label: `Participation: ${member}s by round, ${ATTENDANCE[kind]}; the table below has the shares`,
     });
@@ -29,8 +29,8 @@ function participationView(run, { participation }, member) {
   const { rows, rows_each: each } = participation.taken;
   return [
     choice, place,
-    element("p", `Bars at the right: measured participation, the share of the rounds that each took part in, up to ${share(Math.max(...participation.measured))}.`
-      + (participation.declared.some(value => value !== null) ? " Lines across them: the declared participation." : "")),
+    element("p", `The bars on the right show measured participation (the fraction of rounds), up to ${share(Math.max(...participation.measured))}.`
+      + (participation.declared.some(value => value !== null) ? " The lines across them show the declared participation." : "")),
     numbers("Participation", () => table([member, "measured", "declared"], participation.measured.map((value, row) =>
       [range(row * each, Math.min(rows, (row + 1) * each) - 1), cell(value, share), cell(participation.declared[row], share)]))),
   ];
@@ -39,8 +39,8 @@ function participationView(run, { participation }, member) {
 function labelsView(run, { data }, member) {
   if (!data.labels)
     return data.samples === null
-      ? `Nobody but the external ${member}s knows their data.`
-      : "Labels are numbers, not classes.";
+      ? `The data of external ${member}s is not visible to the server.`
+      : "The labels are continuous values, not classes.";
   const map = new HeatMap(data.labels, {
     rows: member, columns: "class", show: value => `${share(value)} of the training samples`,
     label: `Labels: ${member}s by class; the table below has the shares`,
@@ -49,7 +49,7 @@ function labelsView(run, { data }, member) {
   const classes = Array.from({ length: map.width }, (_, column) => span("class", ...map.ends("columns", column, column)));
   return [
     map.root,
-    element("p", `Training samples of a ${member}: median ${count(median)}, from ${count(fewest)} to ${count(most)}.`),
+    element("p", `Training samples per ${member}: median ${count(median)}, from ${count(fewest)} to ${count(most)}.`),
     numbers("Labels", () => table([member, ...classes], Array.from({ length: map.height }, (_, row) =>
       [range(...map.ends("rows", row, row)), ...classes.map((_, column) => cell(map.at(row, column) ?? 0, share))]))),
   ];
@@ -57,7 +57,7 @@ function labelsView(run, { data }, member) {
 
 function accuracyView(run, { accuracies }, member) {
   if (accuracies.length === 0)
-    return `Nothing was measured for each ${member}: evaluation.per_client does that with the model on its samples, evaluation.personalised with models of their own.`;
+    return `No per-${member} accuracy was measured. Set evaluation.per_client to evaluate the global model, or evaluation.personalised for personal models.`;
   const bars = 20;
   const name = kind => `${kind.model === "own" ? "personal models" : "global model"}, ${kind.samples} data of each ${member}`;
   const most = Math.max(...accuracies.flatMap(kind => kind.histogram));
@@ -70,7 +70,7 @@ function accuracyView(run, { accuracies }, member) {
     drawing.append(shape("rect", { class: `f${i}`, x: bar + i * broad, width: broad, y: most - clients, height: clients }))));
   const marks = element("div", "", { class: "marks" }, ...[0, 25, 50, 75, 100].map(mark => element("span", percent(mark))));
   return [
-    element("p", `Number of ${member}s, up to ${most}, by accuracy:`), drawing, marks,
+    element("p", `Number of ${member}s by accuracy (tallest bar: ${most}):`), drawing, marks,
     element("ul", "", { class: "key" }, ...accuracies.map((kind, i) => element("li", "", {}, element("i", "", { class: `b${i}` }),
       `${name(kind)}: mean ${share(kind.mean)}, mean of the worst 10\u00a0% of the ${member}s ${share(kind.worst_decile)}`))),
     numbers("Accuracy", () => table(["accuracy", ...accuracies.map(name)], Array.from({ length: bars }, (_, bar) =>

@@ -61,7 +61,7 @@ async function takeFiles(files) {
       attached.set(file.name, file);
   }
 
-  plan.replaceChildren(...attached.size > 0 ? [element("p", `With ${[...attached.keys()].map(name => `inputs/${name}`).join(", ")}.`)] : []);
+  plan.replaceChildren(...attached.size > 0 ? [element("p", `Attached: ${[...attached.keys()].map(name => `inputs/${name}`).join(", ")}.`)] : []);
 }
 
 const attached = new Map(); // name → file
@@ -91,12 +91,12 @@ function faultOf(message) {
 
 submission.addEventListener("submit", async event => {
   event.preventDefault();
-  plan.replaceChildren(element("p", "The server reads the experiment and its data …"));
+  plan.replaceChildren(element("p", "Validating the experiment and its data …"));
   try {
     const checked = await body();
     const { faults, lines } = await (await post("/plan", checked)).json();
     if (faults.length > 0) {
-      plan.replaceChildren(element("p", "This cannot be run yet:"), element("ul", "", {}, ...faults.map(faultOf)));
+      plan.replaceChildren(element("p", "Fix these errors before you start the experiment:"), element("ul", "", {}, ...faults.map(faultOf)));
       return;
     }
 
@@ -105,7 +105,7 @@ submission.addEventListener("submit", async event => {
       start.disabled = true;
       const said = await post("", checked).then(() => {
         attached.clear();
-        return "It is submitted, and appears in the list.";
+        return "The experiment was submitted and appears in the list.";
       }, fault => fault.message);
       plan.replaceChildren(element("p", said));
     });

@@ -15,12 +15,12 @@ class Curves {
     this.seeds.value = view.seeds || "interval";
     this.seedsField = element("fieldset", "", {}, element("legend", "Seeds"), this.seeds);
     this.form = element("form", "", {},
-      element("fieldset", "", {}, element("legend", "Over"), ...Object.entries(AXES).map(([key, axis]) => choice("radio", "x", key, axis.name))),
-      element("fieldset", "", {}, element("legend", "Logarithmic"),
-        choice("checkbox", "logX", "1", "horizontal axis"), choice("checkbox", "logY", "1", "losses")),
+      element("fieldset", "", {}, element("legend", "X axis"), ...Object.entries(AXES).map(([key, axis]) => choice("radio", "x", key, axis.name))),
+      element("fieldset", "", {}, element("legend", "Log scale"),
+        choice("checkbox", "logX", "1", "x axis"), choice("checkbox", "logY", "1", "losses")),
       this.seedsField, element("fieldset", "", {}, element("legend", "Smoothing"), this.smoothing));
-    this.whole = element("button", "Whole axis", { type: "button" });
-    this.short = element("button", "End with the shortest", { type: "button" });
+    this.whole = element("button", "Reset zoom", { type: "button" });
+    this.short = element("button", "Zoom to shortest run", { type: "button" });
     this.form.append(this.whole, this.short);
     this.lacking = element("p", "", { id: "lacking" });
     this.place = element("div", "", { class: "charts", id: "charts" });
@@ -81,8 +81,8 @@ class Curves {
     const timeless = x === "simulated_seconds" ? entries.filter(({ runs }) => runs.every(run => curves.get(run.id)[x].every(value => value === null))) : [];
     this.lacking.hidden = list.length > 0 && timeless.length === 0;
     this.lacking.textContent = list.length === 0
-      ? this.list.length === 0 ? "No run is chosen." : "The chosen runs have no finished round yet."
-      : timeless.length === 0 ? "" : `No simulated time, since the experiment has no section devices: ${timeless.map(({ label }) => label).join(", ")}.`;
+      ? this.list.length === 0 ? "No run is selected." : "The selected runs have not completed a round yet."
+      : timeless.length === 0 ? "" : `No simulated time (the experiment has no devices section): ${timeless.map(({ label }) => label).join(", ")}.`;
     this.place.hidden = this.legend.place.hidden = list.length === 0 || timeless.length === entries.length;
     if (this.place.hidden)
       return;
@@ -183,7 +183,7 @@ class Curves {
   }
 
   enlarger(chart) {
-    const button = element("button", "⤢", { type: "button", title: "Over the whole width, or not", "aria-label": `${chart.kind.title} over the whole width` });
+    const button = element("button", "⤢", { type: "button", title: "Toggle full width", "aria-label": `${chart.kind.title} at full width` });
     button.addEventListener("click", () => {
       chart.figure.classList.toggle("large");
       keep({ large: [...this.charts.values()].filter(({ figure }) => figure.classList.contains("large")).map(({ kind }) => kind.key).join() });

@@ -53,7 +53,7 @@ function differencesOf(groups, marks) {
   const firsts = groups.map(([run]) => run);
   const keys = [...new Set(firsts.map(run => run.algorithm)).size > 1 ? ["algorithm.name"] : [], ...differing(firsts)];
   if (keys.length === 0)
-    return element("p", "These experiments do not differ in any key that changes a result.");
+    return element("p", "These experiments do not differ in any key that affects results.");
   const made = table(["key", ...armNames(firsts)], keys.map(key => [key, ...firsts.map(run => element("td", keyOf(run, key) ?? "–"))]));
   marks.forEach((place, i) => place !== undefined && made.tHead.rows[0].cells[i + 1].prepend(markIn(place)));
   return element("div", "", { class: "wide", tabindex: 0, role: "region", "aria-label": "Keys that differ" }, made);
@@ -63,5 +63,5 @@ function differencesOf(groups, marks) {
 function configurationOf({ written, defaults }) {
   const facts = keys => element("table", "", { class: "facts" }, element("tbody", "", {},
     ...keys.map(({ name, value }) => element("tr", "", {}, element("th", name, { scope: "row" }), element("td", value)))));
-  return [facts(written), element("details", "", {}, element("summary", `${defaults.length} more keys: defaults, and what the machine chose`), facts(defaults))];
+  return [facts(written), element("details", "", {}, element("summary", `${defaults.length} more keys: defaults and automatically chosen values`), facts(defaults))];
 }

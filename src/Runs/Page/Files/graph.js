@@ -5,7 +5,7 @@ const MOST_NUMBERED = 60; // nodes that have their number in the picture
 
 function graphView(run, { graph }) {
   if (!graph)
-    return "The run has a server, to which every client is connected.";
+    return "This run has no graph: every client is connected to the server.";
   const [size, middle] = [520, 260];
   const farthest = Math.max(...graph.distances) || 1;
   const places = graph.distances.map((distance, node) => {
@@ -30,9 +30,9 @@ function graphView(run, { graph }) {
   });
   return [
     drawing,
-    element("p", `${graph.nodes} nodes. Distance from the centre: how far a node's model is from the mean of all (2-norm), at most ${digits(farthest)}. `
+    element("p", `${graph.nodes} nodes. The distance from the centre shows how far a node's model is from the average model (L2 norm), at most ${digits(farthest)}. `
       + (graph.edges.length === 0 ? "There are too many edges to draw. " : "Thicker edges have more weight. ")
-      + `Spectral gap ${digits(1 - graph.lambda)}${graph.is_fixed ? "" : " of the first graph; others follow"}.`),
+      + `Spectral gap ${digits(1 - graph.lambda)}${graph.is_fixed ? "" : " for the first graph (the graph changes over time)"}.`),
     numbers("Graph", () => table(["node", "distance from the mean"], graph.distances.map((distance, node) => [String(node), cell(distance, digits)]))),
   ];
 }
@@ -43,7 +43,7 @@ function consensusView(run, { graph }, member, curves) {
     return null;
   const first = curves.consensus_distance.findIndex(value => value > 0);
   if (first < 0)
-    return "The distance of the nodes from their mean was measured in no round.";
+    return "The consensus distance was not measured in any round.";
   const place = element("div", "", { class: "single" });
   const start = curves.consensus_distance[first];
   const lines = [{ id: run.id, place: 0, label: "measured", isThin: curves.step > 1, round: curves.round, x: curves.round, y: curves.consensus_distance }];

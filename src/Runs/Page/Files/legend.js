@@ -38,7 +38,7 @@ class Legend {
 
   // Shows the values at a place on the axis, or the last ones.
   say(id, x, axis) {
-    this.where.textContent = x === null ? "curve, at its end" : `curve, at ${placeText(axis, x)}`;
+    this.where.textContent = x === null ? "curve, final value" : `curve, at ${placeText(axis, x)}`;
     for (const [row, { cells, classList }] of this.rows) {
       classList.toggle("lifted", row === id);
       this.charts.forEach((chart, i) => {

@@ -39,7 +39,7 @@ function statesOf(runs) {
 function stateOf(run) {
   // A process that was killed cannot say so: its run stays "running" without news.
   const silence = run.changed_at ? (Date.now() - new Date(run.changed_at)) / 1000 : 0;
-  return run.state === "running" && silence > 60 ? `running, no news for ${duration(60 * Math.floor(silence / 60))}` : run.state;
+  return run.state === "running" && silence > 60 ? `running, no update for ${duration(60 * Math.floor(silence / 60))}` : run.state;
 }
 
 // Of runs that are listed newest first, those that count: one that repeats another's seed is older news.

@@ -20,7 +20,7 @@ function numbersOf({ view: { x: axis }, kind, lines, note }) {
     ] : [],
   ]);
   note.textContent = kept.size < known.length || lines.some(line => line.isThin)
-    ? `${kept.size} of ${count(Math.max(...lines.map(line => line.round.at(-1) ?? 0)))} rounds; metrics.csv of each run has all.` : "";
+    ? `${kept.size} of ${count(Math.max(...lines.map(line => line.round.at(-1) ?? 0)))} rounds are shown; each run's metrics.csv has all of them.` : "";
   return table(
     ["round", ...columns.map(column => column.name)],
     rounds.filter(round => kept.has(round)).map(round =>

@@ -13,7 +13,7 @@ if (reported.length === 1) {
   const [{ run, views }] = reported;
   showRun(document.getElementById("run"), run, { observations: [], views }, curves.get(run.id));
 } else {
-  const said = comparison ?? "Nothing that all of these runs have says how good they are.";
+  const said = comparison ?? "These runs have no evaluation metric in common.";
   showComparison(document.getElementById("compared"), arms(runs), said, charts);
 }
 

@@ -15,7 +15,7 @@ async function request(path, options = {}) {
   if (!reply.ok && reply.status !== 304) {
     // What a proxy answers for a server that is away, or of its own accord, is no problem in JSON.
     const problem = await reply.json().catch(() => null);
-    throw new Error(problem?.detail ?? `Starling was not reached: a proxy on the way answers ${`${reply.status} ${reply.statusText}`.trim()}.`);
+    throw new Error(problem?.detail ?? `Cannot reach Starling: a proxy returned ${`${reply.status} ${reply.statusText}`.trim()}.`);
   }
 
   return reply;

@@ -50,8 +50,8 @@ function say(trouble = "") {
   const running = [...runs.values()].filter(run => run.state === "running").length;
   const these = total > runs.size ? `; of the ${count(runs.size)} listed` : "";
   const text = trouble || (runs.size === 0
-    ? "There is no run yet. One appears here as soon as it begins."
-    : `${count(total)} ${total === 1 ? "run" : "runs"}${these}, ${running} running. New rounds and runs appear by themselves.`);
+    ? "No runs yet. A run appears here as soon as it starts."
+    : `${count(total)} ${total === 1 ? "run" : "runs"}${these}, ${running} running. The dashboard updates automatically.`);
   if (status.textContent !== text)
     status.textContent = text;
 }
@@ -241,7 +241,7 @@ async function follow() {
       }
     } catch (fault) {
       trouble = isAway(fault)
-        ? "Starling does not answer: what you see may be old. The page goes on by itself when it is started again."
+        ? "Starling is not responding, so the data may be out of date. The dashboard reconnects automatically."
         : fault.message;
       patience = Math.min(2 * patience, PATIENCE);
     }

@@ -10,12 +10,12 @@ const CHARTS = [
 
 // The chart of what stands for a whole run.
 function resultKind({ measure }) {
-  return measure === "personal_accuracy" ? { title: "Own accuracy", show: exactShare } : CHARTS.find(({ key }) => key === measure);
+  return measure === "personal_accuracy" ? { title: "Personal accuracy", show: exactShare } : CHARTS.find(({ key }) => key === measure);
 }
 
 const AXES = {
   round: { name: "rounds", label: "round", show: count },
-  bytes: { name: "bytes", label: "bytes of all messages", show: bytes },
+  bytes: { name: "bytes", label: "total bytes sent", show: bytes },
   simulated_seconds: { name: "simulated time", label: "simulated time", show: duration, steps: timeSteps },
   wall_seconds: { name: "wall time", label: "wall time", show: duration, steps: timeSteps },
 };

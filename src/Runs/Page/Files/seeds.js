@@ -1,7 +1,7 @@
 // Runs that differ by their seed alone, as one line.
 "use strict";
 
-const SEEDS = { interval: "mean and interval", range: "mean and range", single: "each seed", difference: "difference, seed by seed" };
+const SEEDS = { interval: "mean and interval", range: "mean and range", single: "each seed", difference: "paired difference" };
 
 // The rounds at which runs can be averaged. Of a long run the rounds were sent where a curve is lowest or highest, which differ from run to run,
 // and the last evaluated one of each stretch: that is the same for all that were evaluated alike.

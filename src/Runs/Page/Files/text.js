@@ -82,7 +82,7 @@ function cell(value, show) {
 // Numbers behind a picture, made when somebody looks at them: there may be thousands. refill() is for when the picture has changed.
 function numbers(title, makeTable) {
   const place = element("div", "", { class: "wide", tabindex: 0, role: "region", "aria-label": `${title}, numbers` });
-  const details = element("details", "", {}, element("summary", "The numbers as a table"), place);
+  const details = element("details", "", {}, element("summary", "Show as a table"), place);
   details.refill = () => place.replaceChildren(...details.open ? [makeTable()] : []);
   details.addEventListener("toggle", details.refill);
   return details;

@@ -3,7 +3,7 @@
 
 function timelineView(run, { timeline, is_decentralised: isDecentralised }) {
   if (timeline.length === 0)
-    return isDecentralised ? "Only runs with a server have a timeline." : "The experiment has no section devices, which simulates time.";
+    return isDecentralised ? "Only runs with a server have a timeline." : "Time is not simulated, because the experiment has no devices section.";
   const place = element("div", "", { class: "scroll", tabindex: 0, role: "region", "aria-label": "Timeline" });
   const chosen = element("input", "", { type: "range", name: "timed-round", min: 1, max: timeline.length, value: 1, id: "timed-round" });
   const name = element("output", "", { for: "timed-round" });
@@ -20,8 +20,8 @@ function timelineView(run, { timeline, is_decentralised: isDecentralised }) {
   return [
     element("form", "", {}, element("label", "Round ", { for: "timed-round" }), chosen, name), place,
     element("ul", "", { class: "key" }, ...["download", "training", "upload"].map((part, i) => element("li", "", {}, element("i", "", { class: `b${i}` }), part))),
-    element("p", `The first ${timeline.length === 1 ? "round" : `${timeline.length} rounds`}. Framed is the update for which the aggregation waited.`
-      + (run.state === "complete" ? " timeline.json shows more in ui.perfetto.dev." : "")),
+    element("p", `The first ${timeline.length === 1 ? "round" : `${timeline.length} rounds`}. The update that the aggregation waited for is outlined.`
+      + (run.state === "complete" ? " Open timeline.json in ui.perfetto.dev for more." : "")),
     times,
   ];
 }

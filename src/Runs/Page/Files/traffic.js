@@ -22,7 +22,7 @@ function trafficView(run, { traffic, parameters, is_decentralised: isDecentralis
       .map((part, i) => element("li", "", {}, element("i", "", { class: `b${i}` }), part))),
     ...[["Up", traffic.up_by], ["Down", traffic.down_by]].slice(0, isDecentralised ? 1 : 2).filter(([, fields]) => fields?.length > 0).map(([name, fields]) =>
       element("p", `${isDecentralised ? "Messages" : name}: ${fields.map(field => `${bytes(field.bytes)} for ${field.name}`).join(", ")}.`)),
-    element("p", `A ${isDecentralised ? "node" : "participant"} sent ${bytes(each)} in a round on average; the ${count(parameters)} parameters take `
+    element("p", `A ${isDecentralised ? "node" : "participant"} sent ${bytes(each)} per round on average; the ${count(parameters)} parameters take `
       + `${bytes(4 * parameters)} uncompressed.`),
     numbers("Bytes", () => table(["link", "bytes", "wasted"], links.map(link => [link.name, cell(link.all, count), cell(link.wasted, count)]))),
   ];

@@ -2,7 +2,7 @@
 "use strict";
 
 const VERDICT = 3; // its place among the columns
-const VERDICTS = { better: "▲ better", worse: "▼ worse", open: "open", same: "the same", baseline: "baseline" };
+const VERDICTS = { better: "▲ better", worse: "▼ worse", open: "not significant", same: "same", baseline: "baseline" };
 
 // How much more each one reached than the baseline, with its interval; the line across is no difference.
 function intervalOf({ difference, low, high }, ends) {
@@ -34,9 +34,9 @@ function verdictOf({ headings, arms, notes, caption }, marks) {
       row.cells[0].prepend(markIn(place));
   });
   return [
-    element("div", "", { class: "wide", tabindex: 0, role: "region", "aria-label": "Which is better" }, made),
+    element("div", "", { class: "wide", tabindex: 0, role: "region", "aria-label": "Comparison" }, made),
     element("p", caption),
-    ...notes.length === 0 ? [] : [element("details", "", {}, element("summary", "What to know of these numbers"),
+    ...notes.length === 0 ? [] : [element("details", "", {}, element("summary", "Notes on these results"),
       element("ul", "", { class: "observations" }, ...notes.map(note => element("li", note))))],
   ];
 }
@@ -49,10 +49,10 @@ function showComparison(place, groups, comparison, charts, baseline = null) {
   const marks = new Map(groups.map(group => [group[0].group, charts.placeOf(group)]));
   const better = typeof comparison === "string" ? [element("p", comparison)]
     : comparison?.arms.length > 1 ? verdictOf(comparison, marks)
-    : [element("p", comparison ? "Once two of these experiments are complete, it is said here which is better." : "The runs are compared …")];
+    : [element("p", comparison ? "The comparison appears once two of these experiments are complete." : "Comparing runs …")];
   const section = (id, title, ...content) =>
     element("section", "", { id, "aria-labelledby": `${id}-heading` }, element("h2", title, { id: `${id}-heading` }), ...content);
   place.replaceChildren(
-    section("better", "Which is better", ...baseline ? [baseline] : [], ...better),
-    section("differ", "What differs", differencesOf(groups, [...marks.values()])));
+    section("better", "Comparison", ...baseline ? [baseline] : [], ...better),
+    section("differ", "Configuration differences", differencesOf(groups, [...marks.values()])));
 }

@@ -20,10 +20,10 @@ function tilesOf(run, views, curves) {
   const time = simulated !== undefined ? [[duration(simulated), "simulated time"]] : [];
   const tiles = [
     ...epsilon ? [[`ε ${epsilon}`, `with ${delta}`]] : [],
-    ...staleness !== undefined ? [...time, [digits(staleness), "staleness of the last updates, mean"]] : [],
-    ...run.result !== null && measure ? [[measure.show(run.result), `${measure.title.toLowerCase()}, last quarter`], [measure.show(run.best), "at its best"]] : [],
+    ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],
+    ...run.result !== null && measure ? [[measure.show(run.result), `${measure.title.toLowerCase()}, last quarter`], [measure.show(run.best), "best"]] : [],
     ...staleness === undefined ? time : [],
-    [bytes(run.bytes), "all messages"], [duration(run.wall_seconds), "wall time"],
+    [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
   ];
   return element("div", "", { class: "tiles" }, ...tiles.map(([value, name]) => element("div", "", {}, element("b", value), element("span", name))));
 }
@@ -37,10 +37,10 @@ function showRun(parent, run, { observations, views }, curves) {
     ...observations.length > 0 ? [list] : [], ...isOver ? [] : [element("p", `After round ${count(views.participation.taken.columns)}:`)], grid);
   if (!views) {
     grid.append(element("p", run.state === "complete"
-      ? "This run was made by an earlier version of Starling, which left no views.json."
+      ? "This run is from an earlier version of Starling, which did not write views.json."
       : ["queued", "running"].includes(run.state)
-      ? "Participation, data, links and times of the clients appear here a few seconds after the run has begun."
-      : "The run ended before participation, data, links and times of the clients were written for the first time."));
+      ? "Client participation, data, links and timing appear here a few seconds after the run starts."
+      : "The run ended before any client participation, data, links or timing were recorded."));
     return;
   }
 
@@ -55,7 +55,7 @@ function showRun(parent, run, { observations, views }, curves) {
 
   const lacking = all.filter(({ made }) => typeof made === "string");
   if (lacking.length > 0) {
-    parent.append(element("details", "", { class: "lacking" }, element("summary", `Nothing to show for ${lacking.map(({ title }) => title.toLowerCase()).join(", ")}`),
+    parent.append(element("details", "", { class: "lacking" }, element("summary", `No data for ${lacking.map(({ title }) => title.toLowerCase()).join(", ")}`),
       element("ul", "", {}, ...lacking.map(({ key, title, made }) => element("li", `${title}: ${made}`, { "data-view": key })))));
   }
 }
