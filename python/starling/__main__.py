@@ -1,4 +1,4 @@
-"""The command `starling` of an installed package: the engine, with this Python for files of Python."""
+"""The `starling` command of the installed package. It starts the engine, which runs Python plug-ins with this interpreter."""
 
 import os
 import sys
@@ -7,7 +7,7 @@ from . import engine
 
 
 def main() -> None:
-    """Becomes the engine, whose exit code and signals are the command's then."""
+    """Replace this process with the engine, so that signals and the exit code pass through directly."""
     line = [*engine.command(), *sys.argv[1:]]
     os.execvpe(line[0], line, {"STARLING_PYTHON": sys.executable, **os.environ})
 

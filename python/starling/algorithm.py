@@ -1,4 +1,4 @@
-"""What a federated algorithm of one's own is made of."""
+"""The base class for your own federated algorithms, and the types that its methods receive."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 class Batch(NamedTuple):
-    """The samples of one local step; None where the model is one of the engine's, which keeps them."""
+    """The mini-batch of one local step. With a built-in model, the samples stay in the engine, and `inputs` and `labels` are None."""
 
     inputs: Optional[Tensor]
     labels: Optional[Tensor]
@@ -18,42 +18,42 @@ class Batch(NamedTuple):
 
 
 class Local:
-    """A client's local problem f in one round."""
+    """A client's local problem in one round: the argument `f` of `Algorithm.client`. Below, d is the number of model parameters."""
 
     round: int
-    """The round t, from 1."""
+    """The round number, starting at 1."""
     client: int
-    """The client i, from 0."""
+    """The client's ID, starting at 0."""
     clients: int
-    """Number of clients N."""
+    """The total number of clients."""
     rate: float
-    """Local learning rate of this round."""
+    """The local learning rate in this round."""
     steps: int
-    """Local steps begun so far; after the loop, the K of this client."""
+    """The number of local steps started so far. After the loop over `batches()`, it is this client's total for the round."""
 
     def batches(self) -> Iterator[Batch]:
-        """The mini-batches of this round, one per local step, as the experiment file says."""
+        """Yield this round's mini-batches, one per local step, as the `local` section of the experiment file specifies."""
         raise NotImplementedError
 
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
-        """The gradient at y of the mean loss over a batch: a new vector of shape (d)."""
+        """Return the gradient of the batch's mean loss at parameters `y`, as a new tensor of shape (d)."""
         raise NotImplementedError
 
     def model(self, x: Tensor) -> Module:
-        """Your module with parameters x, for a training loop in PyTorch's style."""
+        """Return your module with its parameters set to `x`, for use in an ordinary PyTorch training loop."""
         raise NotImplementedError
 
     def vector(self) -> Tensor:
-        """The parameters that `model` has now, shape (d)."""
+        """Return the current parameters of the module from `model`, as a tensor of shape (d)."""
         raise NotImplementedError
 
     def pack(self, v: Tensor) -> Tensor:
-        """The first vector of the reply as the server will see it, for clients that keep something of it."""
+        """Return `v`, the first vector of the update, as the server will receive it after compression. Use this for error feedback."""
         raise NotImplementedError
 
 
 class Round(NamedTuple):
-    """What the server knows of a round."""
+    """The argument `t` of `Algorithm.server`: the round number, the numbers of participants and of all clients, and the local learning rate."""
 
     round: int
     participants: int
@@ -63,23 +63,28 @@ class Round(NamedTuple):
 
 class Algorithm:
     """
-    A federated algorithm; without methods of its own, FedAvg.
+    Base class for federated algorithms. Override `client`, `server` or both. The defaults implement FedAvg.
 
-    Arguments of `client` and `server` are vectors of shape (d), by name: before the star stand the server's, behind it the client's. What
-    `client` takes of the server is sent to it. All begin at zero but the first one of the server, the model x. An annotated attribute with
-    a value is an option of the experiment file.
+    Every argument after `f` or `t` is a flat tensor of shape (d), where d is the number of model parameters. Arguments are matched by name:
+
+    - Positional arguments are server state. The first is the global model. Only the state that `client` names is sent to clients.
+    - Keyword-only arguments of `client` are client state, which each client keeps between rounds.
+    - Keyword-only arguments of `server` are the means of the updates that `client` returned under those names.
+
+    All state except the global model starts at zero. An annotated class attribute, such as `mu: float = 0.1`, is a hyperparameter that you can
+    set in the `algorithm` section of the experiment file.
     """
 
     passes = 1
-    """Gradients that a local step takes: what simulated time counts."""
+    """The number of gradients that one local step computes. Simulated time uses it."""
 
     def client(self, f: Local, x: Tensor) -> Dict[str, Tensor]:
-        """A participant's work: what `server` gets the mean of, and what the client keeps."""
+        """Train on one client. Return the updates for `server` and the new client state, by name."""
         y = x.clone()
         for batch in f.batches():
             y -= f.rate * f.gradient(y, batch)
         return dict(dx=y - x)
 
     def server(self, t: Round, x: Tensor, *, dx: Tensor) -> Dict[str, Tensor]:
-        """The server's next vectors, from the means over the participants."""
+        """Apply the mean of the participants' updates. Return the new value of all server state, by name."""
         return dict(x=x + dx)

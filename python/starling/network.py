@@ -1,4 +1,4 @@
-"""The user's module as one vector of parameters."""
+"""Wraps the user's module so that its parameters form one flat vector."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ LOSSES: Dict[str, Loss] = {
 
 
 class Network:
-    """A module whose parameters and gradients lie in two given vectors."""
+    """A module whose parameters and gradients are views into two flat vectors."""
 
     def __init__(self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int) -> None:
         self.module, self._parameters = module, list(module.parameters())
@@ -39,11 +39,11 @@ class Network:
 
     @property
     def layout(self) -> List[Tuple[str, List[int]]]:
-        """Names and shapes of the parameters."""
+        """The names and shapes of the parameters."""
         return [(name, list(p.shape)) for name, p in self.module.named_parameters()]
 
     def place(self, flat: Tensor, gradient: Tensor) -> None:
-        """Makes parts of these vectors the parameters and their gradients, so that neither is copied."""
+        """Make the parameters views into `flat` and their gradients views into `gradient`, so that neither needs to be copied."""
         self.flat, self.grad, self._parts, at = flat, gradient, [], 0
         for p in self._parameters:
             p.data = flat[at:at + p.numel()].view(p.shape)
@@ -51,11 +51,11 @@ class Network:
             at += p.numel()
 
     def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
-        """Samples as module and loss take them: of text, tokens and their successors, whole numbers of shape (rows, context)."""
+        """Convert samples for the module and the loss. Text becomes input and next-token tensors, both integers of shape (rows, context)."""
         return (inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()) if self._is_text else (inputs, labels)
 
     def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None) -> float:
-        """grad ← the gradient of the scaled sum of losses, which is returned, and of a term on outputs and representation."""
+        """Return the scaled sum of losses and store its gradient in `grad`, adding that of the scaled `term(outputs, representation)` if given."""
         self.module.train()
         self._seed(inputs)
         for p, part in zip(self._parameters, self._parts):
@@ -67,25 +67,25 @@ class Network:
         return float(loss.item())
 
     def by_inputs(self, inputs: Tensor, labels: Tensor, into: Tensor) -> float:
-        """into ← the gradient by the inputs, flat, of the sum of losses without dropout, which is returned."""
+        """Return the sum of losses in evaluation mode, and store its flattened gradient with respect to the inputs in `into`."""
         self.module.eval()
         self._seed(inputs)
         loss = self.loss(self._forward(inputs.requires_grad_().clone())[0], labels)
         slopes = torch.autograd.grad(loss, inputs, allow_unused=True)[0]
         if slopes is None:
-            raise TypeError("adversarial: the model has no gradients by its inputs; remove it, or use another model")
+            raise TypeError("adversarial: the model is not differentiable with respect to its inputs; remove this section, or use another model")
         into.copy_(slopes.reshape(-1))
         return float(loss.item())
 
     def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
-        """Outputs, shape (rows, outputs), and representation, shape (rows, width), without dropout."""
+        """Return the outputs, of shape (rows, outputs), and the representation, of shape (rows, width), in evaluation mode."""
         self.module.eval()
         self._seed(inputs)
         with torch.no_grad():
             return self._forward(inputs)
 
     def evaluate(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
-        """Outputs, shape (rows, outputs), and the losses of a loss of its own, shape (rows) or (0)."""
+        """Return the flattened outputs and the per-sample losses. The losses are empty unless the module defines its own `loss`."""
         z, _ = self.layers(inputs)
         with torch.no_grad():
             own = [self.loss(z[i:i + 1], labels[i:i + 1]) for i in range(len(z))] if self.has_own_loss else []
@@ -107,7 +107,7 @@ class Network:
             raise TypeError(f"{name} has no parameters to train")
         for key, p in self.module.named_parameters():
             if not p.requires_grad or p.dtype != torch.float32:
-                raise TypeError(f"{name}: parameter {key} must be float32 and require a gradient; keep what is not trained as a buffer")
+                raise TypeError(f"{name}: parameter {key} must be float32 and require a gradient; register frozen tensors as buffers")
         before: Dict[str, Any] = {key: buffer.clone() for key, buffer in self.module.named_buffers()}
         # Zeros and ones are numbers of words, too.
         inputs = (torch.arange(2 * _product(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape)
@@ -116,14 +116,14 @@ class Network:
             z = self.module(inputs.long() if self._is_text else inputs)
         changed = [key for key, buffer in self.module.named_buffers() if not torch.equal(buffer, before[key])]
         if changed:
-            raise TypeError(f"{name}: training changes {changed[0]}, which nobody aggregates; use GroupNorm in place of BatchNorm")
+            raise TypeError(f"{name}: training changes the buffer {changed[0]}, but buffers are not aggregated; replace BatchNorm with GroupNorm")
         wanted = (2, *self.shape, outputs) if self._is_text else (2, outputs)
         if isinstance(z, tuple) and len(z) == 2 and isinstance(z[1], Tensor) and z[1].shape[:-1] == (2,):
             z, self.width = z[0], z[1].shape[1]
         if not isinstance(z, Tensor):
-            raise TypeError(f"{name}: two samples give a {type(z).__name__}, and one tensor of shape {wanted} is wanted")
+            raise TypeError(f"{name}: forward returned a {type(z).__name__} for a batch of two samples; expected one tensor of shape {wanted}")
         if z.numel() != _product(wanted) or (self._is_text and tuple(z.shape) != wanted):
-            raise TypeError(f"{name}: two samples give outputs of shape {tuple(z.shape)}, and {wanted} is wanted")
+            raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}")
 
 
 def _product(sizes: Sequence[int]) -> int:

@@ -1,4 +1,4 @@
-"""What a user's file has: its classes, as words of the experiment file."""
+"""Loads a Python plug-in and describes its classes, so that an experiment file can name them."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ _KINDS: Dict[Any, str] = {bool: "Boolean", int: "Integer", float: "Number", str:
 
 
 class Program:
-    """The user's file."""
+    """A plug-in: the user's Python file."""
 
     def __init__(self, path: Path) -> None:
         self.path, self._home = path, path.parent
 
     def load(self) -> None:
-        """Runs the file as a module of its name."""
+        """Import the file as a module named after it."""
         sys.path.insert(0, str(self._home))
         name = self.path.stem if self.path.stem not in sys.modules else f"program_{self.path.stem}"
         spec = importlib.util.spec_from_file_location(name, self.path)
@@ -43,21 +43,21 @@ class Program:
         spec.loader.exec_module(self._module)
 
     def make(self, kind: str, *arguments: Any, **options: Any) -> Any:
-        """An object of one of the file's classes."""
+        """Create an instance of the plug-in's class named `kind`."""
         return getattr(self._module, kind)(*arguments, **options)
 
     def told(self, kind: str) -> List[str]:
-        """The arguments of a module that the data fill in."""
+        """Return the names of the module's constructor arguments that are filled in from the data."""
         return [name for name in _parameters(getattr(self._module, kind)) if name in TOLD]
 
     def samples(self, kind: str, options: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
-        """Training samples, or all, and test samples where the data set has its own."""
+        """Return the training and test datasets, or the whole dataset and None if its constructor has no `train` argument."""
         if SPLIT not in _parameters(getattr(self._module, kind)):
             return self.make(kind, **options), None
         return self.make(kind, **options, **{SPLIT: True}), self.make(kind, **options, **{SPLIT: False})
 
     def describe(self) -> Dict[str, Any]:
-        """All that the engine makes words of."""
+        """Describe the plug-in's models, data sources, algorithms and local imports for the engine."""
         return {
             "models": [
                 [kind.__name__, _summary(kind), _options(kind, TOLD)] for kind in self._classes(nn.Module)
@@ -72,7 +72,7 @@ class Program:
         }
 
     def explain(self, failure: BaseException) -> str:
-        """net.py:11: TypeError: …, with the line itself: the last one of the user's."""
+        """Format an exception as `net.py:11: TypeError: …`, followed by the last line of the user's code in the traceback."""
         frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if self._is_own(Path(frame.filename))]
         what = f"{type(failure).__name__}: {failure}"
         if isinstance(failure, SyntaxError) and failure.filename and self._is_own(Path(failure.filename)):
@@ -98,7 +98,7 @@ class Program:
 
 
 def vectors(kind: Type[Algorithm]) -> List[List[str]]:
-    """Names of vectors: what clients take of the server, what they keep, what the server keeps, and what it gets the means of."""
+    """Return four lists of argument names: the server state sent to clients, the client state, all server state, and the clients' updates."""
 
     def of(method: Any) -> Tuple[List[str], List[str]]:
         names = list(inspect.signature(method).parameters.values())[2:]
@@ -106,13 +106,18 @@ def vectors(kind: Type[Algorithm]) -> List[List[str]]:
 
     (down, own), (kept, up) = of(kind.client), of(kind.server)
     if not down or down[:1] != kept[:1]:
-        raise TypeError(f"{kind.__name__}: the first vector of client and server is the model, and has one name; here {down[:1]} and {kept[:1]}")
+        raise TypeError(
+            f"{kind.__name__}: client and server must take the model as their first vector, under the same name; found {down[:1]} and {kept[:1]}"
+        )
     if missing := [name for name in down if name not in kept]:
-        raise TypeError(f"{kind.__name__}.client takes {', '.join(missing)} of the server, which keeps {', '.join(kept)}")
+        raise TypeError(
+            f"{kind.__name__}.client takes {', '.join(missing)} from the server, but the server state is only {', '.join(kept)}; "
+            "add the missing positional arguments to server, or make them keyword-only in client if they are client state"
+        )
     if not up:
-        raise TypeError(f"{kind.__name__}.server gets nothing of the clients: name what they send behind a star: server(self, t, x, *, dx)")
+        raise TypeError(f"{kind.__name__}.server receives no updates; declare them as keyword-only arguments, as in server(self, t, x, *, dx)")
     if both := [name for name in own if name in up]:
-        raise TypeError(f"{kind.__name__}: clients both send and keep {', '.join(both)}; give it two names")
+        raise TypeError(f"{kind.__name__}: {', '.join(both)} is used both for an update and for client state; use two different names")
     return [down, own, kept, up]
 
 
@@ -139,13 +144,13 @@ def _attributes(kind: Type[Algorithm]) -> Iterator[List[Any]]:
 
 
 def _option(kind: Any, name: str, annotation: Any, default: Any) -> List[Any]:
-    """Name, kind of value, default, and whether it must be given."""
+    """Return an option's name, value type and default, and whether it is required."""
     required = default is inspect.Parameter.empty
     if not required and (found := _kind_of(default)):
         return [name, found, list(default) if isinstance(default, (list, tuple)) else default, False]
     hint = _hint(kind, name, annotation)
     if hint is None:
-        raise TypeError(f"{kind.__name__}: what {name} may be is not known; give it a type or a default: {name}: int = 1")
+        raise TypeError(f"{kind.__name__}: cannot infer the type of {name}; add a type annotation or a default, as in {name}: int = 1")
     return [name, hint, None, required]
 
 

@@ -1,4 +1,4 @@
-"""Runs experiments with the engine, and reads what they leave."""
+"""Run experiments with the engine and read their results."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ AnyPath = Union[str, "os.PathLike[str]"]
 
 
 class Run:
-    """What a run has left in its directory. `metrics` has an array per column, as pandas.DataFrame takes them."""
+    """The results in a run directory. `metrics` maps the columns of metrics.csv to arrays, and can be passed to pandas.DataFrame."""
 
     def __init__(self, path: AnyPath) -> None:
         self.path = Path(path)
@@ -48,13 +48,13 @@ class Run:
 
     @property
     def hash(self) -> str:
-        """What the final parameters hash to: equal hashes are equal bits."""
+        """The SHA-256 of the final parameters. Runs with equal hashes have bit-identical models."""
         final: str = self.manifest["hashes"]["final"]
         return final
 
     @property
     def events(self) -> Dict[str, npt.NDArray[Any]]:
-        """One number per update that was added up, for each array of events.npz; empty for runs without simulated time."""
+        """The arrays of events.npz, each with one entry per aggregated update. Empty for runs without simulated time."""
         path = self.path / "events.npz"
         if not path.exists():
             return {}
@@ -63,7 +63,7 @@ class Run:
 
     @property
     def parameters(self) -> Dict[str, npt.NDArray[np.float32]]:
-        """The trained model's parameters by PyTorch's names."""
+        """The trained model's parameters, keyed by their PyTorch names."""
         with open(self.path / "model.safetensors", "rb") as file:
             head = json.loads(file.read(int.from_bytes(file.read(8), "little")))
             data = file.read()
@@ -75,19 +75,30 @@ class Run:
 
 
 def load(path: AnyPath) -> Run:
-    """The results in a run directory, `runs/NAME/ID`."""
+    """Load the results from a run directory, such as `runs/NAME/ID`."""
     return Run(path)
 
 
 def run(experiment: AnyPath, *, out: AnyPath = "runs", **keys: Any) -> Run:
     """
-    Runs an experiment file. Keywords replace its keys: run("a.yaml", rounds=5, model={"kind": Net}). Where a word names a model or an
-    algorithm of yours, the class itself may stand; its file goes with it. RuntimeError where the run fails; the reason is on the terminal.
+    Run an experiment file and return its results.
+
+    Example: run("a.yaml", rounds=5, model={"kind": Net})
+
+    Args:
+        experiment: The path of the experiment file.
+        out: The directory under which the run directory is created.
+        keys: Overrides for keys of the experiment file. You can pass one of your classes in place of its name, and its file is then loaded
+            as the plug-in.
+
+    Raises:
+        RuntimeError: The run failed. The engine prints the reason to standard error.
+        ValueError: The classes are not all defined in one file.
     """
     programs: Set[str] = set()
     sets = [f"--set={key}={json.dumps(_plain(value, programs))}" for key, value in keys.items()]
     if len(programs) > 1:
-        raise ValueError(f"the classes of a run stand in one file, and these are in {', '.join(sorted(programs))}")
+        raise ValueError(f"all classes of a run must be defined in one file, but these are in {', '.join(sorted(programs))}")
     return Run(_call("run", *programs, os.fspath(experiment), "--out", os.fspath(out), *sets, "--quiet").splitlines()[0])
 
 
@@ -96,18 +107,23 @@ def join(
     token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
 ) -> str:
     """
-    Takes part in a server's experiment, with data that stay here, until it is over. Gives the SHA-256 of the final parameters.
+    Join a server's experiment as an external client, and train until it ends. The samples are never sent to the server.
 
-    server: its address, such as "http://127.0.0.1:5080".
-    kind: your class that is the experiment's model or algorithm; its file has both where both are yours. None: the engine has them.
-    client: the number of this client, from 0.
-    data: its samples: any Dataset of PyTorch, whose samples are pairs (x, y), or a file, .npz with X and y, or .csv with a column "label".
-    state: a folder for what it keeps between rounds; who loses it cannot go on.
-    experiment: the id; "" is the only one that waits for clients.
-    token_file: a file with the token that the server gave to this client; None: it is in $STARLING_TOKEN, or the server asks for none.
-    secure: takes part in secure sums of at least so many clients, 3 to 151, and in nothing else; None: does what the experiment says.
+    Args:
+        server: The server's address, such as "http://127.0.0.1:5080".
+        kind: Your model or algorithm class. If the experiment uses both, define them in one file and pass either. Omit it if both are built in.
+        client: This client's ID, starting at 0.
+        data: This client's samples: a PyTorch Dataset of pairs (x, y), an .npz file with arrays X and y, or a .csv file with a "label" column.
+        state: A directory for the client's state between rounds. If it is lost, the client cannot resume.
+        experiment: The experiment's ID. By default, the client joins the only experiment that is waiting for clients.
+        token_file: A file with this client's authentication token. By default, the token is read from $STARLING_TOKEN, if that is set.
+        secure: Take part only in secure aggregation over at least this many clients (3 to 151). By default, the experiment decides.
 
-    RuntimeError where the experiment does not come to its end, or the server refuses the client; the reason is on the terminal.
+    Returns:
+        The SHA-256 of the final parameters.
+
+    Raises:
+        RuntimeError: The server rejected the client, or the experiment did not complete. The engine prints the reason to standard error.
     """
     line = ["--server", server, "--client-id", str(client), "--state", os.fspath(state)]
     if experiment:
@@ -134,11 +150,11 @@ def _stored(data: Union[AnyPath, Dataset[Any]]) -> Iterator[str]:
 # What the engine prints.
 def _call(*arguments: str) -> str:
     if engine.IS_WORKER:
-        raise RuntimeError('this file computes for a run, and must begin none when it is loaded: put the call under if __name__ == "__main__":')
+        raise RuntimeError('a plug-in must not start a run while it is being imported; put the call under if __name__ == "__main__":')
     line = [*engine.command(), *arguments]
     done = subprocess.run(line, env={**os.environ, "STARLING_PYTHON": sys.executable}, stdout=subprocess.PIPE, text=True)
     if done.returncode != 0:
-        raise RuntimeError(f"`starling {arguments[0]}` ended with exit code {done.returncode}, for the reason above: {shlex.join(line)}")
+        raise RuntimeError(f"`starling {arguments[0]}` ended with exit code {done.returncode} (see the error above). Command: {shlex.join(line)}")
     return done.stdout
 
 
@@ -158,5 +174,5 @@ def _file_of(kind: type) -> str:
         return os.path.abspath(inspect.getfile(kind))
     except (OSError, TypeError):
         raise ValueError(
-            f"{kind.__name__} is defined in no file, and other processes compute with it: write it to one (in a notebook: %%writefile net.py)"
+            f"{kind.__name__} must be defined in a file so that worker processes can import it (in a notebook, use %%writefile net.py)"
         ) from None

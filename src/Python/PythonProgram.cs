@@ -137,7 +137,7 @@ internal sealed class PythonProgram : IDisposable
             (options, settings) => settings.Local.ClipNorm is null
                 ? new PythonRule(name, options, settings.Problem.Layout.Dim)
                     .RuntimeOf(this, vectors, options.Choice<Weighting>("weighting"), settings)
-                : throw new InputException($"local.clip_norm: the steps of {name} are its own; remove it."))
+                : throw new InputException($"local.clip_norm: {name} implements its own local steps; remove this key."))
         {
             Implementation = typeof(PythonRule),
             HasOwnSteps = true,

@@ -21,7 +21,7 @@ internal sealed class PythonSource(PythonProgram program, string name)
     {
         IReadOnlyList<Option> common = [SourceOptions.TestFraction, .. SourceOptions.Dealt];
         return options.FirstOrDefault(option => common.Any(other => other.Name == option.Name)) is { } taken
-            ? throw new InputException($"{name}: every source has a key '{taken.Name}'; give this argument another name.")
+            ? throw new InputException($"{name}: '{taken.Name}' is a built-in key of the data section; rename this argument.")
             : new(name, summary, [.. options, .. common], (values, task) =>
                 Read(options.ToDictionary(option => option.Name, option => values[option.Name]), task));
     }
