@@ -137,7 +137,7 @@ internal sealed class PythonProgram : IDisposable
             (options, settings) => settings.Local.ClipNorm is null
                 ? new PythonRule(name, options, settings.Problem.Layout.Dim)
                     .RuntimeOf(this, vectors, options.Choice<Weighting>("weighting"), settings)
-                : throw new InputException($"local.clip_norm: {name} implements its own local steps; remove this key."))
+                : throw new InputException($"local.clip_norm: {name} has its own update rule, which does not use this key; remove it."))
         {
             Implementation = typeof(PythonRule),
             HasOwnSteps = true,
