@@ -25,7 +25,7 @@ internal sealed class CheckedStream(Stream inner) : ForwardStream
     public void Finish(uint crc)
     {
         if (inner.ReadByte() >= 0)
-            throw new InvalidDataException("an array is longer than its shape says");
+            throw new InvalidDataException("an array has more data than its shape declares");
         if (_crc.Value != crc)
             throw new InvalidDataException("a checksum does not match");
     }

@@ -23,11 +23,16 @@ internal static class CifarFile
             for (var label = 0; label < labelBytes; label++)
                 labels[i] = stream.ReadByte();
             if (labels[i] >= classes)
-                throw new InputException($"{where}: record {i} has label {labels[i]}, above {classes - 1}; get the original file again.");
+            {
+                throw new InputException(
+                    $"{where}: record {i} has label {labels[i]}, but the largest valid label is {classes - 1}; download the "
+                    + "original file again.");
+            }
+
             stream.ReadExactly(pixels.Slice(i * Pixels, Pixels));
         }
 
         if (stream.ReadByte() >= 0)
-            throw new InputException($"{where}: holds more than {labels.Length} records; get the original file again.");
+            throw new InputException($"{where}: the file has more than {labels.Length} records; download the original file again.");
     }
 }

@@ -25,8 +25,9 @@ internal sealed record CsvHeader(CsvStart Start, int Label, int Clients)
             faults.Add($"{path}: column '{label}' cannot be both label and client; change data.label or data.partition.column.");
         var header = new CsvHeader(start, labelAt, clientsAt);
         if (faults.Count == 0 && header.Features.Length == 0)
-            faults.Add($"{path}: there is no column beside '{label}'{(clients is null ? "" : $" and '{clients}'")}; at least one "
-                + "feature is needed.");
+            faults.Add(
+                $"{path}: the file has no columns other than '{label}'{(clients is null ? "" : $" and '{clients}'")}; add at least one "
+                + "feature column.");
         return faults.Count == 0 ? header : throw new InputException(faults);
     }
 
@@ -36,7 +37,7 @@ internal sealed record CsvHeader(CsvStart Start, int Label, int Clients)
         if (at < 0)
             faults.Add(Missing(path, start, name, key));
         else if (Array.LastIndexOf(start.Columns, start.Columns[at]) > at)
-            faults.Add($"{path}: there are two columns '{name}'; rename or remove one.");
+            faults.Add($"{path}: two columns are named '{name}'; rename or remove one.");
         return at;
     }
 
@@ -45,13 +46,13 @@ internal sealed record CsvHeader(CsvStart Start, int Label, int Clients)
     {
         string[] named = [.. start.Columns.Where((_, column) => !start.IsUnnamed(column))];
         return named.Length > 0 && Array.TrueForAll(named, CsvNumbers.IsNumber)
-            ? $"{path}: the first line holds numbers where it must name the columns; write a header that has '{name}'."
+            ? $"{path}: the first line contains numbers instead of column names; add a header that includes '{name}'."
             : named is [var words] && Names.Find(words.Split(' ', '"'), name) >= 0
-                ? $"{path}: the names in line {start.Line} are separated by spaces; separate cells by commas, semicolons, tabs or bars "
-                    + "(NumPy: delimiter=\",\"; R: write.csv)."
+                ? $"{path}: the column names in line {start.Line} are separated by spaces; use commas, semicolons, tabs or vertical bars "
+                    + "as the delimiter (NumPy: delimiter=\",\"; R: write.csv)."
             : named.Length < 2
-                ? $"{path}: line {start.Line} does not name the columns, and none below it has '{name}'; write such a line, with commas "
-                    + $"between the names, or set {key}."
+                ? $"{path}: line {start.Line} is not a header, and no later line contains '{name}'; add a header with comma-separated "
+                    + $"column names, or set {key}."
                 : $"{path}: there is no column '{name}'; set {key} to one of {string.Join(", ", named.Take(Shown))}.";
     }
 }

@@ -17,13 +17,13 @@ internal sealed partial class CsvNumbers(char separator)
 
     /// <summary>Why the file as a whole cannot be read, or null.</summary>
     public string? Fault => _commaLine > 0 && _pointLine > 0
-        ? $"there are numbers with a decimal comma (line {_commaLine}) and with a decimal point (line {_pointLine}); use one of both."
+        ? $"the file mixes decimal commas (line {_commaLine}) and decimal points (line {_pointLine}); use only one of them."
         : null;
 
     /// <summary>Why nobody can tell what the numbers are, or null.</summary>
     public string? Doubt => _doubtful is null || _isClear ? null
-        : $"{_doubtful} may be a thousand or a fraction, since all numbers like it have three digits behind the mark; write thousands "
-            + "without a mark, or fractions with decimal points and commas between cells.";
+        : $"{_doubtful} is ambiguous: all such numbers have three digits after the separator, so it could be a thousands separator or a "
+            + "decimal separator; remove thousands separators, or use decimal points and comma-separated cells.";
 
     /// <summary>Whether a text is a number, finite or not.</summary>
     public static bool IsNumber(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
@@ -97,10 +97,10 @@ internal sealed partial class CsvNumbers(char separator)
     }
 
     private string RemedyFor(ReadOnlySpan<char> cell) =>
-        Grouped().IsMatch(cell) ? "; write it without marks between thousands"
+        Grouped().IsMatch(cell) ? "; remove the thousands separators"
         : separator != ',' || !IsWithComma(cell) ? ""
-        : Thousand().IsMatch(cell) ? "; write thousands without a mark, or, with decimal commas, separate cells by semicolons"
-        : "; with decimal commas, separate cells by semicolons";
+        : Thousand().IsMatch(cell) ? "; remove the thousands separator or, if it is a decimal comma, use semicolons as the delimiter"
+        : "; if you use decimal commas, use semicolons as the delimiter";
 
     private static bool IsWithComma(ReadOnlySpan<char> cell) => cell.Count(',') == 1 && !cell.Contains('.');
 

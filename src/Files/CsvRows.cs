@@ -59,16 +59,16 @@ internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRul
         {
             if (cells == _rows && _rows > 1)
             {
-                _faults[_faults.IndexOf(first)] = $"{path}, column '{header.Start.Columns[column]}': it holds text, such as '{word}', and "
-                    + "features are numbers; remove the column, or write numbers.";
+                _faults[_faults.IndexOf(first)] = $"{path}, column '{header.Start.Columns[column]}': the column contains text, such as "
+                    + $"'{word}', but features must be numbers; remove the column, or encode it as numbers.";
             }
         }
 
         if (_rows > 1 && _longer == _rows)
         {
             throw new InputException(
-                $"{path}: every row has one cell more than the line that names the columns. Either R wrote the names of rows; leave them "
-                + "out with row.names=FALSE. Or numbers have decimal commas; separate cells by semicolons then.");
+                $"{path}: every row has one more cell than the header. If R wrote row names, omit them with row.names=FALSE. If numbers "
+                + "have decimal commas, use semicolons as the delimiter.");
         }
 
         if (_numbers.Fault is { } mixed)

@@ -48,15 +48,15 @@ internal sealed partial record CsvStart(int Line, char Separator, string[] Colum
             if (column < Columns.Length && !isNamed && !isEmpty)
                 return Unnamed(column);
             if (isNamed ? column >= row.Count : !isEmpty)
-                return $"{row.Count} cells where the header has {Columns.Length}";
+                return $"the row has {row.Count} cells, but the header has {Columns.Length}";
         }
 
         return null;
     }
 
     private static string Describe(int from, int to) => from == to
-        ? $"line {from} does not name the columns, and is left out"
-        : $"lines {from} to {to} do not name the columns, and are left out";
+        ? $"line {from} is not a header and was skipped"
+        : $"lines {from} to {to} are not a header and were skipped";
 
     private static CsvStart Split(int line, string content, IReadOnlyList<string> names)
     {
@@ -75,8 +75,8 @@ internal sealed partial record CsvStart(int Line, char Separator, string[] Colum
     private bool HasAny(IReadOnlyList<string> names) => names.Any(name => Names.Find(Columns, name) >= 0);
 
     private string Unnamed(int column) =>
-        $"column {column + 1} {(Columns[column].Length == 0 ? "has no name" : $"is called '{Columns[column]}'")}, but it holds values, as "
-        + "an index does; remove it (pandas: to_csv(path, index=False); R: row.names=FALSE), or give it a name to use it";
+        $"column {column + 1} {(Columns[column].Length == 0 ? "has no name" : $"is called '{Columns[column]}'")} but contains values, so "
+        + "it is probably an index; remove it (pandas: to_csv(path, index=False); R: row.names=FALSE), or give it a name to use it";
 
     // What pandas and R write before the first column, and what pandas makes of it when it reads it back.
     private static bool IsUnnamed(string name) => name.Length == 0 || UnnamedColumn().IsMatch(name);

@@ -15,7 +15,7 @@ internal static class DenseFeatures
         return numbers <= room
             ? new float[numbers]
             : throw new InputException(
-                $"{path}: {samples} samples of {width} features take {sizeof(float) * (double)numbers / 1e9:0.#} GB, and there is room for "
+                $"{path}: {samples} samples with {width} features need {sizeof(float) * (double)numbers / 1e9:0.#} GB, but the limit is "
                 + $"{sizeof(float) * (double)room / 1e9:0.#} GB; use fewer samples or features.");
     }
 }

@@ -26,10 +26,10 @@ internal static class FileKind
         ([0xfd, .. "7zXZ\0"u8], "an xz file"),
         ([0x28, 0xb5, 0x2f, 0xfd], "a Zstandard file"),
         ([0x04, 0x22, 0x4d, 0x18], "an LZ4 file"),
-        ([0x1f, 0x9d], "a file of compress"),
+        ([0x1f, 0x9d], "a Unix compress (.Z) file"),
         ([.. "7z"u8, 0xbc, 0xaf, 0x27, 0x1c], "a 7-Zip archive"),
         ([.. "Rar!"u8], "a RAR archive"),
-        ([0xd0, 0xcf, 0x11, 0xe0], "an old Excel workbook or another document of Office"),
+        ([0xd0, 0xcf, 0x11, 0xe0], "an old Excel workbook or another Office document"),
         ([.. "%PDF"u8], "a PDF document"),
         ([0x89, .. "HDF"u8], "an HDF5 file"),
         ([.. "PAR1"u8], "a Parquet file"),
@@ -61,7 +61,7 @@ internal static class FileKind
         "an xz file" => "unpack it with `xz -d`",
         "a Zstandard file" => "unpack it with `zstd -d`",
         "an LZ4 file" => "unpack it with `lz4 -d`",
-        "a file of compress" or "a 7-Zip archive" or "a RAR archive" => "unpack it",
+        "a Unix compress (.Z) file" or "a 7-Zip archive" or "a RAR archive" => "unpack it",
         _ => other,
     };
 

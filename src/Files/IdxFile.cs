@@ -23,7 +23,7 @@ internal static class IdxFile
             if (content.ReadByte() >= 0)
             {
                 throw new InputException(
-                    $"{path}: more bytes follow than the shape ({string.Join(", ", shape)}) says; the file is damaged.");
+                    $"{path}: the file has more data than its shape ({string.Join(", ", shape)}) declares; it is damaged.");
             }
 
             return new NpyArray<byte>(shape, data);
@@ -35,7 +35,11 @@ internal static class IdxFile
         Span<byte> word = stackalloc byte[4];
         content.ReadExactly(word);
         if (word[0] != 0 || word[1] != 0 || word[2] != UnsignedByte || word[3] != dimensions)
-            throw new InputException($"{path}: this is no IDX file of bytes with {dimensions} dimension(s); get the original file again.");
+        {
+            throw new InputException(
+                $"{path}: this is not an IDX file of bytes with {dimensions} dimension(s); download the original file again.");
+        }
+
         var shape = new long[dimensions];
         var bytes = (Int128)1;
         for (var i = 0; i < dimensions; i++)
@@ -45,7 +49,11 @@ internal static class IdxFile
         }
 
         if (bytes > Math.Min(mostBytes, Array.MaxLength))
-            throw new InputException($"{path}: the shape ({string.Join(", ", shape)}) is larger than the file can be; it is damaged.");
+        {
+            throw new InputException(
+                $"{path}: the shape ({string.Join(", ", shape)}) is too large for the size of the file; the file is damaged.");
+        }
+
         return shape;
     }
 }

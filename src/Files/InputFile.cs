@@ -37,11 +37,11 @@ internal static class InputFile
         }
         catch (EndOfStreamException)
         {
-            throw new InputException($"{path}: the file ends too early; it is truncated, get it again.");
+            throw new InputException($"{path}: the file is truncated; download or copy it again.");
         }
         catch (InvalidDataException e)
         {
-            throw new InputException($"{path}: the file is damaged ({e.Message.TrimEnd('.')}); get it again.");
+            throw new InputException($"{path}: the file is damaged ({e.Message.TrimEnd('.')}); download or copy it again.");
         }
         catch (IOException e)
         {

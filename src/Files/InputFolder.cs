@@ -24,7 +24,7 @@ internal sealed class InputFolder : IDisposable
         _path = path;
         Files = [.. files.Where(name => !name.Split('/').Any(IsHidden)).Order(StringComparer.Ordinal)];
         if (Files.Zip(Files.Skip(1)).FirstOrDefault(pair => pair.First == pair.Second) is { First: { } twice })
-            throw new InputException($"{path}: file {twice} stands in the archive twice; pack it anew.");
+            throw new InputException($"{path}: the archive contains the file {twice} twice; create the archive again.");
     }
 
     /// <summary>The files by their paths below the folder, with slashes, in the order of their characters.</summary>
@@ -45,7 +45,11 @@ internal sealed class InputFolder : IDisposable
         try
         {
             if (!FileKind.IsZip(file))
-                throw new InputException($"{path}: this is no folder and no zip archive but {FileKind.Of(file) ?? "another file"}.");
+            {
+                throw new InputException(
+                    $"{path}: expected a directory or a zip archive, but found {FileKind.Of(file) ?? "another type of file"}.");
+            }
+
             return InputFile.Guard(path, () => new InputFolder(path, OpenArchive(file, asStored)));
         }
         catch
@@ -101,7 +105,11 @@ internal sealed class InputFolder : IDisposable
         {
             length += read;
             if (length == most)
-                throw new InputException($"{Where(name)}: it has {most >> 20} MiB or more; split it, or pack without compression.");
+            {
+                throw new InputException(
+                    $"{Where(name)}: the file is {most >> 20} MiB or larger; split it, or create the archive without compression.");
+            }
+
             if (length == bytes.Length)
                 Array.Resize(ref bytes, (int)Math.Min(2L * length, most));
         }

@@ -26,7 +26,7 @@ internal static class JsonTokens
             text.AsSpan(used, length - used).CopyTo(text);
             (length, state) = (length - used, json.CurrentState);
             if (length == text.Length)
-                Array.Resize(ref text, length < MaxToken ? 2 * length : throw new JsonException("one text is longer than 256 MiB"));
+                Array.Resize(ref text, length < MaxToken ? 2 * length : throw new JsonException("a string is longer than 256 MiB"));
         }
     }
 }

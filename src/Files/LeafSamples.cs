@@ -68,14 +68,15 @@ internal sealed class LeafSamples
         }
         else
         {
-            InputFile.Read(path, file => samples.AddFile(path, TextFile.Open(path, file, "JSON", "choose the data.source for it")));
+            InputFile.Read(path, file => samples.AddFile(path, TextFile.Open(path, file, "JSON", "set data.source to match the file")));
         }
 
         if (samples.Count == 0)
-            throw new InputException($"{path}: there are no samples; LEAF's files have them in user_data.");
+            throw new InputException($"{path}: no samples were found; LEAF files store them under user_data.");
         return samples._labels.Count == 0 || samples._texts.Count == 0
             ? samples
-            : throw new InputException($"{path}: some labels (y) are numbers and others text; write all as one of both.");
+            : throw new InputException(
+                $"{path}: some labels (y) are numbers and others are text; write all labels as numbers or all as text.");
     }
 
     private int AddFile(string file, Stream stream)
@@ -88,7 +89,8 @@ internal sealed class LeafSamples
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)  // the latter for what is no UTF-8
         {
-            throw new InputException($"{file}: this is no JSON as LEAF writes it ({e.Message.TrimEnd('.')}); get it again.");
+            throw new InputException(
+                $"{file}: this is not JSON in the LEAF format ({e.Message.TrimEnd('.')}); download or generate it again.");
         }
     }
 
@@ -108,7 +110,7 @@ internal sealed class LeafSamples
     private void VisitUser(JsonTokenType token)
     {
         if (token == JsonTokenType.StartObject && !_users.TryAdd(_names[1], 0))
-            throw new InputException($"{_file}, user '{_names[1]}': there was one of this name before; rename or remove one.");
+            throw new InputException($"{_file}, user '{_names[1]}': another user has the same name; rename or remove one.");
         if (token != JsonTokenType.EndObject)
             return;
         var labels = Count - _labelsBefore;
@@ -134,7 +136,7 @@ internal sealed class LeafSamples
             case JsonTokenType.StartArray or JsonTokenType.EndArray:
                 break;
             default:
-                throw Refused("it is neither a list of numbers nor a text, as FEMNIST, Shakespeare and Synthetic have");
+                throw Refused("the sample must be a list of numbers or a string, as in FEMNIST, Shakespeare and Synthetic");
         }
     }
 
@@ -146,16 +148,21 @@ internal sealed class LeafSamples
 
     private int PlaceOf(char letter) => Alphabet.IndexOf(letter) is >= 0 and var place
         ? place
-        : throw Refused($"character '{letter}' is none of the {Alphabet.Length} of LEAF's Shakespeare; replace it");
+        : throw Refused($"character '{letter}' is not one of the {Alphabet.Length} characters of LEAF's Shakespeare dataset; replace it");
 
     private void EndSample(int end)
     {
         var width = end - _start;
         Width = Width == 0 ? width : Width;
         if (width != Width || (_letters.Count > 0 && _numbers.Count > 0))
-            throw Refused($"it has {width} values, others have {Width}, or are of another kind; all need the same");
+        {
+            throw Refused(
+                $"the sample has {width} values and earlier samples have {Width}, or their types differ; all samples must have the same "
+                + "length and type");
+        }
+
         if (end > Array.MaxLength - width)
-            throw Refused($"up to here there are {end} numbers, and memory cannot hold more as one array; use fewer users");
+            throw Refused($"the samples so far contain {end} numbers, which is too many for one array in memory; use fewer users");
         (_start, _samples) = (end, _samples + 1);
     }
 
@@ -163,18 +170,18 @@ internal sealed class LeafSamples
     {
         var text = json.TokenType == JsonTokenType.String ? json.GetString()! : null;
         if (IsText)
-            _labels.Add(text is [var next] ? PlaceOf(next) : throw Refused("it is a text, but its label (y) is not one character"));
+            _labels.Add(text is [var next] ? PlaceOf(next) : throw Refused("the label (y) of a text sample must be a single character"));
         else if (text is not null)
             _texts.Add(text);
         else if (json.TokenType == JsonTokenType.Number)
             _labels.Add(Finite(ref json));
         else if (json.TokenType is not (JsonTokenType.StartArray or JsonTokenType.EndArray) || json.CurrentDepth > 3)
-            throw Refused("its label (y) is neither a number nor a text");
+            throw Refused("the label (y) must be a number or a string");
     }
 
     private double Finite(ref Utf8JsonReader json) => json.TryGetDouble(out var number) && float.IsFinite((float)number)
         ? number
-        : throw Refused($"'{Encoding.UTF8.GetString(json.ValueSpan)}' is no finite number in float32 (at most 3.4e38)");
+        : throw Refused($"'{Encoding.UTF8.GetString(json.ValueSpan)}' is not a finite number in float32 (at most 3.4e38)");
 
     private InputException Refused(string problem) => new($"{_file}, user '{_names[1]}', sample {_samples}: {problem}.");
 }

@@ -57,7 +57,7 @@ internal sealed class LibsvmFile
 
     private void AddFile(Stream file)
     {
-        AddContent(TextFile.Open(_path, file, "svmlight text", "choose the data.source for it"));
+        AddContent(TextFile.Open(_path, file, "svmlight text", "set data.source to match the file"));
         AddLines(_text.AsSpan(0, _length));
     }
 
@@ -101,7 +101,7 @@ internal sealed class LibsvmFile
         var label = Word(ref text);
         if (label.IsEmpty)
             return;
-        _labels.Add(Number(label, out var value) ? value : throw Refused($"label '{Text(label)}' is no finite number; write one number"));
+        _labels.Add(Number(label, out var value) ? value : throw Refused($"label '{Text(label)}' must be a single finite number"));
         for (var last = 0; Word(ref text) is { IsEmpty: false } cell;)
             last = AddCell(cell, last);
         _ends.Add(_cells.Count);
@@ -112,12 +112,12 @@ internal sealed class LibsvmFile
         var colon = cell.IndexOf((byte)':');
         if (colon < 0 || !int.TryParse(cell[..colon], NumberStyles.None, CultureInfo.InvariantCulture, out var index))
             throw Refused(cell.StartsWith("qid:"u8)
-                ? $"'{Text(cell)}' groups samples for ranking, which is not learned here; remove qid from all lines"
-                : $"'{Text(cell)}' is no index:value");
+                ? $"'{Text(cell)}' groups samples for ranking, which is not supported; remove qid from all lines"
+                : $"'{Text(cell)}' does not have the form index:value");
         if (index <= last || index > _features)
             throw Refused(IndexProblem(index, last));
         if (!Number(cell[(colon + 1)..], out var value))
-            throw Refused($"value '{Text(cell[(colon + 1)..])}' of index {index} is no finite number in float32");
+            throw Refused($"value '{Text(cell[(colon + 1)..])}' at index {index} is not a finite number in float32");
         _cells.Add((index, (float)value));
         LargestIndex = Math.Max(LargestIndex, index);
         return index;
@@ -125,10 +125,10 @@ internal sealed class LibsvmFile
 
     private string IndexProblem(int index, int last) => index switch
     {
-        0 => "index 0, but indices begin at 1; add 1 to all (scikit-learn: dump_svmlight_file(X, y, path, zero_based=False))",
-        _ when index == last => $"index {index} stands there twice; keep one",
-        _ when index < last => $"index {index} follows {last}, but indices must ascend; sort them",
-        _ => $"index {index} is above data.features, {_features}; raise it, or remove the key",
+        0 => "found index 0, but indices start at 1; add 1 to every index (scikit-learn: dump_svmlight_file(X, y, path, zero_based=False))",
+        _ when index == last => $"index {index} appears twice; remove one",
+        _ when index < last => $"index {index} follows {last}, but indices must be in ascending order; sort them",
+        _ => $"index {index} exceeds data.features ({_features}); increase data.features, or remove the key",
     };
 
     private static bool Number(ReadOnlySpan<byte> text, out double value) =>

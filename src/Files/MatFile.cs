@@ -12,7 +12,7 @@ internal static class MatFile
         var header = new byte[Header];
         file.ReadAtLeast(header, Header, throwOnEndOfStream: false);
         if (header is not [.., 0, 1, (byte)'I', (byte)'M'])
-            throw new InputException($"{path}: this is no file of MATLAB 5; get the original file.");
+            throw new InputException($"{path}: this is not a MATLAB 5 file; download the original file.");
         var arrays = new Dictionary<string, NpyArray<byte>>();
         while (file.Position < file.Length)
         {
@@ -22,13 +22,13 @@ internal static class MatFile
                 ? new ZLibStream(new MemoryStream(content), CompressionMode.Decompress)
                 : new MemoryStream(content);
             if ((type == Compressed ? BinaryPrimitives.ReadInt32LittleEndian(Next(parts, 8)) : type) != Matrix)
-                throw new InvalidDataException("an element is no array");
+                throw new InvalidDataException("an element is not an array");
             var (name, array) = ArrayOf(parts, most);
             arrays[name] = array;
 
             // The checksum is at the end.
             if (parts.ReadByte() >= 0)
-                throw new InvalidDataException($"array {name} is longer than its shape says");
+                throw new InvalidDataException($"array {name} has more data than its shape declares");
         }
 
         return arrays;
@@ -45,11 +45,11 @@ internal static class MatFile
             (Bytes, var content) => content,
             (Doubles, var content) when MemoryMarshal.Cast<byte, double>(content).ToArray() is var values
                 && Array.TrueForAll(values, value => value == (byte)value) => Array.ConvertAll(values, value => (byte)value),
-            _ => throw new InvalidDataException($"array {name} holds no bytes"),
+            _ => throw new InvalidDataException($"the elements of array {name} are not bytes"),
         };
         return shape.Aggregate(1.0, (product, size) => product * size) == numbers.Length
             ? (name, new(shape, numbers))
-            : throw new InvalidDataException($"array {name} has not as many numbers as its shape says");
+            : throw new InvalidDataException($"the number of elements in array {name} does not match its shape");
     }
 
     // Up to four bytes stand in the tag itself; longer content is padded to eight, unless it is compressed.

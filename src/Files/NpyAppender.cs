@@ -33,7 +33,8 @@ internal sealed class NpyAppender<T> : IDisposable
         if (rows > 0 && _stream.Length < wanted)
         {
             _stream.Dispose();
-            throw new InputException($"{path}: fewer than {rows} rows are left; the file is damaged, begin the run anew.");
+            throw new InputException(
+                $"{path}: the file has fewer than {rows} rows, so it is damaged; start the run again from the beginning.");
         }
 
         _stream.SetLength(wanted);

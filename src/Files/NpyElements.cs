@@ -40,7 +40,7 @@ internal static class NpyElements
             NpyType.Float32 => Convert<float, T>(stream, header, where),
             NpyType.Float64 => Convert<double, T>(stream, header, where),
             _ => throw new InputException(
-                $"{where}: elements of type text are not supported here; save numbers, such as a.astype('float32')."),
+                $"{where}: text elements are not supported in this array; save numbers, such as a.astype('float32')."),
         };
 
     /// <summary>Reads texts.</summary>
@@ -76,7 +76,7 @@ internal static class NpyElements
             }
         }
 
-        var more = wrong > 1 ? $", and {wrong - 1} more are like it" : "";
+        var more = wrong > 1 ? $", and {wrong - 1} more elements are invalid" : "";
         return wrong == 0 ? data : throw new InputException($"{where}: {first}{more}; {Remedy<TTo>()}.");
     }
 
@@ -94,7 +94,7 @@ internal static class NpyElements
     }
 
     private static string Remedy<TTo>() =>
-        typeof(TTo) == typeof(long) ? "whole numbers are needed: save it as int64" : "replace what is not a finite number in float32";
+        typeof(TTo) == typeof(long) ? "integers are required, so save the array as int64" : "replace values that are not finite in float32";
 
     private static string IndexText(long flat, long[] shape)
     {

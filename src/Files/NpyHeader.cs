@@ -26,12 +26,16 @@ internal sealed partial record NpyHeader(NpyType Type, long[] Shape)
         Span<byte> start = stackalloc byte[8];
         stream.ReadExactly(start);
         if (!start[..6].SequenceEqual(Magic) || start[6] is < 1 or > 3)
-            throw new InputException($"{where}: this is no NPY array; write the file with numpy.savez.");
+            throw new InputException($"{where}: this is not an NPY array; write the file with numpy.savez.");
         Span<byte> size = stackalloc byte[start[6] == 1 ? 2 : 4];
         stream.ReadExactly(size);
         var length = size.Length == 2 ? BinaryPrimitives.ReadUInt16LittleEndian(size) : BinaryPrimitives.ReadUInt32LittleEndian(size);
         if (length > MaxText)
-            throw new InputException($"{where}: the header claims {length} bytes, more than {MaxText}; the file is damaged.");
+        {
+            throw new InputException(
+                $"{where}: the header declares a length of {length} bytes, but the maximum is {MaxText}; the file is damaged.");
+        }
+
         var text = new byte[length];
         stream.ReadExactly(text);
         return (Parse(Encoding.Latin1.GetString(text), where), start.Length + size.Length + text.Length);
@@ -64,7 +68,7 @@ internal sealed partial record NpyHeader(NpyType Type, long[] Shape)
         }
 
         if (!descr.Success || ParseType(descr.Groups[1].Value) is not var (type, characters))
-            throw new InputException(UnsupportedType(descr.Success ? descr.Groups[1].Value : "a structure", where));
+            throw new InputException(UnsupportedType(descr.Success ? descr.Groups[1].Value : "structured", where));
         if (order.Groups[1].Value == "True")
             throw new InputException($"{where}: the array is stored in Fortran order; save numpy.ascontiguousarray(a) instead.");
         return new NpyHeader(type, ParseShape(shape.Groups[1].Value, type.Size() * (long)characters, where)) { Characters = characters };
@@ -84,8 +88,8 @@ internal sealed partial record NpyHeader(NpyType Type, long[] Shape)
     {
         ['>', ..] => $"{where}: elements are big-endian ('{descr}'); save a.astype('<{descr[1..]}') instead.",
         ['|', 'O', ..] =>
-            $"{where}: elements are Python objects, which are never loaded; save numbers, or a.astype(str) where they are labels.",
-        ['|', 'S', ..] => $"{where}: elements are bytes; save numbers, or a.astype(str) where they are labels.",
+            $"{where}: elements are Python objects, which Starling never loads; save numbers, or use a.astype(str) for labels.",
+        ['|', 'S', ..] => $"{where}: elements are byte strings; save numbers, or use a.astype(str) for labels.",
         _ => $"{where}: elements of type '{descr}' are not supported; save a.astype('float32') or a.astype('int64') instead.",
     };
 
@@ -99,7 +103,7 @@ internal sealed partial record NpyHeader(NpyType Type, long[] Shape)
             var valid = long.TryParse(parts[i], NumberStyles.None, CultureInfo.InvariantCulture, out shape[i]);
             count = valid ? count * shape[i] : -1;
             if (count < 0 || count > long.MaxValue / elementBytes)
-                throw new InputException($"{where}: the shape ({text}) is impossible; the file is damaged.");
+                throw new InputException($"{where}: the shape ({text}) is invalid; the file is damaged.");
         }
 
         return shape;

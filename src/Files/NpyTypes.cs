@@ -71,6 +71,6 @@ internal static class NpyTypes
                 return row.Type;
         }
 
-        throw new NotSupportedException($"{typeof(T)} is no element type of NPY arrays.");
+        throw new NotSupportedException($"{typeof(T)} is not a supported element type for NPY arrays.");
     }
 }

@@ -25,13 +25,13 @@ public sealed class NpzReader : IDisposable
         {
             var name = entry.FullName[..^4];
             if (!_entries.TryAdd(name, entry))
-                throw new InputException($"{path}: array '{name}' stands in the file twice.");
+                throw new InputException($"{path}: the file contains array '{name}' twice.");
             _names.Add(name);
         }
 
         _others.AddRange(_archive.Entries.Select(e => e.FullName).Where(name => !name.EndsWith(".npy", StringComparison.Ordinal)));
         if (_names.Count == 0)
-            throw new InputException($"{path}: this is no NPZ archive but a zip archive without arrays; {SaveAs(format)}.");
+            throw new InputException($"{path}: expected an NPZ archive, but found a zip archive without arrays; {SaveAs(format)}.");
     }
 
     /// <summary>The names of the arrays, in the file's order.</summary>
@@ -84,8 +84,8 @@ public sealed class NpzReader : IDisposable
         if (unread.Length == 0)
             return;
         var what =
-            unread.Length == 1 ? $"there is an array {unread[0]} that is" : $"there are arrays {List(unread, name => name)} that are";
-        throw new InputException($"{_path}: {what} not read; {format.Remedy}.");
+            unread.Length == 1 ? $"unexpected array {unread[0]}" : $"unexpected arrays {List(unread, name => name)}";
+        throw new InputException($"{_path}: {what}; {format.Remedy}.");
     }
 
     /// <summary>Whether the file holds an array of this name.</summary>
@@ -113,7 +113,12 @@ public sealed class NpzReader : IDisposable
         where T : unmanaged => Visit(name, (stream, header) =>
     {
         if (header.Type != NpyTypes.Of<T>() || header.Count == 0)
-            throw new InputException($"{Where(name)}: shape {header.ShapeText} of {header.Type.Name()} has no row to read here.");
+        {
+            throw new InputException(
+                $"{Where(name)}: cannot read the last row of an array with shape {header.ShapeText} and type {header.Type.Name()}; it is "
+                + "empty or has the wrong type.");
+        }
+
         var row = new T[header.Count / header.Shape[0]];
         for (var i = 0L; i < header.Shape[0]; i++)
             stream.ReadExactly(MemoryMarshal.AsBytes(row.AsSpan()));
@@ -153,7 +158,7 @@ public sealed class NpzReader : IDisposable
     private T Visit<T>(string name, Func<CheckedStream, NpyHeader, T> visitor, bool whole = true)
     {
         if (!_entries.TryGetValue(name, out var entry))
-            throw new InputException($"{_path}: there is no array '{name}'; the file holds {ListNames()}.");
+            throw new InputException($"{_path}: there is no array '{name}'; the file contains {ListNames()}.");
         return InputFile.Guard(Where(name), () =>
         {
             using var stream = new CheckedStream(entry.Open());
@@ -173,8 +178,8 @@ public sealed class NpzReader : IDisposable
         if (entry.Length - headerLength != bytes)
         {
             throw new InputException(
-                $"{where}: shape {header.ShapeText} of {header.Type.Name()} needs {bytes} bytes, but {entry.Length - headerLength} "
-                + "are there; the file is damaged.");
+                $"{where}: shape {header.ShapeText} of {header.Type.Name()} needs {bytes} bytes, but the array has "
+                + $"{entry.Length - headerLength}; the file is damaged.");
         }
 
         if (header.Count > Array.MaxLength)
@@ -182,8 +187,8 @@ public sealed class NpzReader : IDisposable
         if (entry.CompressedLength > _stream.Length || entry.Length > CheckedStream.MaxLength(entry.CompressedLength))
         {
             throw new InputException(
-                $"{where}: {entry.CompressedLength} stored bytes claim to hold {entry.Length}; write the file with numpy.savez, "
-                + "without compression.");
+                $"{where}: {entry.CompressedLength} compressed bytes claim to expand to {entry.Length}, which is implausible; write the "
+                + "file with numpy.savez, without compression.");
         }
     }
 
@@ -203,7 +208,7 @@ public sealed class NpzReader : IDisposable
         if (FileKind.IsZip(_stream))
             return;
         var kind = FileKind.Of(_stream) is { } known ? $" but {known}" : "";
-        throw new InputException($"{_path}: this is no NPZ archive{kind}; {SaveAs(format)}.");
+        throw new InputException($"{_path}: this is not an NPZ archive{kind}; {SaveAs(format)}.");
     }
 
     private static string SaveAs(FileFormat? format) => $"save with numpy.savez(path, {format?.Example ?? "name=array"})";

@@ -96,7 +96,7 @@ public sealed class NpzArrayWriter<T> : IDisposable
     {
         _missing -= data.Length;
         if (_missing < 0)
-            throw new ArgumentException($"{-_missing} elements more than the array's shape has.", nameof(data));
+            throw new ArgumentException($"The data has {-_missing} more elements than the array's shape.", nameof(data));
         _stream.Write(MemoryMarshal.AsBytes(data));
     }
 
@@ -105,7 +105,7 @@ public sealed class NpzArrayWriter<T> : IDisposable
     public void Complete()
     {
         if (_missing != 0)
-            throw new ArgumentException($"{_missing} elements fewer than the array's shape has.");
+            throw new ArgumentException($"The data has {_missing} fewer elements than the array's shape.");
     }
 
     /// <summary>Ends the array.</summary>

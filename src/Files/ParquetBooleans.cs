@@ -56,7 +56,7 @@ internal static class ParquetBooleans
         else if (page.Encoding == Encoding.PLAIN)
             ReadBits(content, there);
         else
-            throw new NotSupportedException($"the encoding {page.Encoding} of booleans");
+            throw new NotSupportedException($"encoding {page.Encoding} is not supported for booleans");
         var next = 0;
         foreach (ref var value in values)
             value = value == 1 ? there[next++] : Null;
@@ -128,7 +128,7 @@ internal static class ParquetBooleans
                 BrotliDecoder.TryDecompress(content, plain, out _);
                 break;
             default:
-                throw new NotSupportedException($"the compression {codec}");
+                throw new NotSupportedException($"compression {codec} is not supported");
         }
 
         return plain;

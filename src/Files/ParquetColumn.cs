@@ -11,7 +11,7 @@ namespace Starling.Training.Formats;
 internal sealed partial record ParquetColumn(string Name, string Holds, DataField? Leaf)
 {
     public const string Numbers = "numbers", Lists = "lists of numbers", Texts = "text", Pictures = "bytes";
-    private const string Times = "dates or times", Others = "neither numbers nor pictures";
+    private const string Times = "dates or times", Others = "neither numbers nor images";
 
     private static readonly Type[] _integers =
         [typeof(byte), typeof(sbyte), typeof(ushort), typeof(short), typeof(uint), typeof(int), typeof(ulong), typeof(long)];

@@ -28,16 +28,20 @@ internal sealed class ParquetFile : IDisposable
         try
         {
             if (FileKind.Of(file) is var kind and not "a Parquet file")
-                throw new InputException($"{path}: this is no Parquet file but {kind ?? "another"}; choose the data.source for it.");
+            {
+                throw new InputException(
+                    $"{path}: expected a Parquet file, but found {kind ?? "another type of file"}; set data.source to match the file.");
+            }
+
             if (!ParquetFooter.IsWhole(file))
-                throw new InputException($"{path}: the file is damaged, or ends too early; get it again.");
+                throw new InputException($"{path}: the file is damaged or truncated; download or copy it again.");
             _reader = Run(() => ParquetReader.CreateAsync(file));
             Columns = Run(() => Task.FromResult(ParquetColumn.AllOf(_reader, asStored)));
             var groups = _reader.Metadata!.RowGroups;
             var rows = groups.Aggregate((Int128)0, (sum, group) => sum + group.NumRows);
             var most = Math.Max(FreeExpansion, MaxExpansion * file.Length);
             if (rows > Array.MaxLength || groups.Exists(group => group.Columns.Exists(column => column.MetaData?.NumValues > most)))
-                throw new InputException($"{path}: it claims more rows than a file of {file.Length} bytes can hold; it is damaged.");
+                throw new InputException($"{path}: the file declares more rows than {file.Length} bytes can hold; it is damaged.");
             (Rows, Groups) = ((int)rows, [.. GroupsOf(groups)]);
         }
         catch
@@ -74,7 +78,7 @@ internal sealed class ParquetFile : IDisposable
         RequireRows(column, rows, numbers.Length / width);
         var wrong = Array.FindIndex(numbers, number => !float.IsFinite(float.CreateTruncating(number)));
         return wrong < 0 ? numbers : throw new InputException(
-            $"{Where(column, rows.First + (wrong / width))}: there is no finite number in float32 (at most 3.4e38); replace it.");
+            $"{Where(column, rows.First + (wrong / width))}: the value is not a finite number in float32 (at most 3.4e38); replace it.");
     }
 
     /// <summary>Texts or whole numbers of a column, as texts.</summary>
@@ -85,7 +89,8 @@ internal sealed class ParquetFile : IDisposable
         var texts = data is RawColumnData<ReadOnlyMemory<char>> values
             ? Array.ConvertAll(values.Values.ToArray(), text => text.ToString())
             : column.IsInteger ? Array.ConvertAll(Convert<Int128>(data), number => number.ToString(CultureInfo.InvariantCulture))
-            : throw new InputException($"{_path}, column '{column.Name}': it holds {column.Holds}; text or whole numbers are needed.");
+            : throw new InputException(
+                $"{_path}, column '{column.Name}': the column contains {column.Holds}, but it must contain text or integers.");
         RequireRows(column, rows, texts.Length);
         return texts;
     }
@@ -138,7 +143,11 @@ internal sealed class ParquetFile : IDisposable
     private void RequireRows(ParquetColumn column, ParquetRows rows, int found)
     {
         if (found != rows.Count)
-            throw new InputException($"{_path}, column '{column.Name}': it has not the number of rows that the file says; it is damaged.");
+        {
+            throw new InputException(
+                $"{_path}, column '{column.Name}': the number of rows differs from the number that the file declares; the "
+                + "file is damaged.");
+        }
     }
 
     // A row begins where the level is 0.
@@ -151,7 +160,7 @@ internal sealed class ParquetFile : IDisposable
                 continue;
             width = width == 0 ? end - start : width;
             if (end - start != width)
-                throw new InputException($"{Where(column, row)}: the list has {end - start} numbers, others have {width}.");
+                throw new InputException($"{Where(column, row)}: the list has {end - start} numbers, but other lists have {width}.");
             (start, row) = (end, row + 1);
         }
     }
@@ -170,7 +179,7 @@ internal sealed class ParquetFile : IDisposable
     }
 
     private InputException WithoutValue(ParquetColumn column, int row) =>
-        new($"{Where(column, row)}: there is no value (null); fill it in, or remove the row.");
+        new($"{Where(column, row)}: the value is missing (null); fill it in, or remove the row.");
 
     private static T[] Convert<T>(RawColumnData data)
         where T : INumber<T> => data switch
@@ -203,7 +212,9 @@ internal sealed class ParquetFile : IDisposable
         using var group = _reader.OpenRowGroupReader(rows.Group);
         var chunk = group.GetMetadata(column.Leaf!)?.MetaData;
         return Run(
-            () => ParquetPage.IsOfHadoop(_file, chunk!) ? throw new NotSupportedException("LZ4 as Hadoop has it") : read(group, chunk!),
+            () => ParquetPage.IsOfHadoop(_file, chunk!)
+                ? throw new NotSupportedException("Hadoop's variant of LZ4 is not supported")
+                : read(group, chunk!),
             $", column '{column.Name}'",
             $"encodings {string.Join(" and ", chunk?.Encodings ?? [])}, compression {chunk?.Codec}: ");
     }
@@ -218,8 +229,8 @@ internal sealed class ParquetFile : IDisposable
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             throw new InputException(
-                $"{_path}{where}: the file is damaged or has what cannot be read ({how}{e.Message.TrimEnd('.')}); get it again, or "
-                + "write it anew with compression snappy and data pages of version 1.");
+                $"{_path}{where}: the file is damaged or uses an unsupported feature ({how}{e.Message.TrimEnd('.')}); download it again, "
+                + "or rewrite it with snappy compression and version 1 data pages.");
         }
     }
 

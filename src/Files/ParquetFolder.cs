@@ -22,20 +22,25 @@ internal sealed partial class ParquetFolder : IDisposable
             .OrderBy(name => Digits().Replace(name, number => number.Value.PadLeft(20, '0')), StringComparer.Ordinal)
             .ToLookup(SplitOf);
         if (files.Count == 0)
-            throw new InputException($"{path}: no file there ends in .parquet; name the file, or the folder that has them.");
+        {
+            throw new InputException(
+                $"{path}: no .parquet files were found; specify a Parquet file, or the directory that contains the files.");
+        }
+
         if (files.SelectMany(split => split).FirstOrDefault(name => name.Split('/')[..^1].Any(part => part.Contains('='))) is { } column)
         {
             throw new InputException(
-                $"{_folder.Where(column)}: its folder has the value of a column that is in no file; write the table without partition_cols "
-                + "(pandas) or partitionBy (Spark).");
+                $"{_folder.Where(column)}: the table is partitioned into directories by a column that is not stored in the files; write it "
+                + "without partition_cols (pandas) or partitionBy (Spark).");
         }
 
         // Where there is but one kind, the names of the files say nothing.
         Train = Table(files.Count == 1 ? files.First() : files["train"].Any() ? files["train"] : throw new InputException(
-            $"{path}: there are files of test samples and of validation samples, but none to train on; name the folder that has them."));
+            $"{path}: test and validation files were found, but no training files; specify the directory that contains the "
+            + "training files."));
         Test = files.Count > 1 && files["test"].Any() ? Table(files["test"]) : null;
         Notes = files.Count > 1 && files["validation"].FirstOrDefault() is { } left
-            ? [$"{path}: files of validation samples are left out, such as {left}."]
+            ? [$"{path}: validation files, such as {left}, are ignored."]
             : [];
 
         ParquetTable Table(IEnumerable<string> names) => new(path, [.. names.Select(name => new ParquetPart(

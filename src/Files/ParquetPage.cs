@@ -19,7 +19,7 @@ internal readonly record struct ParquetPage(
     public static ParquetPage Read(ref ReadOnlySpan<byte> text)
     {
         const int first = 5, second = 8;
-        var numbers = ThriftNumbers.Read(ref text) ?? throw new InvalidDataException("a page has no end");
+        var numbers = ThriftNumbers.Read(ref text) ?? throw new InvalidDataException("a page is truncated");
         return numbers.ContainsKey((second, 1))
             ? new(Of(0, 3), Of(0, 2), Of(second, 1), (Encoding)Of(second, 4), Of(second, 6), Of(second, 5), Of(second, 7, 1) == 1)
             : new(Of(0, 3), Of(0, 2), Of(first, 1), (Encoding)Of(first, 2), 0, null, true);

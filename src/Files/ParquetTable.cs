@@ -19,7 +19,8 @@ internal sealed class ParquetTable
             Columns = Columns.Count == 0 ? file.Columns : Columns;
         }
 
-        Rows = rows <= Array.MaxLength ? (int)rows : throw new InputException($"{path}: there are {rows} rows; use fewer files.");
+        Rows = rows <= Array.MaxLength ? (int)rows : throw new InputException(
+            $"{path}: the table has {rows} rows, which is too many; use fewer files.");
     }
 
     /// <summary>What the user named, for messages.</summary>
@@ -102,8 +103,8 @@ internal sealed class ParquetTable
     {
         var same = file.Columns.FirstOrDefault(other => other.Name == column.Name);
         return same?.Holds == column.Holds ? same : throw new InputException(
-            $"{part.Path}: {(same is null ? $"there is no column '{column.Name}'" : $"column '{column.Name}' holds {same.Holds}")}, which "
-            + $"in {_parts[0].Path} holds {column.Holds}; all files of a table need the same columns.");
+            $"{part.Path}: {(same is null ? $"there is no column '{column.Name}'" : $"column '{column.Name}' contains {same.Holds}")}, but "
+            + $"in {_parts[0].Path} that column contains {column.Holds}; all files of a table must have the same columns.");
     }
 }
 

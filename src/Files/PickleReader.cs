@@ -46,7 +46,7 @@ internal sealed partial class PickleReader
         catch (Exception e) when (
             e is FormatException or InvalidCastException or ArgumentException or KeyNotFoundException or OverflowException)
         {
-            throw new InvalidDataException("it is no pickle of numbers, texts, lists and dictionaries");
+            throw new InvalidDataException("it is not a pickle of numbers, strings, lists and dictionaries");
         }
     }
 
@@ -224,7 +224,7 @@ internal sealed partial class PickleReader
 
     private object Function(string name) => _objects.Functions.GetValueOrDefault(name) ?? throw Refused(name);
 
-    private InputException Refused(string what) => new($"{_path}: the pickle holds {what}, and only {_objects.Remedy}.");
+    private InputException Refused(string what) => new($"{_path}: the pickle contains {what}, but only {_objects.Remedy}.");
 }
 
 /// <summary>The objects that a pickle may hold beside values. Their code is the caller's; nothing of the pickle is run.</summary>
@@ -237,5 +237,5 @@ internal sealed record PickleObjects(
     /// <summary>No objects.</summary>
     public static PickleObjects None { get; } = new(
         new Dictionary<string, Func<List<object?>, object?>>(), null,
-        "numbers, texts, lists and dictionaries are read; save its values with numpy");
+        "numbers, strings, lists and dictionaries are supported; save its values with NumPy");
 }

@@ -31,7 +31,8 @@ internal sealed class Pictures(int count, bool asStored = false)
         if (shape != Shape)
         {
             throw new InputException(
-                $"{where}: the picture has {Text(shape)}, but {_first} has {Text(Shape)}; bring all to the same size and channels.");
+                $"{where}: the image has {Text(shape)}, but {_first} has {Text(Shape)}; convert all images to the same size and "
+                + "number of channels.");
         }
 
         var (pixels, area) = (Decode(where, content), shape.Height * shape.Width);
@@ -43,7 +44,7 @@ internal sealed class Pictures(int count, bool asStored = false)
     private void Begin(string where, ImageShape shape)
     {
         if ((long)count * shape.Size > Array.MaxLength)
-            throw new InputException($"{where}: {count} pictures of {Text(shape)} are too many bytes; make them smaller.");
+            throw new InputException($"{where}: {count} images with {Text(shape)} are too large to load; reduce their size.");
         (Shape, _first, Bytes) = (shape, where, new byte[count * shape.Size]);
     }
 
@@ -51,16 +52,21 @@ internal sealed class Pictures(int count, bool asStored = false)
     {
         var kind = FileKind.Of(new MemoryStream(content));
         if (kind is not ("a PNG image" or "a JPEG image"))
-            throw new InputException($"{where}: this is no PNG or JPEG image but {kind ?? "another file"}; convert it, or remove it.");
+        {
+            throw new InputException(
+                $"{where}: expected a PNG or JPEG image, but found {kind ?? "another type of file"}; convert it, or remove it.");
+        }
+
         if (!(kind == "a PNG image" ? IsWholePng(content) : IsWholeJpeg(content)))
             throw Damaged(where);
         if (Guard(where, () => ImageInfo.FromStream(new MemoryStream(content))) is not { } info)
             throw Damaged(where);
         if (info.BitsPerChannel > 8)
-            throw new InputException($"{where}: the picture has {info.BitsPerChannel} bits a channel; save it with 8.");
+            throw new InputException($"{where}: the image has {info.BitsPerChannel} bits per channel; save it with 8 bits per channel.");
         return (long)info.Width * info.Height <= MaxPixels
             ? new((int)info.ColorComponents, info.Height, info.Width)
-            : throw new InputException($"{where}: {info.Width}x{info.Height} pixels are more than {MaxPixels}; make the picture smaller.");
+            : throw new InputException(
+                $"{where}: {info.Width}x{info.Height} pixels exceed the maximum of {MaxPixels}; reduce the size of the image.");
     }
 
     private static byte[] Decode(string where, byte[] content) => Guard(where, () => ImageResult.FromMemory(content)).Data;
@@ -107,5 +113,5 @@ internal sealed class Pictures(int count, bool asStored = false)
     private static string Text(ImageShape shape) =>
         $"{shape.Width}x{shape.Height} pixels and {shape.Channels} channel{(shape.Channels == 1 ? "" : "s")}";
 
-    private static InputException Damaged(string where) => new($"{where}: the picture is damaged; get it again, or remove it.");
+    private static InputException Damaged(string where) => new($"{where}: the image is damaged; replace it, or remove it.");
 }

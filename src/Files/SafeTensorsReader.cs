@@ -46,7 +46,11 @@ public static class SafeTensorsReader
         stream.ReadExactly(size);
         var length = BinaryPrimitives.ReadInt64LittleEndian(size);
         if (length < 2 || length > Math.Min(MaxHeader, stream.Length - 8))
-            throw new InputException($"{path}: the header claims {length} bytes; this is no safetensors file, or it is damaged.");
+        {
+            throw new InputException(
+                $"{path}: the header declares a length of {length} bytes; the file is damaged or is not a safetensors file.");
+        }
+
         var header = new byte[length];
         stream.ReadExactly(header);
         return header;
@@ -67,7 +71,7 @@ public static class SafeTensorsReader
     }
 
     private static InputException Damaged(string path, Exception e) =>
-        new($"{path}: the header is not as safetensors describes it ({e.Message.TrimEnd('.')}); the file is damaged.");
+        new($"{path}: the safetensors header is invalid ({e.Message.TrimEnd('.')}); the file is damaged.");
 
     // Tensors must follow one another without holes or overlaps and fill the file.
     private static void CheckOffsets(string path, List<Entry> entries, long bytes)
@@ -78,15 +82,15 @@ public static class SafeTensorsReader
             if (entry.Begin != position || entry.End < entry.Begin || entry.End > bytes || !entry.FitsShape())
             {
                 throw new InputException(
-                    $"{path}, tensor '{entry.Name}': bytes {entry.Begin} to {entry.End} do not fit its shape "
-                    + $"({string.Join(", ", entry.Shape)}) or the file; it is damaged.");
+                    $"{path}, tensor '{entry.Name}': the byte range {entry.Begin} to {entry.End} does not match the shape "
+                    + $"({string.Join(", ", entry.Shape)}) or the file size; the file is damaged.");
             }
 
             position = entry.End;
         }
 
         if (position != bytes)
-            throw new InputException($"{path}: {bytes - position} bytes belong to no tensor; the file is damaged.");
+            throw new InputException($"{path}: {bytes - position} bytes do not belong to any tensor; the file is damaged.");
     }
 
     private sealed record Entry(string Name, TensorType Type, long[] Shape, long Begin, long End)
@@ -127,7 +131,7 @@ public static class SafeTensorsReader
             }
 
             if (Array.FindIndex(data, value => !float.IsFinite(value)) is >= 0 and var wrong)
-                throw new InputException($"{path}, tensor '{Name}': number {wrong} is {data[wrong]}; replace what is not a finite number.");
+                throw new InputException($"{path}, tensor '{Name}': element {wrong} is {data[wrong]}; replace values that are not finite.");
             return new SafeTensor(Name, Shape, data) { IsInteger = Type.IsInteger };
         }
     }

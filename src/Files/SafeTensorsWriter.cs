@@ -56,7 +56,7 @@ public static class SafeTensorsWriter
     private static void WriteTensor(Utf8JsonWriter json, SafeTensor tensor, ref long offset)
     {
         if (tensor.Shape.Aggregate(1L, (product, length) => checked(product * length)) != tensor.Data.Length)
-            throw new ArgumentException($"Tensor '{tensor.Name}' has {tensor.Data.Length} elements, which its shape does not.");
+            throw new ArgumentException($"Tensor '{tensor.Name}' has {tensor.Data.Length} elements, which does not match its shape.");
         json.WriteStartObject(tensor.Name);
         json.WriteString("dtype", "F32");
         json.WriteStartArray("shape");

@@ -51,7 +51,7 @@ internal sealed class SealedFormat(string magic, int hashAt, int lengthAt = 0)
     {
         var expected = Head(value);
         return head.SequenceEqual(expected) ? null
-            : !head.StartsWith(expected.AsSpan(0, magic.Length)) ? "it is not of this version"
+            : !head.StartsWith(expected.AsSpan(0, magic.Length)) ? "its format version does not match"
             : lengthAt > 0 && !head[lengthAt..].StartsWith(expected.AsSpan(lengthAt, sizeof(long))) ? "its length is wrong"
             : "its checksum does not match";
     }

@@ -8,7 +8,7 @@ namespace Starling.Training.Formats;
 /// </summary>
 internal sealed class StateDictReader
 {
-    private const string Pickle = "data.pkl", Remedy = "tensors are read; write the file with torch.save(model.state_dict(), path)";
+    private const string Pickle = "data.pkl", Remedy = "tensors are supported; write the file with torch.save(model.state_dict(), path)";
     private const int MaxPickle = 64 << 20;
 
     private static readonly Dictionary<string, TensorType> _types = new()
@@ -60,10 +60,10 @@ internal sealed class StateDictReader
         var entry = _archive.Entries.First(entry => entry.Name == Pickle);
         using var pickle = new MemoryStream(Content(entry, Math.Min(entry.Length, MaxPickle)));
         var content = PickleReader.Read(_path, pickle, new(functions, Storage, Remedy)) as Dictionary<object, object?>
-            ?? throw new InputException($"{_path}: it holds no dictionary, and only {Remedy}.");
+            ?? throw new InputException($"{_path}: the file does not contain a dictionary, and only {Remedy}.");
         return [.. StateDictOf(content).Select(pair => pair is { Key: string name, Value: SafeTensor tensor }
             ? Finite(tensor with { Name = name })
-            : throw new InputException($"{_path}: '{pair.Key}' is no tensor, and only {Remedy}."))];
+            : throw new InputException($"{_path}: '{pair.Key}' is not a tensor, and only {Remedy}."))];
     }
 
     // A checkpoint of a training has it beside the epoch, the optimiser, a loss that may be a tensor, and so on.
@@ -77,14 +77,14 @@ internal sealed class StateDictReader
             [] => content,
             [var only] => (Dictionary<object, object?>)only.Value!,
             _ => throw new InputException(
-                $"{_path}: it holds several state dicts, {string.Join(", ", parts.Select(part => $"'{part.Key}'"))}; save the one to start "
-                + $"from: torch.save(torch.load(path)['{parts[0].Key}'], path)."),
+                $"{_path}: the file contains several state dicts: {string.Join(", ", parts.Select(part => $"'{part.Key}'"))}; save only "
+                + $"the one to start from: torch.save(torch.load(path)['{parts[0].Key}'], path)."),
         };
     }
 
     private SafeTensor Finite(SafeTensor tensor) => TensorPrimitives.IsFiniteAll(tensor.Data.Span)
         ? tensor
-        : throw new InputException($"{_path}: '{tensor.Name}' holds a number that is infinite or NaN; replace it.");
+        : throw new InputException($"{_path}: '{tensor.Name}' contains a value that is infinite or NaN; replace it.");
 
     // ('storage', type, name of the entry, device, numbers).
     private Numbers Storage(List<object?> place)
@@ -96,7 +96,7 @@ internal sealed class StateDictReader
         var form = _types[name];
         var entry = _archive.Entries.FirstOrDefault(entry => entry.FullName.EndsWith($"/data/{key}", StringComparison.Ordinal));
         if (entry is null || count < 0 || count > Array.MaxLength / form.Size)
-            throw new InvalidDataException($"the numbers '{key}' are not there");
+            throw new InvalidDataException($"storage '{key}' is missing");
         var (bytes, values) = (Content(entry, count * form.Size), new float[count]);
         form.ToSingles(bytes, values);
         return _storages[key] = new(values, form.IsInteger);
@@ -118,9 +118,9 @@ internal sealed class StateDictReader
         }
 
         if (offset < 0 || (length > 0 && last >= storage.Values.Length))
-            throw new InvalidDataException("a tensor reaches beyond its numbers");
+            throw new InvalidDataException("a tensor extends beyond its storage");
         if (length > storage.Values.Length)
-            throw new InputException($"{_path}: a tensor repeats its numbers; call contiguous() on it before it is saved.");
+            throw new InputException($"{_path}: a tensor is a view that repeats its elements; call contiguous() on it before you save it.");
         return new("", shape, length == 0 ? default : isInOrder
             ? storage.Values.AsMemory((int)offset, (int)length)
             : InOrder(storage.Values, (int)offset, shape, strides, (int)length))
@@ -152,7 +152,7 @@ internal sealed class StateDictReader
     private byte[] Content(ZipArchiveEntry entry, long length)
     {
         if (entry.Length != length || entry.CompressedLength != length || length > _fileLength)
-            throw new InvalidDataException($"{entry.FullName} has {entry.Length} bytes where {length} belong");
+            throw new InvalidDataException($"{entry.FullName} has {entry.Length} bytes instead of {length}");
         var content = new byte[length];
         using var stream = new CheckedStream(entry.Open());
         stream.ReadExactly(content);

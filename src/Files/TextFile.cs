@@ -26,7 +26,7 @@ internal static class TextFile
         FileKind.Gzip => WithoutMark(GzipFile.Plain(file).Content),
         FileKind.Bzip2 => WithoutMark(new Bzip2File(file)),
         var kind when FileKind.IsText(kind) => WithoutMark(file),
-        var kind => throw new InputException($"{path}: this is no {what} but {kind}; {FileKind.RemedyFor(kind!, remedy)}."),
+        var kind => throw new InputException($"{path}: expected {what}, but found {kind}; {FileKind.RemedyFor(kind!, remedy)}."),
     };
 
     /// <summary>The same for content that is not packed.</summary>
@@ -61,7 +61,7 @@ internal static class TextFile
 
         T Read(Encoding encoding)
         {
-            var bytes = Open(path, file, "table of text", FileKind.IsZip(file) ? "use source: npz, or save it as CSV" : "save it as CSV");
+            var bytes = Open(path, file, "CSV text", FileKind.IsZip(file) ? "use source: npz, or save it as CSV" : "save it as CSV");
             using var text = new StreamReader(bytes, encoding, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
             return read(text);
         }
