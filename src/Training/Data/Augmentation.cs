@@ -16,15 +16,15 @@ internal sealed class Augmentation
 
     /// <summary>What the experiment file says of it.</summary>
     public static Option Key { get; } = new(
-        "augment", OptionKind.Section, "In training, images are mirrored and shifted at random, anew in every step.")
+        "augment", OptionKind.Section, "Data augmentation: training images are randomly flipped and shifted, independently in every step.")
     {
         Nullable = true,
         IsLater = true,
         Section = new(
         [
-            Option.Flag("flip", false, "Whether half of the images are mirrored, left and right changing places."),
-            Option.Count("crop", 0, "Most pixels by which an image is shifted, in both directions; 0 comes in at the border.", min: 0),
-            Option.Fraction("crop_share", 1, "Share of the images that are shifted."),
+            Option.Flag("flip", false, "Whether to flip each image horizontally with probability 0.5."),
+            Option.Count("crop", 0, "Maximum shift in pixels, horizontally and vertically. The border is padded with 0.", min: 0),
+            Option.Fraction("crop_share", 1, "Fraction of the images that are shifted."),
         ]),
     };
 
@@ -37,12 +37,12 @@ internal sealed class Augmentation
         if (input.Image is not { } image)
         {
             throw new InputException(
-                "data.augment: the samples are no images; remove the key, or say what shape they have, as in data.image: [3, 32, 32].");
+                "data.augment: the samples are not images; remove the key, or specify their shape, as in data.image: [3, 32, 32].");
         }
 
         var (crop, side) = (section.Integer("crop"), Math.Min(image.Height, image.Width));
         return crop < side ? new(image, section) : throw new InputException(
-            $"data.augment.crop: images of {image.Height}x{image.Width} pixels cannot be shifted by {crop}; give at most {side - 1}.");
+            $"data.augment.crop: images of {image.Height}x{image.Width} pixels cannot be shifted by {crop}; use at most {side - 1}.");
     }
 
     /// <summary>Writes an image as a client sees it in a step.</summary>

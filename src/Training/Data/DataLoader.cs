@@ -25,7 +25,7 @@ public static class DataLoader
         {
             ClassNames = isRegression ? null : data.ClassNames,
             Notes = spacing == 1 ? data.Notes
-                : [.. data.Notes, $"data.loss_samples: train_loss is estimated on one of every {spacing} samples of each client."],
+                : [.. data.Notes, $"data.loss_samples: train_loss is estimated from one in every {spacing} samples of each client."],
             LossSpacing = spacing,
             JoinsClients = data.JoinsClients,
             IsText = data.IsText,
@@ -56,8 +56,8 @@ public static class DataLoader
         {
             return clients is { } wanted && wanted != data.Clients
                 ? throw new InputException(
-                    $"data.clients: {path ?? source.Name} holds {data.Clients} clients, not {wanted}; give {data.Clients}, or deal the "
-                    + "samples out anew with data.partition.")
+                    $"data.clients: {path ?? source.Name} contains {data.Clients} clients, not {wanted}; use {data.Clients}, or "
+                    + "repartition the samples with data.partition.")
                 : ClientPartition.OfAll(owners, data.Clients, $"data.source {source.Name}");
         }
 
@@ -87,13 +87,17 @@ internal static class DataSplit
         if (source.Test is not null || held == 0)
             return source;
         if (held >= count)
-            throw new InputException($"data.test_fraction: {share} of {count} samples leaves none to train on; lower it.");
+        {
+            throw new InputException(
+                $"data.test_fraction: holding out {share} of {count} samples leaves no training samples; use a smaller fraction.");
+        }
+
         var (test, train) = Take(source, key.Stream(Purpose.TestSplit).NextPermutation(count), held, areNamed);
         if (test.Length < held)
         {
             throw new InputException(
-                $"data.test_fraction: {share} of {count} samples are {held}, but each of the {source.Clients} clients keeps one to train "
-                + $"on, so that at most {test.Length} can be set aside; lower it.");
+                $"data.test_fraction: {share} of {count} samples is {held}, but at most {test.Length} can be held out because each of the "
+                + $"{source.Clients} clients needs one training sample; use a smaller fraction.");
         }
 
         return Keep(source, train) with { Test = source.Samples.Subset(Sorted(test)) };
@@ -106,12 +110,16 @@ internal static class DataSplit
         if (samples is not { } wanted || wanted == count)
             return source;
         if (wanted < 1 || wanted > count)
-            throw new InputException($"data.train_samples: {wanted} of {count} training samples cannot be kept; give 1 to {count}.");
+        {
+            throw new InputException(
+                $"data.train_samples: cannot select {wanted} of {count} training samples; use an integer from 1 to {count}.");
+        }
+
         var order = key.Stream(Purpose.TrainSubset).NextPermutation(count);
         Array.Reverse(order);
         var (_, kept) = Take(source, order, count - wanted, areNamed);
         return kept.Length == wanted ? Keep(source, kept) : throw new InputException(
-            $"data.train_samples: {wanted} of {count} samples, but there are {source.Clients} clients; give {kept.Length} or more.");
+            $"data.train_samples: {wanted} of {count} samples are too few for {source.Clients} clients; use at least {kept.Length}.");
     }
 
     // Takes the first ones, but of no client the last.

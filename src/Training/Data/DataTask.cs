@@ -1,44 +1,44 @@
 namespace Starling.Training.Data;
 
-/// <summary>What labels are to the model.</summary>
+/// <summary>How the model uses the labels.</summary>
 public enum LabelUse
 {
-    /// <summary>Classes: whole numbers from 0 on are used as they are, other labels are numbered, ascending.</summary>
+    /// <summary>As classes. Integers &gt;= 0 are used unchanged; other labels are numbered in ascending order.</summary>
     Classes,
 
-    /// <summary>Numbers to be met, whatever their type.</summary>
+    /// <summary>As regression targets, whatever their stored type.</summary>
     Targets,
 
-    /// <summary>Classes where they are whole numbers from 0 on, else numbers; never numbered anew.</summary>
+    /// <summary>As classes if they are integers &gt;= 0, otherwise as regression targets. They are never renumbered.</summary>
     AsStored,
 }
 
-/// <summary>What an experiment asks of its data, beside the options of the source.</summary>
-/// <param name="Key">Where the randomness comes from: the experiment's key before the first round.</param>
-/// <param name="Store">Where public data sets are looked for.</param>
+/// <summary>What an experiment requires of its data, in addition to the options of the source.</summary>
+/// <param name="Key">The key for the random numbers: the experiment's key before the first round.</param>
+/// <param name="Store">Where public datasets are stored.</param>
 public sealed record DataTask(RandomKey Key, DataStore Store)
 {
-    /// <summary>What labels are to the model. The default is classes.</summary>
+    /// <summary>How the model uses the labels. The default is as classes.</summary>
     public LabelUse Labels { get; init; } = LabelUse.Classes;
 
-    /// <summary>Whether the model takes images; samples that are none are refused then. The default is false.</summary>
+    /// <summary>Whether the model requires images. If so, other samples are rejected. The default is false.</summary>
     public bool NeedsImages { get; init; }
 
     /// <summary>
-    /// How training samples are dealt to clients. The default is null: as the source comes (<c>federated-npz</c>; <c>synthetic</c>, where
-    /// each client keeps what was generated for it), and at random for the other sources.
+    /// How the training samples are partitioned across clients. The default, null, keeps the source's own partition (<c>federated-npz</c>
+    /// and <c>synthetic</c>) and partitions other sources at random.
     /// </summary>
     public Kind<ClientPartition, Pool>? Partition { get; init; }
 
-    /// <summary>The options of <see cref="Partition"/>; a source may look there for a <c>column</c> that names clients.</summary>
+    /// <summary>The options of <see cref="Partition"/>. A source may read the <c>column</c> that identifies clients from them.</summary>
     public OptionValues PartitionOptions { get; init; } = OptionValues.None;
 
-    /// <summary>Whether a part of the training samples takes the place of the tests; text is cut for that before it is dealt.</summary>
+    /// <summary>Whether a validation split of the training samples replaces the test set. Text is split before it is partitioned.</summary>
     internal bool Validates { get; init; }
 
-    /// <summary>What the experiment before this one has read; null: every experiment reads its own.</summary>
+    /// <summary>A cache of the data that the previous experiment loaded, or null to load the data for every experiment.</summary>
     internal RecentSource? Recent { get; init; }
 
-    /// <summary>Whether refusals that came later hold here. The default is that they do.</summary>
+    /// <summary>Whether validation rules added in later versions apply. By default, they do.</summary>
     internal LaterRules LaterRules { get; init; } = LaterRules.OfNew;
 }

@@ -1,6 +1,6 @@
 namespace Starling.Training.Data;
 
-/// <summary>Samples in memory: features with either a class label or a real target each. Immutable.</summary>
+/// <summary>An immutable in-memory dataset. Each sample has features and either a class label or a real-valued target.</summary>
 public sealed class Dataset
 {
     private readonly IFeatures _features;
@@ -16,7 +16,7 @@ public sealed class Dataset
         Lazy<string>? sha256 = null)
     {
         if (width < 1 || (labels?.Length ?? targets!.Length) != features.Count || (image is { } shape && shape.Size != width))
-            throw new ArgumentException("Features, labels and image shape do not belong together.");
+            throw new ArgumentException("The sizes of the features, labels and image shape do not match.");
         (_features, _labels, Features, _classes, Image, _asTargets) = (features, labels, width, classes, image, asTargets);
         _targets = new(() => targets ?? Array.ConvertAll(labels!, label => (float)label));
         _sha256 = sha256 ?? new(Hash);
@@ -29,79 +29,79 @@ public sealed class Dataset
     /// <summary>Number of samples.</summary>
     public int Count => _features.Count;
 
-    /// <summary>Memory that features and labels take, in bytes.</summary>
+    /// <summary>Memory used by the features and labels, in bytes.</summary>
     public long Bytes => _features.Bytes + ((long)sizeof(int) * Count);
 
-    /// <summary>Number of features of a sample.</summary>
+    /// <summary>Number of features per sample.</summary>
     public int Features { get; }
 
-    /// <summary>Number of classes; 0 where the samples have real targets.</summary>
+    /// <summary>Number of classes, or 0 if the samples have real-valued targets.</summary>
     public int Classes => _asTargets ? 0 : _classes;
 
-    /// <summary>How the features form an image, or null where they do not.</summary>
+    /// <summary>The image shape of a sample, or null if the samples are not images.</summary>
     public ImageShape? Image { get; }
 
-    /// <summary>The class of each sample, 0 to <see cref="Classes"/> − 1; empty where the samples have real targets.</summary>
+    /// <summary>The class of each sample, from 0 to <see cref="Classes"/> − 1. Empty if the samples have real-valued targets.</summary>
     public ReadOnlySpan<int> Labels => _asTargets ? [] : _labels;
 
-    /// <summary>The target of each sample; where it has a class, the class as a number.</summary>
+    /// <summary>The target of each sample. For classification data, this is the class as a number.</summary>
     public ReadOnlySpan<float> Targets => _targets.Value;
 
-    /// <summary>Whether samples are windows of a text: features are tokens, and the label is the token behind them.</summary>
+    /// <summary>Whether the samples are text windows: the features are tokens, and the label is the token that follows them.</summary>
     internal bool IsText => _features is TextWindows;
 
-    /// <summary>How images are changed in the steps of training; null: they are not.</summary>
+    /// <summary>The augmentation applied to images in training steps, or null for none.</summary>
     internal Augmentation? Augmentation { get; private init; }
 
-    /// <summary>SHA-256 of everything the samples are, in lower-case hexadecimal.</summary>
+    /// <summary>SHA-256 of the full content of the dataset, in lower-case hexadecimal.</summary>
     public string Sha256 => _sha256.Value;
 
-    /// <summary>The same samples, class y taken for class C − 1 − y; only where there are classes.</summary>
+    /// <summary>The same samples with flipped labels: class y becomes C − 1 − y. Valid only for classification data.</summary>
     public Dataset Reversed => _reversed.Value;
 
-    /// <summary>Samples of whole numbers 0 to 255, used as byte ÷ <paramref name="divisor"/> in float32.</summary>
-    /// <param name="values">Features, row by row; kept, not copied.</param>
-    /// <param name="features">Features of a sample.</param>
-    /// <param name="divisor">What the bytes are divided by, such as 255.</param>
-    /// <param name="labels">Classes; kept, not copied.</param>
+    /// <summary>Creates a dataset from integers 0 to 255. Each feature is byte ÷ <paramref name="divisor"/> in float32.</summary>
+    /// <param name="values">Features in row-major order. The array is not copied.</param>
+    /// <param name="features">Number of features per sample.</param>
+    /// <param name="divisor">The divisor for the bytes, such as 255.</param>
+    /// <param name="labels">Class labels. The array is not copied.</param>
     /// <param name="classes">Number of classes.</param>
-    /// <param name="image">How the features form an image.</param>
+    /// <param name="image">The image shape of a sample, or null.</param>
     public static Dataset OfBytes(byte[] values, int features, float divisor, int[] labels, int classes, ImageShape? image = null) =>
         new(new ByteFeatures(values, features, divisor), features, labels, classes, targets: null, image);
 
-    /// <summary>Samples of real features with classes; the arrays are kept, not copied.</summary>
-    /// <param name="values">Features, row by row.</param>
-    /// <param name="features">Features of a sample.</param>
-    /// <param name="labels">Classes.</param>
+    /// <summary>Creates a classification dataset from float32 features. The arrays are not copied.</summary>
+    /// <param name="values">Features in row-major order.</param>
+    /// <param name="features">Number of features per sample.</param>
+    /// <param name="labels">Class labels.</param>
     /// <param name="classes">Number of classes.</param>
-    /// <param name="image">How the features form an image.</param>
+    /// <param name="image">The image shape of a sample, or null.</param>
     public static Dataset OfFloats(float[] values, int features, int[] labels, int classes, ImageShape? image = null) =>
         new(new FloatFeatures(values, features), features, labels, classes, targets: null, image);
 
-    /// <summary>Samples of real features with real targets; the arrays are kept, not copied.</summary>
-    /// <param name="values">Features, row by row.</param>
-    /// <param name="features">Features of a sample.</param>
+    /// <summary>Creates a regression dataset from float32 features and targets. The arrays are not copied.</summary>
+    /// <param name="values">Features in row-major order.</param>
+    /// <param name="features">Number of features per sample.</param>
     /// <param name="targets">Targets.</param>
-    /// <param name="image">How the features form an image.</param>
+    /// <param name="image">The image shape of a sample, or null.</param>
     public static Dataset OfTargets(float[] values, int features, float[] targets, ImageShape? image = null) =>
         new(new FloatFeatures(values, features), features, labels: null, classes: 0, targets, image);
 
-    /// <summary>No samples, but the shape of some.</summary>
-    /// <param name="shape">Their shape.</param>
+    /// <summary>Creates a dataset that has a sample shape but no samples.</summary>
+    /// <param name="shape">The shape of a sample.</param>
     public static Dataset Empty(InputShape shape) =>
         shape.Classes == 0 ? OfTargets([], shape.Features, []) : OfFloats([], shape.Features, [], shape.Classes, shape.Image);
 
-    /// <summary>Writes the features of the named samples one after the other.</summary>
+    /// <summary>Copies the features of the given samples into a buffer.</summary>
     /// <param name="rows">Indices of samples.</param>
-    /// <param name="into">Takes (rows, <see cref="Features"/>) numbers, row by row.</param>
+    /// <param name="into">Receives (rows, <see cref="Features"/>) values in row-major order.</param>
     public void Gather(ReadOnlySpan<int> rows, Span<float> into) => _features.Gather(rows, into);
 
-    /// <summary>Writes the features of the named samples one after the other, widened to double.</summary>
+    /// <summary>Copies the features of the given samples into a buffer, converted to double.</summary>
     /// <param name="rows">Indices of samples.</param>
-    /// <param name="into">Takes (rows, <see cref="Features"/>) numbers, row by row.</param>
+    /// <param name="into">Receives (rows, <see cref="Features"/>) values in row-major order.</param>
     public void GatherDouble(ReadOnlySpan<int> rows, Span<double> into) => _features.Gather(rows, into);
 
-    /// <summary>The named samples alone, in this order.</summary>
+    /// <summary>Returns a dataset with only the given samples, in the given order.</summary>
     /// <param name="rows">Indices of samples.</param>
     public Dataset Subset(ReadOnlySpan<int> rows)
     {
@@ -110,47 +110,50 @@ public sealed class Dataset
             _features.Subset(rows), Features, labels, _classes, _labels is null ? Pick(_targets.Value, rows) : null, Image, _asTargets);
     }
 
-    /// <summary>The same samples among more classes, of which they need not have all.</summary>
-    /// <param name="classes">Number of classes, at least <see cref="Classes"/>, which is above 0.</param>
+    /// <summary>Returns the same samples with a larger number of classes. Not every class has to occur.</summary>
+    /// <param name="classes">Number of classes, at least <see cref="Classes"/>, which must be greater than 0.</param>
     public Dataset WithClasses(int classes) => Classes > 0 && classes >= Classes
         ? new(_features, Features, _labels, classes, targets: null, Image, _asTargets)
         : throw new ArgumentOutOfRangeException(nameof(classes), classes, $"These samples have {Classes} classes.");
 
-    /// <summary>The same samples with their labels as targets, for a regression; their hash is the same, since it is that of what is
-    /// stored.</summary>
+    /// <summary>
+    /// Returns the same samples with their labels as regression targets. The hash covers the stored data, so it does not change.
+    /// </summary>
     public Dataset AsTargets() =>
         new(_features, Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, asTargets: true);
 
-    /// <summary>A sample's class, 0 where it has none, and its target; for one look into memory instead of two.</summary>
+    /// <summary>Returns a sample's class (0 if it has none) and its target with one memory access instead of two.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal (int Label, float Target) AnswerOf(int row) => Classes > 0 ? (_labels![row], _labels[row]) : (0, Targets[row]);
 
-    /// <summary>Samples with classes, whatever their features are kept as.</summary>
+    /// <summary>Creates a classification dataset from features in any storage format.</summary>
     internal static Dataset Of(IFeatures features, int width, int[] labels, int classes, ImageShape? image) =>
         new(features, width, labels, classes, targets: null, image);
 
-    /// <summary>Samples with targets, whatever their features are kept as.</summary>
+    /// <summary>Creates a regression dataset from features in any storage format.</summary>
     internal static Dataset Of(IFeatures features, int width, float[] targets, ImageShape? image) =>
         new(features, width, labels: null, classes: 0, targets, image);
 
-    /// <summary>The same samples with other features.</summary>
-    /// <param name="values">Features, row by row; kept, not copied.</param>
+    /// <summary>Returns the same samples with their features replaced.</summary>
+    /// <param name="values">Features in row-major order. The array is not copied.</param>
     internal Dataset WithFeatures(float[] values) =>
         new(new FloatFeatures(values, Features), Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets);
 
-    /// <summary>The same samples with normalised features; their hash is the same, since it is that of what is stored.</summary>
-    /// <exception cref="InputException">A feature becomes larger than float32 allows.</exception>
+    /// <summary>Returns the same samples with normalised features. The hash covers the stored data, so it does not change.</summary>
+    /// <exception cref="InputException">A normalised feature overflows float32.</exception>
     internal Dataset Normalised(Normalisation by) =>
         new(_features.Normalised(by), Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets, _sha256);
 
-    /// <summary>The same samples, to be augmented in training.</summary>
+    /// <summary>Returns the same samples with augmentation enabled for training.</summary>
     internal Dataset AugmentedBy(Augmentation augmentation) =>
         new(_features, Features, _labels, _classes, _labels is null ? _targets.Value : null, Image, _asTargets, _sha256)
         {
             Augmentation = augmentation,
         };
 
-    /// <summary>The samples of a batch alone, in its order, as <see cref="Augmentation"/> changes them; for one thread.</summary>
+    /// <summary>
+    /// Returns the samples of a batch, in order, with <see cref="Augmentation"/> applied. Use the result on one thread only.
+    /// </summary>
     /// <param name="rows">Indices of samples.</param>
     /// <param name="draws">The random numbers of the batch.</param>
     internal Dataset InStep(int[] rows, SampleDraws draws) => new(

@@ -1,48 +1,52 @@
 namespace Starling.Training.Data;
 
-/// <summary>A data set dealt out to clients.</summary>
+/// <summary>A dataset partitioned across clients.</summary>
 /// <param name="Train">The training samples of all clients.</param>
-/// <param name="Test">The held-out samples, or null where there are none.</param>
-/// <param name="Partition">Which client holds which training sample.</param>
+/// <param name="Test">The test samples, or null if there are none.</param>
+/// <param name="Partition">The assignment of training samples to clients.</param>
 public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition Partition)
 {
-    /// <summary>Test samples that belong to clients; null where there are none.</summary>
+    /// <summary>Per-client test samples, or null if there are none.</summary>
     public ClientTests? ClientTests { get; init; }
 
-    /// <summary>Samples of the upper level, where the problem has two or the file brings them; else null.</summary>
+    /// <summary>The upper-level samples, if the problem is bilevel or the file contains them; otherwise null.</summary>
     internal UpperSamples? Upper { get; init; }
 
     /// <summary>Number of samples that clients train on.</summary>
     public int TrainingSamples => (int)Math.Min(Train.Count, Partition.TotalSamples);
 
-    /// <summary>The labels that the classes stand for, class 0 first; null where labels are numbers from 0 on, or there are none.</summary>
+    /// <summary>
+    /// The original label of each class, starting with class 0. Null if the labels are class indices or there are no classes.
+    /// </summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
-    /// <summary>What a person should know of how the files were read, one line each.</summary>
+    /// <summary>Notes for the user on how the files were read, one line each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Whether features are numbers of characters, and so no measurements.</summary>
+    /// <summary>Whether the features are character indices rather than numeric values.</summary>
     internal bool IsText { get; init; }
 
-    /// <summary>The training loss is measured on one of so many samples of each client. The default is 1.</summary>
+    /// <summary>The training loss is measured on every n-th sample of each client, where n is this value. The default is 1.</summary>
     internal int LossSpacing { get; init; } = 1;
 
-    /// <summary>By what <see cref="Normalised"/> has normalised the features; null: they are as the source has them.</summary>
+    /// <summary>The normalisation that <see cref="Normalised"/> applied, or null if the features are unchanged.</summary>
     internal Normalisation? Normalisation { get; private init; }
 
-    /// <summary>Whether clients would be others if names that look the same were several.</summary>
+    /// <summary>Whether client names that look the same were merged into one client.</summary>
     internal bool JoinsClients { get; init; }
 
-    /// <summary>SHA-256 of training and test samples, whoever holds them, in lower-case hexadecimal.</summary>
+    /// <summary>SHA-256 of the training and test samples, independent of the partition, in lower-case hexadecimal.</summary>
     public string Sha256 => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes($"{Train.Sha256};{Test?.Sha256}")));
 
-    /// <summary>The samples that clients train on, each once, in the order of the data set; of a pool, all of it.</summary>
+    /// <summary>
+    /// Returns the samples that clients train on, each once, in dataset order. If clients draw from a pool, this is the whole pool.
+    /// </summary>
     internal int[] TrainingRows() => Partition.IsShared
         ? [.. Enumerable.Range(0, Train.Count)]
         : Partition.AllSamples();
 
-    /// <summary>The same with normalised features, of test samples too.</summary>
-    /// <exception cref="InputException">A feature becomes larger than float32 allows.</exception>
+    /// <summary>Returns the same data with normalised training and test features.</summary>
+    /// <exception cref="InputException">A normalised feature overflows float32.</exception>
     internal FederatedData Normalised(Normalisation by)
     {
         var (train, test) = (Train.Normalised(by), Test?.Normalised(by));
@@ -59,9 +63,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
         Dataset Of(Dataset samples) => samples == Train ? train : samples == Test ? test! : samples.Normalised(by);
     }
 
-    /// <summary>How many samples of each class a client holds.</summary>
+    /// <summary>Counts a client's samples in each class.</summary>
     /// <param name="client">Client, 0-based.</param>
-    /// <returns>Counts of shape (classes); empty where the samples have real targets.</returns>
+    /// <returns>Counts of shape (classes). Empty if the samples have real-valued targets.</returns>
     public int[] ClassCounts(int client)
     {
         var counts = new int[Train.Classes];
@@ -73,11 +77,11 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
 }
 
 /// <summary>Test samples, each of which belongs to a client.</summary>
-/// <param name="Samples">A data set that holds them, and maybe others.</param>
-/// <param name="Partition">Which client has which of them; some may have none.</param>
+/// <param name="Samples">A dataset that contains them, and possibly other samples.</param>
+/// <param name="Partition">Their assignment to clients. Some clients may have none.</param>
 public sealed record ClientTests(Dataset Samples, ClientPartition Partition);
 
-/// <summary>Samples by which the upper level of a problem with two learns, and on which no lower level trains.</summary>
-/// <param name="Samples">A data set that holds them, and maybe others.</param>
-/// <param name="Partition">Which client has which of them.</param>
+/// <summary>The samples for the upper level of a bilevel problem. The lower level does not train on them.</summary>
+/// <param name="Samples">A dataset that contains them, and possibly other samples.</param>
+/// <param name="Partition">Their assignment to clients.</param>
 internal sealed record UpperSamples(Dataset Samples, ClientPartition Partition);

@@ -1,25 +1,25 @@
 namespace Starling.Training.Data;
 
-/// <summary>The features of samples, kept as the smallest type that fits and widened when they are used.</summary>
+/// <summary>The features of a dataset. They are stored in the smallest type that fits and converted when they are used.</summary>
 internal interface IFeatures
 {
     /// <summary>Number of samples.</summary>
     int Count { get; }
 
-    /// <summary>Memory that the features take, in bytes.</summary>
+    /// <summary>Memory used by the features, in bytes.</summary>
     long Bytes { get; }
 
-    /// <summary>Writes the named rows one after the other.</summary>
+    /// <summary>Copies the given rows into a buffer, in row-major order.</summary>
     void Gather(ReadOnlySpan<int> rows, Span<float> into);
 
-    /// <summary>Writes the named rows one after the other, as double; the values are those of the float32 features.</summary>
+    /// <summary>Copies the given rows into a buffer, converting the float32 values to double.</summary>
     void Gather(ReadOnlySpan<int> rows, Span<double> into);
 
-    /// <summary>The named rows alone, in this order.</summary>
+    /// <summary>Returns only the given rows, in the given order.</summary>
     IFeatures Subset(ReadOnlySpan<int> rows);
 
     /// <summary>The same features, normalised.</summary>
-    /// <exception cref="InputException">One becomes larger than float32 allows.</exception>
+    /// <exception cref="InputException">A normalised feature overflows float32.</exception>
     IFeatures Normalised(Normalisation by);
 
     /// <summary>Adds type and content to a hash.</summary>

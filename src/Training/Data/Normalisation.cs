@@ -12,15 +12,18 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
 {
     /// <summary>What the experiment file says of it.</summary>
     public static Option Key { get; } = new(
-        "normalise", OptionKind.Section, "Features less their mean, by their deviation; true: those of the training samples.")
+        "normalise", OptionKind.Section,
+        "Standardises features: subtracts the mean and divides by the standard deviation. "
+        + "With true, both are computed from the training samples.")
     {
         Nullable = true,
         IsLater = true,
         TakesTrue = true,
-        Section = new([Numbers("mean", "Mean of each channel; of samples that are no images, of each column."), Deviation]),
+        Section = new([Numbers("mean", "Mean of each channel, or of each column if the samples are not images."), Deviation]),
     };
 
-    private static Option Deviation => Numbers("deviation", "Their standard deviations.") with { Min = 0, MinExclusive = true };
+    private static Option Deviation =>
+        Numbers("deviation", "Standard deviation of each channel or column.") with { Min = 0, MinExclusive = true };
 
     /// <summary>Number of channels or features.</summary>
     public int Count => mean.Length;
@@ -39,8 +42,8 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         if (means.Count != count || deviations.Count != count)
         {
             throw new InputException(
-                $"data.normalise: {means.Count} means and {deviations.Count} deviations are given, and the number of {what} is {count}; "
-                + "give one of both for each, in their order.");
+                $"data.normalise: {means.Count} means and {deviations.Count} deviations are given, but the number of {what} is {count}; "
+                + "specify one mean and one deviation for each, in order.");
         }
 
         return means.Concat(deviations).All(x => float.IsFinite((float)x)) && deviations.All(x => (float)x > 0)
@@ -91,7 +94,7 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         new ByteScale(divisor, mean[channel], deviation[channel]) is { IsFinite: true } scale ? scale : throw TooLarge();
 
     private static InputException TooLarge() =>
-        new("data.normalise: a feature becomes larger than float32 allows; give a larger deviation.");
+        new("data.normalise: a normalised feature overflows float32; use a larger deviation.");
 
     /// <summary>The numbers as an experiment file takes them.</summary>
     public override string ToString() => $"{{ mean: [{string.Join(", ", mean)}], deviation: [{string.Join(", ", deviation)}] }}";
@@ -125,7 +128,7 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
 
     private static Option Numbers(string name, string summary) => new(name, OptionKind.Numbers, summary)
     {
-        DefaultText = "that of the training samples",
+        DefaultText = "computed from the training samples",
     };
 
     private static ValueList<double> ListOf(float[] numbers) => new(numbers.Select(x => (double)x));

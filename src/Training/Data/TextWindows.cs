@@ -22,7 +22,7 @@ internal sealed class TextWindows(ushort[] tokens, int[] starts, int context) : 
 
     public IFeatures Subset(ReadOnlySpan<int> rows) => new TextWindows(tokens, Array.ConvertAll(rows.ToArray(), i => starts[i]), context);
 
-    public IFeatures Normalised(Normalisation by) => throw new NotSupportedException("Tokens are no measurements.");
+    public IFeatures Normalised(Normalisation by) => throw new NotSupportedException("Tokens cannot be normalised.");
 
     public void AddTo(IncrementalHash hash)
     {

@@ -23,11 +23,11 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
         if (device == "cpu" || (device == "auto" && !HasGpu()))
             return Host;
         if (Libtorch.Fault is { } fault)
-            throw new InputException($"device: torch computes on '{device}', and {fault}");
+            throw new InputException($"device: '{device}' requires torch, but {fault}");
         if (!HasGpu() || IndexOf(device) is not { } index || index >= torch.cuda.device_count())
         {
             throw new InputException(
-                $"device: '{device}' is not available: no such CUDA device, or a libtorch without CUDA; use cpu or auto.");
+                $"device: '{device}' is not available: there is no such CUDA device, or libtorch was built without CUDA; use cpu or auto.");
         }
 
         return new($"cuda:{index}", true);
@@ -70,7 +70,7 @@ internal static unsafe class CudaDriver
         void Check(int error)
         {
             if (error != 0)
-                throw new InvalidOperationException($"NVIDIA's driver answers error {error} when asked for the name of cuda:{index}.");
+                throw new InvalidOperationException($"The NVIDIA driver returned error {error} when asked for the name of cuda:{index}.");
         }
     }
 }

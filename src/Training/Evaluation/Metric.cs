@@ -115,12 +115,12 @@ public sealed record ClientResults(double[] Losses, double[] Accuracies)
     [
         new(
             $"client_{what}_worst_decile",
-            $"Mean {what} of the worst tenth of the clients, rounded up, each on its training samples",
+            $"Mean {what} of the worst 10% of clients (rounded up), each evaluated on its training samples",
             r => WorstDecile(values(r), isShare),
             isShare),
         new(
             $"client_{what}_deviation",
-            $"Standard deviation over clients of the {what} on their training samples",
+            $"Standard deviation of the {what} across clients, each evaluated on its training samples",
             r => Deviation(values(r)),
             IsShare: false),
     ];

@@ -15,7 +15,8 @@ public static class TestMetrics
     /// <summary>P(s₁ &gt; s₀) + ½P(s₁ = s₀) for the scores s = z₁ − z₀ of a sample of class 1 and one of class 0.</summary>
     public static Metric Auc { get; } = new(
         "auc", "Area under the ROC curve, for two classes.", OfClasses: true, new MetricColumn<TestResults>(
-            "auc", "Area under the ROC curve of the test samples, by the difference of the logits; ties count half", AreaUnderCurve))
+            "auc", "Area under the ROC curve on the test samples, scored by the difference of the logits; ties count as half",
+            AreaUnderCurve))
     {
         Classes = 2,
     };
@@ -33,7 +34,7 @@ public static class TestMetrics
     /// <summary>1 − Σ(f(x) − y)²/Σ(y − ȳ)².</summary>
     public static Metric R2 { get; } = new(
         "r2", "Coefficient of determination.", OfClasses: false, new MetricColumn<TestResults>(
-            "r2", "Coefficient of determination on the test samples, 1 at best; 0 where all targets are equal", test =>
+            "r2", "Coefficient of determination on the test samples; 1 is best, and it is 0 if all targets are equal", test =>
             {
                 var targets = test.Targets.ToArray();
                 var mean = targets.Average(y => (double)y);
@@ -44,21 +45,21 @@ public static class TestMetrics
     /// <summary>exp(test loss); finite, so that JSON can hold it.</summary>
     internal static Metric Perplexity { get; } = new(
         "perplexity", "Exponential of the test loss.", OfClasses: true, new MetricColumn<TestResults>(
-            "perplexity", "Exponential of test_loss: among how many tokens the model hesitates",
+            "perplexity", "Perplexity: the exponential of test_loss",
             t => Math.Min(PortableMath.Exp(t.MeanLoss), float.MaxValue), IsShare: false));
 
     private static Metric OfEachClass(string name, Func<ConfusionMatrix, double[]> values)
     {
         var title = char.ToUpperInvariant(name[0]) + name[1..];
         return new(
-            name, $"{title} of the classes.", OfClasses: true,
+            name, $"{title}, averaged over classes.", OfClasses: true,
             new(
                 $"{name}_macro",
-                $"{title} on the test samples, mean over classes that occur",
+                $"{title} on the test samples, macro-averaged over the classes that occur",
                 t => t.Confusion.MacroMean(values(t.Confusion))),
             new(
                 $"{name}_weighted",
-                $"{title} on the test samples, mean over classes weighted by their test samples",
+                $"{title} on the test samples, averaged over classes weighted by their number of test samples",
                 t => t.Confusion.WeightedMean(values(t.Confusion))));
     }
 

@@ -28,8 +28,8 @@ internal static class KernelCheck
         if (hash != Expected)
         {
             throw new StarlingException(
-                $"Arithmetic in this process has other bits ({hash:x8}) than '{KernelSignature.Own}' has: a library has switched subnormal "
-                + "numbers off, or the .NET runtime or the processor is faulty. Try another runtime or computer.");
+                $"Floating-point results in this process ({hash:x8}) are not bit-identical to those of '{KernelSignature.Own}': a library "
+                + "has disabled subnormal numbers, or the .NET runtime or the CPU is faulty. Try another runtime or computer.");
         }
     }
 }

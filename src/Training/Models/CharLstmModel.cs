@@ -11,7 +11,8 @@ internal static class CharLstmModel
     private const int Characters = 80, Width = 8, Hidden = 256, Layers = 2, Gates = 4;
 
     public static ModelKind Kind { get; } = new(
-        "char-lstm", "The next character: an embedding of 80 characters and two layers of 256 LSTM units.", [], (_, task) => Create(task));
+        "char-lstm", "Next-character prediction with an embedding of 80 characters and two LSTM layers of 256 units.",
+        [], (_, task) => Create(task));
 
     private static Architecture Create(ModelTask task)
     {

@@ -9,7 +9,7 @@ internal static class CnnModel
 
     /// <summary>LeNet-5 (LeCun et al. 1998) as experiments on federated learning use it, with ReLU and max pooling.</summary>
     public static ModelKind LeNet5 { get; } = Of(
-        "lenet5", "Two 5x5 convolutions to 6 and 16 channels with max pooling, then 120 and 84 hidden units.", (6, 16), 120, 84);
+        "lenet5", "Two 5x5 convolutions with 6 and 16 channels and max pooling, then 120 and 84 hidden units.", (6, 16), 120, 84);
 
     private static ModelKind Of(string name, string summary, (int First, int Second) channels, params int[] hidden) =>
         new(name, summary, [], (_, task) => Create(name, task, channels, hidden)) { NeedsImages = true };
@@ -17,7 +17,7 @@ internal static class CnnModel
     private static Architecture Create(string name, ModelTask task, (int First, int Second) channels, int[] hidden)
     {
         if (task.Input.Image is not { Height: >= 16, Width: >= 16 } image)
-            throw new InputException($"model.kind: {name} needs images of at least 16×16 pixels; use linear or mlp for this data set.");
+            throw new InputException($"model.kind: {name} needs images of at least 16×16 pixels; use linear or mlp for this dataset.");
         var layout = new ParameterLayout();
         var layers = CnnLayers.Append(layout, image, channels, [.. hidden, task.Outputs]);
         int[] inputs =

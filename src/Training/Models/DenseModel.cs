@@ -13,7 +13,7 @@ internal static class DenseModel
     /// <summary>Several layers.</summary>
     public static ModelKind Mlp { get; } = new(
         "mlp",
-        "Linear layers with ReLU between them.",
+        "A multilayer perceptron: linear layers with ReLU between them.",
         [new("hidden", OptionKind.Integers, "Widths of the hidden layers.") { Required = true, Min = 1, Max = 1_000_000 }],
         (o, task) => Create(o.List<int>("hidden")!, task, name: layer => $"{2 * layer}."));
 

@@ -16,8 +16,8 @@ internal static partial class ExternalModel
 
     public static ModelKind Kind { get; } = new(
         "external",
-        "A model that external clients alone compute, of which a server knows the parameters.",
-        [Option.File("path", "Names, shapes and first values of the parameters.", FileFormat.ExternalModel)],
+        "A model that only external clients run. The server knows only its parameters.",
+        [Option.File("path", "The file with the names, shapes and initial values of the parameters.", FileFormat.ExternalModel)],
         (o, _) => Read(o.Text("path")))
     {
         HasOwnStart = true,
@@ -28,13 +28,17 @@ internal static partial class ExternalModel
     {
         var tensors = SafeTensorsReader.Read(path);
         if (tensors.Count == 0 || tensors.CountBy(tensor => tensor.Name).Any(name => name.Value > 1))
-            throw new InputException($"{path}: it must have a tensor for each parameter of a model, with names of their own.");
+            throw new InputException($"{path}: the file must contain one uniquely named tensor for each model parameter.");
         var layout = new ParameterLayout();
         foreach (var tensor in tensors)
             layout.Add(tensor.Name, [.. tensor.Shape.Select(size => (int)size)]);
         var section = TextOf(path, Section);
         if (section is not null && !Indented().IsMatch(section))
-            throw new InputException($"{path}: '{Section}' of its metadata is no section of an experiment file; submit it again.");
+        {
+            throw new InputException(
+                $"{path}: the metadata entry '{Section}' is not a valid section of an experiment file; submit the experiment again.");
+        }
+
         return new(layout, [.. tensors.Select(StartOf)], "external", () => new ExternalNetwork())
         {
             Dependencies = TextOf(path, Kernels),
@@ -45,7 +49,7 @@ internal static partial class ExternalModel
     private static InitialValues StartOf(SafeTensor tensor) => (_, values) => tensor.Data.Span.CopyTo(values);
 
     private static string? TextOf(string path, string key) => SafeTensorsReader.ReadMetadata(path, key) is { } text && text.Length > MaxText
-        ? throw new InputException($"{path}: '{key}' of its metadata has more than {MaxText} characters.")
+        ? throw new InputException($"{path}: the metadata entry '{key}' is longer than {MaxText} characters.")
         : SafeTensorsReader.ReadMetadata(path, key);
 
     [GeneratedRegex(@"\A(?:  [^\r\n]+\n)+\z", RegexOptions.CultureInvariant)]
@@ -59,7 +63,8 @@ internal sealed class ExternalNetwork : INetwork
     public int Capacity => 1;
 
     private static InputException Unknown => new(
-        "model.kind: what an external model computes is not known here; join by the program that it is of: `starling join net.py …`.");
+        "model.kind: the code of this external model is not available here; join with the plug-in that defines it: "
+        + "`starling join net.py …`.");
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows) => throw Unknown;

@@ -7,7 +7,8 @@ namespace Starling.Training.Models;
 internal static class GameModel
 {
     public static ModelKind Kind { get; } = new(
-        "game", "An affine operator F(z) = Mz + q in place of a gradient, whose zero is the solution: d rows of M and q make a sample.",
+        "game", "An affine operator F(z) = Mz + q replaces the gradient, and its zero is the solution. Each sample consists of the d rows "
+            + "of M and the vector q.",
         [], (_, task) => Create(task))
     {
         HasOwnLoss = true,
@@ -19,7 +20,7 @@ internal static class GameModel
         var features = task.Input.Features;
         var d = (int)Math.Sqrt(features);
         if (d * (d + 1L) != features)
-            throw new InputException($"model.kind: game needs d·(d + 1) features, and the data have {features}.");
+            throw new InputException($"model.kind: game needs d·(d + 1) features, but the dataset has {features}.");
         task.RequireBias("game");
         return new(new ParameterLayout().Add("z", d), Initialiser.Uniform([d]), "closed form", () => new GameNetwork(d));
     }

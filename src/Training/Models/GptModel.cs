@@ -10,12 +10,12 @@ internal static class GptModel
 
     public static ModelKind Kind { get; } = new(
         "gpt",
-        "A transformer that tells the next token at every place of a text.",
+        "A transformer that predicts the next token at every position of a text.",
         [
-            Option.Count("layers", 4, "Blocks of attention and two linear layers.") with { Max = 1000 },
-            Option.Count("heads", 4, "Heads of attention."),
-            Option.Count("width", 128, "Numbers at each place; a multiple of heads.") with { Max = 1_000_000 },
-            Option.Flag("tied", true, "Whether the embedding of the tokens is the last layer, too."),
+            Option.Count("layers", 4, "Number of transformer blocks, each with attention and two linear layers.") with { Max = 1000 },
+            Option.Count("heads", 4, "Number of attention heads."),
+            Option.Count("width", 128, "Embedding dimension. It must be a multiple of heads.") with { Max = 1_000_000 },
+            Option.Flag("tied", true, "Whether the output layer shares its weights with the token embedding."),
         ],
         Create)
     {
@@ -26,7 +26,7 @@ internal static class GptModel
     private static Architecture Create(OptionValues o, ModelTask task)
     {
         if (!task.Input.IsText)
-            throw new InputException("model.kind: gpt reads data: { source: text }.");
+            throw new InputException("model.kind: gpt requires data: { source: text }.");
         var shape = new GptShape(task.Input.Classes, task.Input.Features, o.Integer("width"), o.Integer("heads"), o.Integer("layers"));
         if (WidthFault(shape.Width, shape.Heads) is { } fault)
             throw new InputException($"model.width: {fault}.");
@@ -34,7 +34,11 @@ internal static class GptModel
         var layers = GptLayers.Append(layout, shape, task.Bias, o.Flag("tied"));
         var widest = Math.Max((double)shape.Heads * shape.Context, Math.Max(shape.Vocabulary, 4 * shape.Width));
         if (widest * Math.Max(shape.Context, GptNetwork.Places) > MostNumbers)
-            throw new InputException($"data.context: with {shape.Context} tokens, one layer of this gpt takes more than 1 GiB; lower it.");
+        {
+            throw new InputException(
+                $"data.context: with {shape.Context} tokens, one layer of this gpt model needs more than 1 GiB; use a shorter context.");
+        }
+
         InitialValues[] initial = [.. layout.Slots.Select(slot => StartOf(slot, shape.Layers))];
         return new(layout, initial, "closed form", () => new GptNetwork(layers, RowKernels.Here))
         {
@@ -44,7 +48,7 @@ internal static class GptModel
 
     /// <summary>What is wrong with a width for so many heads; null: nothing.</summary>
     public static string? WidthFault(long width, long heads) =>
-        width % heads == 0 ? null : $"{heads} heads cannot share {width} numbers; use a multiple of {heads}";
+        width % heads == 0 ? null : $"{width} is not divisible by the number of heads ({heads}); use a multiple of {heads}";
 
     // The 2L layers that add to the residual stream begin smaller, so that its variance does not grow with the depth.
     private static InitialValues StartOf(TensorSlot slot, int layers) =>

@@ -17,7 +17,10 @@ internal static class ResNetModel
         "resnet18-gn",
         "ResNet-18 for small images, with group normalisation.",
         [
-            Option.Choice("stem", "small", "The first layer: 3x3; or torchvision's, 7x7 with stride 2 and max pooling.", "small", "pooled")
+            Option.Choice(
+                "stem", "small",
+                "The first layer: small is a 3x3 convolution; pooled is torchvision's 7x7 convolution with stride 2 and max pooling.",
+                "small", "pooled")
                 with { IsLater = true },
         ],
         (o, task) => Create(task, isPooled: o["stem"] is "pooled"))
@@ -29,7 +32,7 @@ internal static class ResNetModel
     {
         task.RequireBias("resnet18-gn");
         if (task.Input.Image is not { } image)
-            throw new InputException("model.kind: resnet18-gn needs images; use linear or mlp for this data set.");
+            throw new InputException("model.kind: resnet18-gn needs images; use linear or mlp for this dataset.");
         var layers = new Layers();
         layers.Add("conv1", "bn1", image.Channels, _widths[0], side: isPooled ? 7 : 3);
         var inputs = _widths[0];

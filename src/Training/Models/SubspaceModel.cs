@@ -8,8 +8,8 @@ internal static class SubspaceModel
 {
     public static ModelKind Kind { get; } = new(
         "subspace",
-        "Principal components: columns U whose subspace is near to the samples, with the loss ‖x − UUᵀx‖².",
-        [Option.Count("components", null, "Columns k of U, at most as many as features.") with { Example = "2" }],
+        "Principal component analysis: learns a matrix U whose columns span a subspace close to the samples, with the loss ‖x − UUᵀx‖².",
+        [Option.Count("components", null, "Number of columns k of U, at most the number of features.") with { Example = "2" }],
         (o, task) => Create(o.Integer("components"), task))
     {
         HasOwnLoss = true,
@@ -20,7 +20,11 @@ internal static class SubspaceModel
         task.RequireBias("subspace");
         var features = task.Input.Features;
         if (components > features)
-            throw new InputException($"model.components: {features} features have no {components} components; use at most {features}.");
+        {
+            throw new InputException(
+                $"model.components: {components} components are too many for {features} features; use at most {features}.");
+        }
+
         return new(
             new ParameterLayout().Add("components", features, components), [Initialiser.Normal], "closed form",
             () => new SubspaceNetwork(features, components));

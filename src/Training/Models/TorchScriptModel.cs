@@ -9,10 +9,10 @@ internal static class TorchScriptModel
 
     public static ModelKind Kind { get; } = new(
         "torchscript",
-        "A module of PyTorch, saved by torch.jit.script(model).save(path).",
+        "A PyTorch module saved with torch.jit.script(model).save(path).",
         [
-            Option.File("path", "The module, relative to this file.", FileFormat.TorchScript),
-            Option.Flag("frozen_buffers", false, "Whether buffers that training would change stay as they are in the file."),
+            Option.File("path", "The TorchScript file, relative to the experiment file.", FileFormat.TorchScript),
+            Option.Flag("frozen_buffers", false, "Whether to freeze buffers that training would change at their values in the file."),
         ],
         (o, task) => Create(o.Text("path"), o.Flag("frozen_buffers"), task))
     { HasOwnStart = true, ReadsText = true };

@@ -36,20 +36,20 @@ internal static class Libtorch
         var asker = typeof(torch).Assembly;
         _ = NativeLibrary.TryLoad("torch_cpu", asker, null, out _);
         return NativeLibrary.TryLoad("LibTorchSharp", asker, null, out _) ? null
-            : _files.All(file => NativeFiles.Find(file) is not null) ? $"this system cannot load its library: {Reason()}"
-            : $"libtorch is not there; {Remedy(Assembly.GetEntryAssembly()?.GetName().Name == "starling")}";
+            : _files.All(file => NativeFiles.Find(file) is not null) ? $"this system cannot load libtorch: {Reason()}"
+            : $"libtorch is not installed; {Remedy(Assembly.GetEntryAssembly()?.GetName().Name == "starling")}";
     }
 
     private static string Remedy(bool isTool)
     {
         var folder = AppContext.BaseDirectory;
-        return !_platforms.Contains(Platform) ? $"there is none for {Platform}: use model linear or mlp and device cpu"
-            : !isTool ? $"add it to the program: dotnet add package libtorch-cpu-{Platform} --version {Version}"
+        return !_platforms.Contains(Platform) ? $"no build is available for {Platform}, so use model linear or mlp and device cpu"
+            : !isTool ? $"add it to your project: dotnet add package libtorch-cpu-{Platform} --version {Version}"
             : File.Exists(Path.Combine(folder, "DotnetToolSettings.xml"))
-            ? "the tool's package brings it along: remove the tool with `dotnet tool uninstall` and install it again"
+            ? "it is part of the tool's package, so remove the tool with `dotnet tool uninstall` and install it again"
             : Path.TrimEndingDirectorySeparator(folder).EndsWith(Path.Combine(".starling", "tool"), StringComparison.Ordinal)
-            ? $"remove the folder {folder} and run ./starling again, which fetches it"
-            : $"remove the folder {folder} and build Starling again, which fetches it";
+            ? $"delete the directory {folder} and run ./starling again to download it"
+            : $"delete the directory {folder} and build Starling again to download it";
     }
 
     // Of the first that does not load, the loader's own words, which stand in the last line behind general advice.

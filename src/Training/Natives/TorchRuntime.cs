@@ -35,7 +35,8 @@ internal static partial class TorchRuntime
         const string profiling = "_ZN5torch3jit16getProfilingModeEv";
         if (NativeFiles.Find("libtorch_cpu.so") is not { } path || !NativeLibrary.TryLoad(path, out var library)
             || !NativeLibrary.TryGetExport(library, profiling, out var function))
-            throw new InputException("model.kind: torchscript runs on Linux alone, where its results do not depend on threads.");
+            throw new InputException(
+                "model.kind: torchscript is supported only on Linux, where its results do not depend on the number of threads.");
         *((delegate* unmanaged<bool*>)function)() = false;
     }
 
@@ -43,7 +44,7 @@ internal static partial class TorchRuntime
     private static void UseOneThread()
     {
         if (Libtorch.Fault is { } fault)
-            throw new InputException($"model.kind: torch computes this model, and {fault}");
+            throw new InputException($"model.kind: this model requires torch, but {fault}");
         torch.set_num_threads(1);
     }
 

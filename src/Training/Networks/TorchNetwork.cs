@@ -86,7 +86,8 @@ internal sealed class TorchNetwork : INetwork, IDisposable
             if (!float.IsFinite(loss.item<float>()))
                 throw new NotFiniteNumberException("The loss is not finite.");
             var gradient = autograd.grad([loss], [inputs], allow_unused: true)[0]
-                ?? throw new InputException("adversarial: the model has no gradients by its inputs; remove it, or use another model.");
+                ?? throw new InputException(
+                    "adversarial: the model has no gradients with respect to its inputs; remove this section, or use another model.");
             MemoryMarshal.Cast<byte, float>(gradient.cpu().contiguous().bytes).CopyTo(into);
         });
         return _samples.Inputs;

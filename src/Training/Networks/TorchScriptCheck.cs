@@ -33,16 +33,16 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     {
         var parameters = module.named_parameters().ToArray();
         if (parameters.Length == 0)
-            throw Refused("it has no parameters", "save a module with layers to train");
+            throw Refused("the module has no parameters", "save a module with trainable layers");
         var places = new Dictionary<nint, string>();
         foreach (var (name, parameter) in parameters)
         {
             if (parameter.dtype != float32)
-                throw Refused($"the elements of '{name}' are {parameter.dtype}", "call model.float() before it is saved");
+                throw Refused($"the elements of '{name}' are {parameter.dtype}", "call model.float() before you save it");
             parameter.requires_grad = true;
             var place = parameter.storage<float>().data_ptr();
             if (!places.TryAdd(place, name))
-                throw Refused($"'{name}' is also '{places[place]}'", "give each layer parameters of its own");
+                throw Refused($"'{name}' and '{places[place]}' are the same parameter", "give each layer its own parameters");
         }
     }
 
@@ -53,13 +53,14 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         if (!y.shape.SequenceEqual(wanted))
         {
             throw Refused(
-                $"{samples.shape[0]} samples give outputs of shape ({string.Join(", ", y.shape)})",
-                $"the data ask for ({string.Join(", ", wanted)}), one output per {(IsText ? "place and token" : "class or target")}");
+                $"{samples.shape[0]} samples produce outputs of shape ({string.Join(", ", y.shape)})",
+                $"the dataset requires ({string.Join(", ", wanted)}), one output per "
+                + $"{(IsText ? "position and token" : "class or target")}");
         }
 
         Differentiate(y);
         if (module.named_parameters().FirstOrDefault(pair => pair.parameter.grad is null).name is { } unused)
-            throw Refused($"'{unused}' takes no part in the outputs", "remove that layer");
+            throw Refused($"'{unused}' does not affect the outputs", "remove that layer");
     }
 
     private void CheckTraining(jit.ScriptModule<Tensor, object> module, bool frozenBuffers)
@@ -68,7 +69,8 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         if (!AreSame(Compute(module), Compute(module)))
         {
             throw Refused(
-                "in training its outputs differ from call to call, as with dropout, whose random numbers no seed here decides",
+                "the module's outputs are not deterministic in training mode, for example because of dropout, which the seed "
+                + "does not control",
                 "set p=0 or remove that layer");
         }
 
@@ -76,8 +78,8 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         if (changed.name is not null && !frozenBuffers)
         {
             throw Refused(
-                $"training changes its buffer '{changed.name}', as batch normalisation does, and clients share parameters alone",
-                "use GroupNorm, or keep all buffers as they are in the file with model.frozen_buffers: true");
+                $"training changes the buffer '{changed.name}', as batch normalisation does, but clients exchange only parameters",
+                "use GroupNorm, or freeze all buffers at their saved values with model.frozen_buffers: true");
         }
     }
 
@@ -92,9 +94,10 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         catch (Exception e) when (e is ExternalException or InvalidCastException)
         {
             throw Refused(
-                $"it cannot compute samples of shape ({string.Join(", ", samples.shape)}): {TorchScriptFile.FirstLine(e)}",
-                IsText ? "it must take one tensor of int64, tokens as (n, context), and return one" :
-                "it must take one tensor of float32, images as (n, channels, height, width) and others as (n, features), and return one");
+                $"the module fails on inputs of shape ({string.Join(", ", samples.shape)}): {TorchScriptFile.FirstLine(e)}",
+                IsText ? "it must take one int64 tensor of tokens with shape (n, context) and return one tensor" :
+                "it must take one float32 tensor with shape (n, channels, height, width) for images or (n, features) otherwise, and "
+                + "return one tensor");
         }
     }
 
@@ -108,8 +111,8 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         catch (ExternalException e)
         {
             throw Refused(
-                $"its outputs have no gradient: {TorchScriptFile.FirstLine(e)}",
-                "leave out detach, argmax and no_grad, and train on device: cpu what a GPU cannot");
+                $"the module's outputs have no gradient: {TorchScriptFile.FirstLine(e)}",
+                "remove detach, argmax and no_grad, and use device: cpu for operations that a GPU cannot train");
         }
     }
 

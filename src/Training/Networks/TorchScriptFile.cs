@@ -16,7 +16,7 @@ internal sealed class TorchScriptFile
         Path = path;
         _content = InputFile.Read(path, stream => stream.Length <= Array.MaxLength
             ? new BinaryReader(stream).ReadBytes((int)stream.Length)
-            : throw new InputException($"{path}: a module of {stream.Length} bytes; the largest has {Array.MaxLength}."));
+            : throw new InputException($"{path}: the module has {stream.Length} bytes, but the maximum is {Array.MaxLength}."));
         try
         {
             Load(CPU).Dispose();
@@ -24,8 +24,8 @@ internal sealed class TorchScriptFile
         catch (Exception e) when (e is not InputException)
         {
             throw new InputException(
-                $"{path}: torch {__version__} cannot read this as TorchScript ({FirstLine(e)}); save the module in Python with "
-                + "torch.jit.script(model).save(path), by a PyTorch that is not newer.");
+                $"{path}: torch {__version__} cannot read this file as TorchScript ({FirstLine(e)}); save the module in Python with "
+                + "torch.jit.script(model).save(path), using this or an older version of PyTorch.");
         }
     }
 

@@ -9,18 +9,18 @@ public sealed record Regulariser(Func<Vector, double> Value, Action<Vector, Vect
     /// <summary>Key <c>model.regulariser</c>; null stands for none.</summary>
     public static IReadOnlyList<Kind<Regulariser?, ParameterLayout>> Kinds { get; } =
     [
-        new("none", "No term.", [], (_, _) => null),
+        new("none", "No regularisation.", [], (_, _) => null),
         Of("l2", "lambda/2 * sum of x^2: weight decay as part of the loss.", lambda => new(
             x => lambda / 2 * x.Dot(x),
             (x, into) => into.Add(lambda, x))),
-        Of("l1", "lambda * sum of |x|; its slope at 0 is 0.", lambda => new(
+        Of("l1", "lambda * sum of |x|, with subgradient 0 at x = 0.", lambda => new(
             x => lambda * x.Norm1(),
             (x, into) =>
             {
                 into.Add(lambda / 2, x.Sign());
                 into.Add(-lambda / 2, (-x).Sign());     // Sign(0) is +1 in both
             })),
-        Of("nonconvex", "lambda * sum of x^2/(1 + x^2), as papers on compression use it.", lambda => new(
+        Of("nonconvex", "lambda * sum of x^2/(1 + x^2), as used in papers on compression.", lambda => new(
             x => lambda * x.Dot(x / (x * x).Affine(1, 1)),
             (x, into) =>
             {
@@ -30,7 +30,7 @@ public sealed record Regulariser(Func<Vector, double> Value, Action<Vector, Vect
     ];
 
     private static Kind<Regulariser?, ParameterLayout> Of(string name, string summary, Func<double, Regulariser> create) => new(
-        name, summary, [Option.NonNegative("lambda", null, "Weight of the term.")], (o, _) => Scoped(create(o.Number("lambda"))));
+        name, summary, [Option.NonNegative("lambda", null, "Regularisation strength.")], (o, _) => Scoped(create(o.Number("lambda"))));
 
     private static Regulariser Scoped(Regulariser r) => new(
         x =>

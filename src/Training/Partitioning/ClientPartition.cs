@@ -1,6 +1,6 @@
 namespace Starling.Training.Partitioning;
 
-/// <summary>Which client holds which sample. Immutable; may be asked from several threads.</summary>
+/// <summary>The assignment of samples to clients. It is immutable and thread-safe.</summary>
 public sealed class ClientPartition
 {
     private readonly IHoldings _holdings;
@@ -13,35 +13,40 @@ public sealed class ClientPartition
     }
 
     /// <summary>
-    /// What the partition makes of the training samples, such as noise that grows with the client. The default leaves them as they are.
+    /// The transformation that the partition applies to the training samples, such as noise that grows with the client index. The default
+    /// leaves them unchanged.
     /// </summary>
     public Func<Dataset, Dataset> Change { get; private init; } = samples => samples;
 
     /// <summary>Number of clients.</summary>
     public int Clients => _holdings.Clients;
 
-    /// <summary>Number of samples of all clients; one that several clients hold counts for each.</summary>
+    /// <summary>Total number of samples across clients. A shared sample is counted once for each client that holds it.</summary>
     public long TotalSamples => _holdings.TotalSamples;
 
     /// <summary>Whether several clients may hold the same sample.</summary>
     internal bool IsShared => _holdings.IsShared;
 
-    /// <summary>SHA-256 of who holds what, in lower-case hexadecimal.</summary>
+    /// <summary>SHA-256 of the assignment, in lower-case hexadecimal.</summary>
     public string Sha256 => _sha256.Value;
 
-    /// <summary>The partition in which sample s belongs to client <c>owners[s]</c>: four bytes per sample and four per client.</summary>
+    /// <summary>
+    /// Creates a partition in which sample s belongs to client <c>owners[s]</c>. It uses four bytes per sample and four per client.
+    /// </summary>
     /// <param name="owners">The client of each sample, 0 to <paramref name="clients"/> − 1.</param>
     /// <param name="clients">Number of clients.</param>
     public static ClientPartition FromOwners(ReadOnlySpan<int> owners, int clients) => new(new DealtHoldings(owners, clients));
 
-    /// <summary>The partition in which a sample may be held several times, or never; the pairs are ascending by sample.</summary>
+    /// <summary>
+    /// Creates a partition in which a sample may belong to several clients or to none. The pairs must be sorted by sample.
+    /// </summary>
     internal static ClientPartition FromPairs((int Sample, int Client)[] pairs, int clients) =>
         new(new DealtHoldings(Array.ConvertAll(pairs, pair => pair.Client), clients, Array.ConvertAll(pairs, pair => pair.Sample)));
 
-    /// <summary>As <see cref="FromOwners"/>, where every client must hold a sample.</summary>
+    /// <summary>Like <see cref="FromOwners"/>, but requires every client to have at least one sample.</summary>
     /// <param name="owners">The client of each sample.</param>
     /// <param name="clients">Number of clients.</param>
-    /// <param name="where">Where the owners come from, for the message.</param>
+    /// <param name="where">The origin of the assignment, for the error message.</param>
     /// <exception cref="InputException">A client holds no sample.</exception>
     internal static ClientPartition OfAll(ReadOnlySpan<int> owners, int clients, string where)
     {
@@ -49,59 +54,59 @@ public sealed class ClientPartition
         for (var i = 0; i < clients; i++)
         {
             if (partition.Count(i) == 0)
-                throw new InputException($"{where}: client {i} holds no training sample; every client needs at least one.");
+                throw new InputException($"{where}: client {i} has no training samples; every client needs at least one.");
         }
 
         return partition;
     }
 
     /// <summary>
-    /// The partition in which every client draws its samples from a pool, at its own random address: no memory per client.
+    /// Creates a partition in which each client draws its samples from a pool with its own random stream. It uses no memory per client.
     /// </summary>
     /// <param name="pool">Number of samples in the pool.</param>
     /// <param name="clients">Number of clients.</param>
-    /// <param name="each">Samples of a client, 1 to <paramref name="pool"/>.</param>
-    /// <param name="key">Where the randomness comes from.</param>
+    /// <param name="each">Number of samples per client, from 1 to <paramref name="pool"/>.</param>
+    /// <param name="key">The key for the random numbers.</param>
     public static ClientPartition Drawn(int pool, int clients, int each, RandomKey key) => new(new DrawnHoldings(pool, clients, each, key));
 
-    /// <summary>The same partition, which changes the training samples.</summary>
-    /// <param name="change">Gives the changed samples, as many as there were.</param>
+    /// <summary>Returns the same partition with a transformation of the training samples.</summary>
+    /// <param name="change">Returns the transformed samples. It must not change their number.</param>
     public ClientPartition Changing(Func<Dataset, Dataset> change) => new(_holdings) { Change = change };
 
-    /// <summary>Sets a share of each client's samples aside for tests, at random.</summary>
-    /// <param name="share">The share, above 0 and below 1.</param>
-    /// <param name="key">Where the randomness comes from.</param>
-    /// <returns>What each client trains on, and what it is tested on.</returns>
+    /// <summary>Holds out a random fraction of each client's samples for testing.</summary>
+    /// <param name="share">The fraction, greater than 0 and less than 1.</param>
+    /// <param name="key">The key for the random numbers.</param>
+    /// <returns>The training and test samples of each client.</returns>
     public (ClientPartition Training, ClientPartition Tests) Split(double share, RandomKey key) => Split(share, key, Purpose.TestSplit);
 
-    /// <summary>As <see cref="Split(double, RandomKey)"/>, for tests of another kind, whose samples are drawn by themselves.</summary>
+    /// <summary>Like <see cref="Split(double, RandomKey)"/>, but draws independently for a different purpose.</summary>
     internal (ClientPartition Training, ClientPartition Tests) Split(double share, RandomKey key, Purpose purpose) => (
         new(new PartHoldings(_holdings, share, key, purpose, isTest: false)),
         new(new PartHoldings(_holdings, share, key, purpose, isTest: true)));
 
-    /// <summary>Leaves a share of all samples out, on which nobody trains.</summary>
+    /// <summary>Holds out a fraction of all samples, so that no client trains on them.</summary>
     /// <param name="samples">Number of samples.</param>
-    /// <param name="share">The share, above 0 and below 1.</param>
-    /// <param name="key">Where the randomness comes from.</param>
-    /// <returns>What each client trains on, and the samples that are left out, ascending.</returns>
+    /// <param name="share">The fraction, greater than 0 and less than 1.</param>
+    /// <param name="key">The key for the random numbers.</param>
+    /// <returns>The training samples of each client, and the held-out samples in ascending order.</returns>
     internal (ClientPartition Training, int[] Left) Without(int samples, double share, RandomKey key)
     {
         var (kept, left) = WithoutHoldings.Of(_holdings, samples, share, key);
         return (new(kept), left);
     }
 
-    /// <summary>One of every so many samples of each client.</summary>
+    /// <summary>Keeps every n-th sample of each client, where n is <paramref name="every"/>.</summary>
     internal ClientPartition Thinned(int every) => every == 1 ? this : new(new ThinnedHoldings(_holdings, every));
 
-    /// <summary>How many samples a client holds.</summary>
+    /// <summary>Returns the number of samples of a client.</summary>
     /// <param name="client">Client, 0-based.</param>
     public int Count(int client) => _holdings.Count(client);
 
-    /// <summary>The samples of a client, ascending: the order of the file.</summary>
+    /// <summary>Returns the sample indices of a client in ascending order, which is their order in the file.</summary>
     /// <param name="client">Client, 0-based.</param>
     public ReadOnlyMemory<int> Samples(int client) => _holdings.Samples(client);
 
-    /// <summary>The samples of all clients, ascending; one that several clients hold stands for each.</summary>
+    /// <summary>Returns the sample indices of all clients in ascending order. A shared sample appears once for each client.</summary>
     internal int[] AllSamples() => [.. Enumerable.Range(0, Clients).SelectMany(client => Samples(client).ToArray()).Order()];
 
     private string Hash()
@@ -171,7 +176,7 @@ internal sealed class DrawnHoldings(int pool, int clients, int each, RandomKey k
         hash.AppendData(Encoding.ASCII.GetBytes($"drawn {each} of {pool} for {clients}, seed {key.Seed}"));
 }
 
-/// <summary>How a partition knows who holds what.</summary>
+/// <summary>The internal representation of the assignment of samples to clients.</summary>
 internal interface IHoldings
 {
     /// <summary>Number of clients.</summary>
@@ -189,6 +194,6 @@ internal interface IHoldings
     /// <summary>The samples of a client, ascending.</summary>
     ReadOnlyMemory<int> Samples(int client);
 
-    /// <summary>Adds what decides who holds what.</summary>
+    /// <summary>Adds everything that determines the assignment to a hash.</summary>
     void AddTo(IncrementalHash hash);
 }

@@ -4,7 +4,7 @@ namespace Starling.Training.Partitioning;
 internal static class ContiguousPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } =
-        new("contiguous", "Equal sizes, in the order of the file: neighbours stay together.", [], (_, pool) => Deal(pool));
+        new("contiguous", "Equal-sized clients, each with a contiguous range of samples in file order.", [], (_, pool) => Deal(pool));
 
     private static ClientPartition Deal(Pool pool)
     {

@@ -14,8 +14,8 @@ internal static class DirichletPartition
 
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "dirichlet",
-        "Each class cut over the clients by Dir(alpha) shares.",
-        [Alpha, Option.Count("min_samples", 1, "Redraw until every client has so many.", min: 0)],
+        "Non-IID label skew: each class is split across clients in proportions drawn from Dir(alpha).",
+        [Alpha, Option.Count("min_samples", 1, "The proportions are redrawn until every client has at least this many samples.", min: 0)],
         (o, pool) => pool.Deal(Owners(pool, o.Number("alpha"), Math.Max(1, o.Integer("min_samples")))));
 
     internal static Option Alpha => Option.Positive("alpha", null, "Concentration: small values give each client few classes.");

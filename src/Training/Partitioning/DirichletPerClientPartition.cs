@@ -14,10 +14,12 @@ internal static class DirichletPerClientPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "dirichlet-per-client",
-        "Equal sizes, each client its own Dir(alpha) class mix.",
+        "Non-IID label skew with equal-sized clients: each client draws its class proportions from Dir(alpha).",
         [
             DirichletPartition.Alpha,
-            Option.Flag("refill", false, "Whether a used-up class is dealt again: some samples are held twice then, others by nobody.")
+            Option.Flag(
+                "refill", false,
+                "Whether to reuse the samples of an exhausted class. Some samples are then assigned more than once, and others not at all.")
                 with { IsLater = true },
         ],
         (o, pool) => Deal(pool, o.Number("alpha"), o["refill"] is true));

@@ -8,10 +8,11 @@ internal static class DrawnPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "pool",
-        "Each client draws its samples from all; any number of clients, none of which takes memory.",
-        [Option.Count("samples", null, "Samples of each client.")],
+        "Each client draws its samples from the whole training set. This supports any number of clients and uses no memory per client.",
+        [Option.Count("samples", null, "Number of samples per client.")],
         (o, pool) => o.Integer("samples") is var each && each <= pool.Samples
             ? ClientPartition.Drawn(pool.Samples, pool.Given, each, pool.Key)
             : throw new InputException(
-                $"data.partition.samples: a client cannot draw {each} of {pool.Samples} training samples; give 1 to {pool.Samples}."));
+                $"data.partition.samples: a client cannot draw {each} of {pool.Samples} training samples; use an integer from 1 to "
+                + $"{pool.Samples}."));
 }

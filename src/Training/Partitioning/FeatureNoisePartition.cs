@@ -12,8 +12,8 @@ internal static class FeatureNoisePartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "feature-noise",
-        "Equal sizes; client i gets Gaussian noise of deviation sigma*i/(clients-1).",
-        [Option.NonNegative("sigma", null, "Deviation of the last client's noise.")],
+        "Feature skew with equal-sized clients: client i gets Gaussian noise with standard deviation sigma*i/(clients-1).",
+        [Option.NonNegative("sigma", null, "Standard deviation of the last client's noise.")],
         (o, pool) =>
         {
             var partition = pool.Deal(IidPartition.Owners(pool));

@@ -7,8 +7,8 @@ internal static class FilePartition
 
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "file",
-        "As an NPZ file says.",
-        [Option.File("path", "NPZ with the array client: the client of each training sample.", FileFormat.Partition)],
+        "Reads the partition from an NPZ file.",
+        [Option.File("path", "An NPZ file whose array client gives the client of each training sample.", FileFormat.Partition)],
         (o, pool) => Read(o.Text("path"), pool.Samples, pool.Wanted));
 
     // Where no number of clients is given, it is one more than the largest in the file.
@@ -23,8 +23,8 @@ internal static class FilePartition
         if (header.Shape is not [var n] || n != samples)
         {
             throw new InputException(
-                $"{path}, array '{ArrayName}': shape {header.ShapeText} where ({samples},) is needed, one client for each training "
-                + "sample that data.test_fraction and data.train_samples leave, in the order of the data.");
+                $"{path}, array '{ArrayName}': the shape is {header.ShapeText}, but it must be ({samples},), with one client for each "
+                + "training sample that remains after data.test_fraction and data.train_samples, in dataset order.");
         }
 
         var stored = reader.ReadAsInt64(ArrayName).Data;

@@ -4,7 +4,7 @@ namespace Starling.Training.Partitioning;
 internal static class IidPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } =
-        new("iid", "Equal sizes, drawn at random.", [], (_, pool) => pool.Deal(Owners(pool)));
+        new("iid", "IID: samples are assigned at random to equal-sized clients.", [], (_, pool) => pool.Deal(Owners(pool)));
 
     internal static int[] Owners(Pool pool)
     {

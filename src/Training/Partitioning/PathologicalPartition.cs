@@ -15,8 +15,8 @@ internal static class PathologicalPartition
 
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         Name,
-        "Each client holds the same small number of classes.",
-        [Option.Count("classes_per_client", 2, "Classes that each client holds, k.")],
+        "Non-IID label skew: each client has the same small number of classes.",
+        [Option.Count("classes_per_client", 2, "Number of classes per client, k.")],
         (o, pool) => pool.Deal(Owners(pool, o.Integer("classes_per_client"))));
 
     private static int[] Owners(Pool pool, int perClient)
@@ -30,8 +30,8 @@ internal static class PathologicalPartition
             if (samples.Length < held.Count)
             {
                 throw new InputException(
-                    $"data.partition: class {label} has {samples.Length} training samples for the {held.Count} clients that are to hold "
-                    + "it; lower clients or classes_per_client.");
+                    $"data.partition: class {label} has only {samples.Length} training samples for the {held.Count} clients that it is "
+                    + "assigned to; reduce clients or classes_per_client.");
             }
 
             random.Shuffle<int>(samples);
@@ -61,21 +61,22 @@ internal static class PathologicalPartition
         if (perClient > classes)
         {
             throw new InputException(
-                $"data.partition.classes_per_client: a client cannot hold {perClient} of {classes} classes; give 1 to {classes}.");
+                $"data.partition.classes_per_client: a client cannot have {perClient} of {classes} classes; use an integer from "
+                + $"1 to {classes}.");
         }
 
         if (needed > pool.Samples)
         {
             throw new InputException(
                 $"data.partition.classes_per_client: {clients} clients × {perClient} classes need at least {needed} training samples, but "
-                + $"there are {pool.Samples}; lower clients or classes_per_client.");
+                + $"there are {pool.Samples}; reduce clients or classes_per_client.");
         }
 
         if (needed < classes)
         {
             throw new InputException(
-                $"data.partition.classes_per_client: {clients} clients × {perClient} leave some of the {classes} classes to nobody; "
-                + $"give at least {(classes + clients - 1) / clients}, or raise clients.");
+                $"data.partition.classes_per_client: {clients} clients × {perClient} classes do not cover all {classes} classes; use at "
+                + $"least {(classes + clients - 1) / clients}, or increase clients.");
         }
     }
 

@@ -15,10 +15,10 @@ internal static class QuantityDirichletPartition
 
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "quantity-dirichlet",
-        "Dir(alpha) sizes, classes as in the whole.",
+        "Quantity skew: client sizes are drawn from Dir(alpha), and classes are distributed as in the whole dataset.",
         [
-            Option.Positive("alpha", null, "Concentration: small values give few clients most samples."),
-            Option.Count("min_samples", 10, "Samples that every client gets at least."),
+            Option.Positive("alpha", null, "Concentration: small values give most samples to a few clients."),
+            Option.Count("min_samples", 10, "Minimum number of samples per client."),
         ],
         (o, pool) => pool.Deal(Owners(pool, o.Number("alpha"), o.Integer("min_samples"))));
 

@@ -7,7 +7,7 @@ internal static class QuantitySkewPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "quantity-skew",
-        "Log-normal sizes, classes as in the whole.",
+        "Quantity skew: client sizes are log-normal, and classes are distributed as in the whole dataset.",
         [Option.NonNegative("sigma", null, "Standard deviation of the log sizes.")],
         (o, pool) => pool.Deal(Owners(pool, o.Number("sigma"))));
 

@@ -6,7 +6,7 @@ internal static class ShardPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "shards",
-        "Sorted by label, cut into shards, dealt at random.",
+        "Non-IID label skew: samples are sorted by label and split into shards, which are assigned to clients at random.",
         [Option.Count("per_client", 2, "Shards per client.")],
         (o, pool) => pool.Deal(Owners(pool, o.Integer("per_client"))));
 
@@ -17,7 +17,7 @@ internal static class ShardPartition
         {
             throw new InputException(
                 $"data.partition: {pool.Clients} clients × {perClient} shards need at least {shards} training samples, but there are "
-                + $"{pool.Samples}; lower clients or per_client.");
+                + $"{pool.Samples}; reduce clients or per_client.");
         }
 
         var sorted = pool.ByClass("shards").SelectMany(group => group).ToArray();

@@ -11,7 +11,7 @@ internal static unsafe class MatrixProducts
 
     /// <summary>What a user should know of a processor that is not <see cref="IsFast"/>; else empty.</summary>
     public static IReadOnlyList<string> Notes => IsFast ? [] :
-        ["This processor or .NET runtime has no fused multiply-add: training takes many times as long, with the same result."];
+        ["This CPU or .NET runtime does not support fused multiply-add: training is many times slower, but the result is the same."];
 
     /// <summary>C ← α·op(A)·op(B) + β·C.</summary>
     /// <param name="s">Sizes m, n, k and what is transposed.</param>

@@ -13,6 +13,6 @@ internal readonly record struct ProductShape(int M, int N, int K, bool Transpose
     public void Check(int a, int b, int c)
     {
         if (M < 0 || N < 0 || K < 0 || (long)M * K > a || (long)K * N > b || (long)M * N > c)
-            throw new ArgumentException($"A {M}×{K} by {K}×{N} product does not fit operands of {a}, {b} and {c} numbers.");
+            throw new ArgumentException($"A {M}×{K} by {K}×{N} matrix multiplication does not fit operands of {a}, {b} and {c} elements.");
     }
 }

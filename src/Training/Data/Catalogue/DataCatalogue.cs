@@ -4,9 +4,9 @@ namespace Starling.Training.Data.Catalogue;
 public static class DataCatalogue
 {
     private const string Femnist =
-        "data: femnist is not fetched, since its checksum is not known. Download the Parquet files of flwrlabs/femnist from Hugging Face "
-        + "into a folder, and write data: { source: parquet, path: FOLDER, columns: [image], label: character, partition: { kind: column, "
-        + "column: writer_id } }.";
+        "data: femnist cannot be downloaded automatically because its checksum is not known. Download the Parquet files of "
+        + "flwrlabs/femnist from Hugging Face into a directory, and use data: { source: parquet, path: FOLDER, columns: [image], label: "
+        + "character, partition: { kind: column, column: writer_id } }.";
 
     private static readonly string[] IdxNames =
         ["train-images-idx3-ubyte", "train-labels-idx1-ubyte", "t10k-images-idx3-ubyte", "t10k-labels-idx1-ubyte"];
@@ -19,17 +19,17 @@ public static class DataCatalogue
     /// <exception cref="InputException">There is none.</exception>
     public static CatalogueEntry Find(string name) => All.FirstOrDefault(entry => entry.Name == name)
         ?? throw new InputException(name == "femnist" ? Femnist :
-            $"data: there is no public data set '{name}'; the known ones are {string.Join(", ", All.Select(entry => entry.Name))}.");
+            $"data: there is no public dataset '{name}'; the available datasets are {string.Join(", ", All.Select(entry => entry.Name))}.");
 
     private static CatalogueEntry Digits() => new(
-        "digits", "1,797 handwritten digits, 8×8 grey pixels; ships with Starling", 1797, 0, new(1, 8, 8), 10,
+        "digits", "1,797 handwritten digits, 8×8 greyscale; included with Starling", 1797, 0, new(1, 8, 8), 10,
         "CC BY 4.0",
         "E. Alpaydin, C. Kaynak: Optical Recognition of Handwritten Digits. UCI Machine Learning Repository, 1998",
         "https://archive.ics.uci.edu/dataset/80");
 
     // Samples are windows of 64 characters, as source text cuts them by default.
     private static CatalogueEntry Shakespeare() => new(
-        TextSource.Shakespeare, "1.1 MB of Shakespeare's plays, a path of source text", 15_685, 1742, new(1, 1, 64), 65,
+        TextSource.Shakespeare, "1.1 MB of Shakespeare's plays; use it as the path of source: text", 15_685, 1742, new(1, 1, 64), 65,
         "public domain",
         "A. Karpathy: char-rnn, 2015",
         "https://github.com/karpathy/char-rnn")
@@ -43,7 +43,7 @@ public static class DataCatalogue
     };
 
     private static CatalogueEntry FashionMnist() => new(
-        "fashion-mnist", "70,000 pictures of clothes, 28×28 grey pixels", 60_000, 10_000, new(1, 28, 28), 10,
+        "fashion-mnist", "70,000 images of clothing, 28×28 greyscale", 60_000, 10_000, new(1, 28, 28), 10,
         "MIT",
         "H. Xiao, K. Rasul, R. Vollgraf: Fashion-MNIST: a Novel Image Dataset for Benchmarking Machine Learning Algorithms. "
             + "arXiv:1708.07747",
@@ -59,7 +59,7 @@ public static class DataCatalogue
     };
 
     private static CatalogueEntry Mnist() => new(
-        "mnist", "70,000 handwritten digits, 28×28 grey pixels", 60_000, 10_000, new(1, 28, 28), 10,
+        "mnist", "70,000 handwritten digits, 28×28 greyscale", 60_000, 10_000, new(1, 28, 28), 10,
         "CC BY-SA 3.0",
         "Y. LeCun, L. Bottou, Y. Bengio, P. Haffner: Gradient-based learning applied to document recognition. Proc. IEEE 86(11), 1998",
         "http://yann.lecun.com/exdb/mnist/")
@@ -74,16 +74,16 @@ public static class DataCatalogue
     };
 
     private static CatalogueEntry Cifar10() => Cifar(
-        "cifar10", "60,000 colour pictures of ten kinds of things, 32×32 pixels", 10, CifarArchive.Ten,
+        "cifar10", "60,000 colour images in 10 classes, 32×32 pixels", 10, CifarArchive.Ten,
         170_052_171, "c4a38c50a1bc5f3a1c5537f2155ab9d68f9f25eb1ed8d9ddda3db29a59bca1dd");
 
     private static CatalogueEntry Cifar100() => Cifar(
-        "cifar100", "60,000 colour pictures of a hundred kinds of things, 32×32 pixels", 100, CifarArchive.Hundred,
+        "cifar100", "60,000 colour images in 100 classes, 32×32 pixels", 100, CifarArchive.Hundred,
         168_513_733, "58a81ae192c23a4be8b1804d68e518ed807d710a4eb253b1f2a199162a40d8ec");
 
     private static CatalogueEntry Cifar(string name, string summary, int classes, CifarArchive archive, long bytes, string sha256) => new(
         name, summary, 50_000, 10_000, new(3, 32, 32), classes,
-        "none stated; the author asks for the citation",
+        "none stated; the author asks for a citation",
         "A. Krizhevsky: Learning Multiple Layers of Features from Tiny Images. Technical report, University of Toronto, 2009",
         "https://www.cs.toronto.edu/~kriz/cifar.html")
     {
@@ -92,7 +92,7 @@ public static class DataCatalogue
     };
 
     private static CatalogueEntry Svhn() => new(
-        "svhn", "99,289 colour pictures of digits of house numbers, 32×32 pixels", 73_257, 26_032, new(3, 32, 32), 10,
+        "svhn", "99,289 colour images of house number digits, 32×32 pixels", 73_257, 26_032, new(3, 32, 32), 10,
         "for non-commercial use",
         "Y. Netzer et al.: Reading Digits in Natural Images with Unsupervised Feature Learning. NIPS Workshop, 2011",
         "http://ufldl.stanford.edu/housenumbers/")
@@ -110,8 +110,8 @@ public static class DataCatalogue
 
     // Samples and classes are those of split balanced.
     private static CatalogueEntry Emnist() => new(
-        "emnist", "handwritten digits and letters, 28×28 grey pixels", 112_800, 18_800, new(1, 28, 28), 47,
-        "none stated; the authors ask for the citation",
+        "emnist", "handwritten digits and letters, 28×28 greyscale", 112_800, 18_800, new(1, 28, 28), 47,
+        "none stated; the authors ask for a citation",
         "G. Cohen, S. Afshar, J. Tapson, A. van Schaik: EMNIST: an extension of MNIST to handwritten letters. arXiv:1702.05373",
         "https://www.nist.gov/itl/products-and-services/emnist-dataset")
     {

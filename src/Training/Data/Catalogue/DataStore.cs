@@ -36,7 +36,7 @@ public sealed class DataStore
             return found;
         var folder = Path.Combine(_folders.Home, entry.Name);
         if (_connect is null)
-            throw new InputException($"Data set '{entry.Name}' is not on this machine. {Remedy(entry, folder)}");
+            throw new InputException($"Dataset '{entry.Name}' has not been downloaded. {Remedy(entry, folder)}");
         try
         {
             using var downloader = _connect();
@@ -46,15 +46,15 @@ public sealed class DataStore
         }
         catch (InputException e)
         {
-            throw new InputException($"Data set '{entry.Name}': {e.Message} {Remedy(entry, folder)}");
+            throw new InputException($"Dataset '{entry.Name}': {e.Message} {Remedy(entry, folder)}");
         }
     }
 
     private static string Remedy(CatalogueEntry entry, string folder)
     {
         var urls = string.Join(" , ", entry.Files.Select(file => file.Url));
-        return $"Run `starling data fetch {entry.Name}` where there is a network, or download {urls} "
-            + $"and put the files into {folder} ({DataFolders.Variable} moves the data folder).";
+        return $"Run `starling data fetch {entry.Name}` with network access, or download {urls} and put the files into {folder} (set "
+            + $"{DataFolders.Variable} to change the data directory).";
     }
 }
 
@@ -80,7 +80,7 @@ internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? p
             {
                 target.SetLength(0);
                 throw new InputException(
-                    $"{file.Url}: what came is not the file that is expected ({file.Bytes} bytes, SHA-256 {file.Sha256}).");
+                    $"{file.Url}: the download does not match the expected file ({file.Bytes} bytes, SHA-256 {file.Sha256}).");
             }
 
             target.Flush(flushToDisk: true);
@@ -99,7 +99,7 @@ internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? p
         // A file that is there and does not open is being downloaded by somebody else.
         catch (Exception e) when (e is UnauthorizedAccessException || (e is IOException && !File.Exists(path)))
         {
-            throw new InputException($"the data folder cannot be written ({e.Message.TrimEnd('.')}).");
+            throw new InputException($"cannot write to the data directory ({e.Message.TrimEnd('.')}).");
         }
     }
 

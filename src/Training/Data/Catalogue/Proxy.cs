@@ -13,7 +13,7 @@ internal static class Proxy
             return "";
 
         // Without the name and password that may stand in it.
-        return $" It is asked through the proxy {proxy.Scheme}://{proxy.Authority}, which {address.Scheme}_proxy or all_proxy names; "
-            + $"to ask it directly, set no_proxy={address.Host}.";
+        return $" The request uses the proxy {proxy.Scheme}://{proxy.Authority}, which is set in {address.Scheme}_proxy or all_proxy; to "
+            + $"connect directly, set no_proxy={address.Host}.";
     }
 }

@@ -19,7 +19,7 @@ internal sealed class CifarSource
     public static Kind<SourceData, DataTask> Ten { get; } = Of("cifar10", "60,000 colour images, 32x32 pixels.", CifarArchive.Ten);
 
     public static Kind<SourceData, DataTask> Hundred { get; } =
-        Of("cifar100", "60,000 colour images of 100 classes, 32x32 pixels.", CifarArchive.Hundred);
+        Of("cifar100", "60,000 colour images in 100 classes, 32x32 pixels.", CifarArchive.Hundred);
 
     private static Kind<SourceData, DataTask> Of(string name, string summary, CifarArchive archive) => new(
         name, summary, SourceOptions.Dealt,
@@ -54,7 +54,8 @@ internal sealed class CifarSource
 
         return found == _archive.Files.Length
             ? found
-            : throw new InputException($"{path}: holds {found} of {_archive.Files.Length} batches; get the original file.");
+            : throw new InputException(
+                $"{path}: the archive contains only {found} of {_archive.Files.Length} batches; download the original file.");
     }
 
     // 1 where the name is that of a file with samples.

@@ -23,7 +23,7 @@ internal static class ClientFiles
         using var folder = InputFolder.Open(path, asStored);
         return folder.Files.Count > 0
             ? [.. folder.Files.Select(name => (folder.Where(name), name, Read(folder, name)))]
-            : throw new InputException($"{path}: there are no files in the folder; it needs one for each client.");
+            : throw new InputException($"{path}: the directory is empty; it must contain one file per client.");
 
         // Of an archive, a reader cannot see the beginning twice.
         T Read(InputFolder folder, string name) =>
@@ -59,8 +59,8 @@ internal static class ClientFiles
             if (samples.Width != first.Width || samples.Image != first.Image || labels.Texts is null != others.Texts is null)
             {
                 throw new InputException(
-                    $"{labels.Where}: samples have {samples.Width} features, and labels are {Kind(labels)}; those of {others.Where} have "
-                    + $"{first.Width} features and are {Kind(others)}: all files need the same.");
+                    $"{labels.Where}: samples have {samples.Width} features and labels are {Kind(labels)}, but in {others.Where} samples "
+                    + $"have {first.Width} features and labels are {Kind(others)}; all files must match.");
             }
 
             samples.Features.Gather([.. Enumerable.Range(0, labels.Count)], features.AsSpan(at));

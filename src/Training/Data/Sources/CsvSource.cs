@@ -6,7 +6,7 @@ public static class CsvSource
     /// <summary>What the catalogue says of it.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "csv",
-        "A table with a header row.",
+        "A CSV file with a header row.",
         [
             SourceOptions.FileOrClients(FileFormat.Csv),
             SourceOptions.Label, SourceOptions.Encoding, SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
@@ -19,7 +19,11 @@ public static class CsvSource
             rules.Path, (path, file) => CsvTable.Read(path, file, rules.Text, label, column), rules.LaterRules.IsStored);
         var columns = tables[0].Content.Columns;
         if (tables.FirstOrDefault(table => !table.Content.Columns.SequenceEqual(columns)) is { Path: { } other })
-            throw new InputException($"{other}: the columns are not those of {tables[0].Path}; all files need the same, in one order.");
+        {
+            throw new InputException(
+                $"{other}: the columns differ from those of {tables[0].Path}; all files must have the same columns in the same order.");
+        }
+
         var source = ClientFiles.Load(rules, [.. tables.Select(table => new ClientSamples(
             column is null ? table.Client : null, Stored(rules, table.Path, label, table.Content)))]);
         source = source with { Notes = [.. NotesOf(rules.Path, tables), .. source.Notes] };

@@ -12,7 +12,7 @@ internal static class DigitsSource
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "digits",
-        "1,797 images of 8x8 pixels, shipped with Starling.",
+        "1,797 handwritten digits, 8x8 pixels, included with Starling.",
         [SourceOptions.TestFraction, .. SourceOptions.Dealt],
         (_, _) => Load());
 

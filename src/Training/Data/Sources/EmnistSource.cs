@@ -9,7 +9,9 @@ internal static class EmnistSource
         "emnist",
         "Handwritten digits and letters, 28x28 pixels.",
         [
-            Option.Choice("split", "balanced", "Which set: of 47, 62, 26 or 10 classes.", "balanced", "byclass", "letters", "digits"),
+            Option.Choice(
+                "split", "balanced", "The EMNIST split: balanced has 47 classes, byclass 62, letters 26 and digits 10.",
+                "balanced", "byclass", "letters", "digits"),
             .. SourceOptions.Dealt,
         ],
         (o, task) => Load(o.Text("split"), task.Store));
@@ -27,7 +29,7 @@ internal static class EmnistSource
         var archive = Path.Combine(folder, entry.Files[0].Name);
         using var files = InputFolder.Open(File.Exists(archive) ? archive : folder);
         return names.Except(files.Files).FirstOrDefault() is { } missing
-            ? throw new InputException($"{archive}: there is no {missing} in it; get the original file.")
+            ? throw new InputException($"{archive}: the archive does not contain {missing}; download the original file.")
             : new(Load(files, split, names[0], names[1]), Load(files, split, names[2], names[3]));
     }
 
@@ -36,11 +38,11 @@ internal static class EmnistSource
         var (first, classes) = split switch { "balanced" => (0, 47), "byclass" => (0, 62), "letters" => (1, 26), _ => (0, 10) };
         var (images, labels) = (Read(files, imageFile, 3), Array.ConvertAll(Read(files, labelFile, 1).Data, label => label - first));
         if (images.Shape is not [> 0 and var count, Side, Side])
-            throw new InputException($"{files.Where(imageFile)}: pictures of 28×28 pixels are needed; get the original file.");
+            throw new InputException($"{files.Where(imageFile)}: expected images of 28×28 pixels; download the original file.");
         if (labels.Length != count || Array.Exists(labels, label => label < 0 || label >= classes))
         {
             throw new InputException(
-                $"{files.Where(labelFile)}: {count} labels of {first} to {first + classes - 1} are needed; get the original file.");
+                $"{files.Where(labelFile)}: expected {count} labels from {first} to {first + classes - 1}; download the original file.");
         }
 
         ImageAxes.TurnUpright(images.Data, Side);

@@ -6,11 +6,11 @@ public static class ExternalSource
     /// <summary>What the catalogue says of it.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "external",
-        "No samples here: all of them are with external clients.",
+        "No local data: external clients hold all samples.",
         [
-            Option.Count("features", null, "Numbers per sample.") with { Max = 100_000_000 },
-            Option.Count("classes", null, "Number of classes; 0: the samples have numbers as labels.", min: 0) with { Max = 1_000_000 },
-            SourceOptions.Image("Channels, height and width of a sample.", "samples are no images"),
+            Option.Count("features", null, "Number of features per sample.") with { Max = 100_000_000 },
+            Option.Count("classes", null, "Number of classes, or 0 for regression targets.", min: 0) with { Max = 1_000_000 },
+            SourceOptions.Image("Channels, height and width of a sample.", "samples are not images"),
         ],
         (o, _) => new(Dataset.Empty(ShapeOf(o)), Owners: []));
 

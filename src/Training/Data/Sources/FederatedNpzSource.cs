@@ -15,7 +15,7 @@ internal sealed partial class FederatedNpzSource
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "federated-npz",
-        "Arrays client0_X, client0_y, client1_X, ...; already partitioned.",
+        "An NPZ file that is already partitioned, with the arrays client0_X, client0_y, client1_X and so on.",
         [SourceOptions.File(FileFormat.FederatedNpz), .. SourceOptions.Shape],
         (o, task) => Load(FileRules.Of(o, task)));
 
@@ -45,13 +45,14 @@ internal sealed partial class FederatedNpzSource
         ];
         if (tests is [("test_X", _), var (second, _), ..])
             throw new InputException(
-                $"{_rules.Path}: there are both 'test_X' and '{second}'; keep the test samples of all clients or those of each.");
+                $"{_rules.Path}: the file contains both 'test_X' and '{second}'; keep either the shared test set or the "
+                + "per-client test sets.");
         var test = tests.Length == 0 ? null : Join(tests);
         if (_rules is { Labels: LabelUse.Classes, Classes: null } && test?.Labels.Largest > train.Labels.Largest)
         {
             throw new InputException(
-                $"{test.Labels.Where}: label {test.Labels.Largest} is held by no client; classes are 0 to {train.Labels.Largest}: "
-                + "change the label, or give data.classes.");
+                $"{test.Labels.Where}: no client has label {test.Labels.Largest}; the classes are 0 to {train.Labels.Largest}. Change the "
+                + "label, or set data.classes.");
         }
 
         var source = Labelling.Load(_rules, train, test) with
@@ -104,7 +105,8 @@ internal sealed partial class FederatedNpzSource
             if (header.Shape.Length < 2 || header.Count == 0)
             {
                 throw new InputException(
-                    $"{_rules.Path}, array '{X(count)}': shape {header.ShapeText} where (samples, features) is needed, both above 0.");
+                    $"{_rules.Path}, array '{X(count)}': the shape is {header.ShapeText}, but it must be (samples, features) "
+                    + "with both > 0.");
             }
 
             NpzArrays.RequireSameShape(_reader, _rules.Path, X(count++), X(0));
@@ -122,7 +124,7 @@ internal sealed partial class FederatedNpzSource
         var shape = _reader.Header(X(0)).Shape;
         var width = NpzArrays.Width(shape);
         if (total * width > Array.MaxLength)
-            throw new InputException($"{_rules.Path}: {total} samples of {width} features are more than memory can hold as one array.");
+            throw new InputException($"{_rules.Path}: {total} samples with {width} features are too large for one array in memory.");
         var image = ImageAxes.Of(_rules, $"{_rules.Path}, array '{parts[0].X}'", _reader.Header(parts[0].X).Shape);
         var (features, labels) = (new float[total * width], new double[total]);
         var (at, isInteger) = (0, true);
@@ -143,7 +145,7 @@ internal sealed partial class FederatedNpzSource
     private long Samples(string features) => _reader.Header(features).Shape is [var n, _, ..]
         ? n
         : throw new InputException(
-            $"{_rules.Path}, array '{features}': shape {_reader.Header(features).ShapeText} where (samples, features) is needed.");
+            $"{_rules.Path}, array '{features}': the shape is {_reader.Header(features).ShapeText}, but it must be (samples, features).");
 
     // No client knows what another's labels are called: they are never numbered here.
     private void RequireFit(StoredLabels labels)
@@ -154,8 +156,8 @@ internal sealed partial class FederatedNpzSource
         if (wrong >= 0)
         {
             throw new InputException(
-                $"{labels.Where}: sample {wrong} has label {labels.ToTexts()[wrong]}; classes are numbered from 0 by whole numbers, "
-                + "the same for all clients.");
+                $"{labels.Where}: sample {wrong} has label {labels.ToTexts()[wrong]}; class labels must be integers >= 0, with the same "
+                + "numbering for all clients.");
         }
     }
 

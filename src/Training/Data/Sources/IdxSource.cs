@@ -21,12 +21,12 @@ internal static class IdxSource
         if (images.Shape is not [var n, var h, var w] || n != samples || h != image.Height || w != image.Width)
         {
             throw new InputException(
-                $"{imageFile}: holds shape ({string.Join(", ", images.Shape)}), but {entry.Name} has "
-                + $"({samples}, {image.Height}, {image.Width}); get the original file.");
+                $"{imageFile}: the shape is ({string.Join(", ", images.Shape)}), but {entry.Name} has ({samples}, {image.Height}, "
+                + $"{image.Width}); download the original file.");
         }
 
         if (labels.Length != samples || Array.Exists(labels, label => label >= entry.Classes))
-            throw new InputException($"{labelFile}: {samples} labels of 0 to {entry.Classes - 1} are needed; get the original file.");
+            throw new InputException($"{labelFile}: expected {samples} labels from 0 to {entry.Classes - 1}; download the original file.");
         return Dataset.OfBytes(images.Data, image.Size, 255, Array.ConvertAll(labels, label => (int)label), entry.Classes, image);
     }
 

@@ -4,7 +4,7 @@ namespace Starling.Training.Data.Sources;
 internal static class ImageAxes
 {
     private const int MaxChannels = 4;
-    private const string Axes = "images are (samples, channels, height, width)";
+    private const string Axes = "images must have shape (samples, channels, height, width)";
     private const string Transpose = "save X.transpose(0, 3, 1, 2)";
 
     /// <summary>Exchanges rows and columns of square pictures of one channel that lie one after the other.</summary>
@@ -35,18 +35,18 @@ internal static class ImageAxes
             _ => (ImageShape?)null,
         };
         if (rules.Image is not null && IsChannelsLast(shape))
-            throw new InputException($"{where}: shape {text}; {Axes}: {Transpose}.");
+            throw new InputException($"{where}: the shape is {text}, but {Axes}; {Transpose}.");
         if (rules.Image is { } given)
         {
             return (byAxes is null || byAxes == given) && given.Size == NpzArrays.Width(shape)
                 ? given
                 : throw new InputException(
-                    $"data.image: [{given.Channels}, {given.Height}, {given.Width}] is {given.Size} numbers, but {where} has shape {text}; "
-                    + "give channels, height and width of a sample.");
+                    $"data.image: [{given.Channels}, {given.Height}, {given.Width}] has {given.Size} values, but {where} has shape {text}; "
+                    + "specify the channels, height and width of one sample.");
         }
 
         if (rules.NeedsImages && Problem(shape) is { } problem)
-            throw new InputException($"{where}: shape {text}; {Axes}: {problem}.");
+            throw new InputException($"{where}: the shape is {text}, but {Axes}; {problem}.");
         return byAxes;
     }
 
@@ -55,8 +55,8 @@ internal static class ImageAxes
 
     private static string? Problem(ReadOnlySpan<long> shape) => shape switch
     {
-        [_, var features] => $"give their shape as data.image: {Guess(features)}",
-        [_, _, <= MaxChannels] => "save one more axis for the channels",
+        [_, var features] => $"specify their shape with data.image: {Guess(features)}",
+        [_, _, <= MaxChannels] => "add an axis for the channels",
         _ when IsChannelsLast(shape) => Transpose,
         [_, _, _] or [_, _, _, _] => null,
         _ => "save an array with these four axes",

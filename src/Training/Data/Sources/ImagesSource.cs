@@ -3,13 +3,13 @@ namespace Starling.Training.Data.Sources;
 /// <summary>A folder of pictures with a subfolder for each class, each pixel p ÷ 255 with p = 0 … 255.</summary>
 internal static class ImagesSource
 {
-    private const string Layout = "pictures lie in CLASS/, or in train/CLASS/ and test/CLASS/";
+    private const string Layout = "images must be in CLASS/, or in train/CLASS/ and test/CLASS/";
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "images",
-        "PNG and JPEG images in a folder for each class.",
+        "PNG and JPEG images, with one directory per class.",
         [
-            SourceOptions.Folder(FileFormat.Images, "The folder, or a zip archive of it, relative to this file."),
+            SourceOptions.Folder(FileFormat.Images, "The directory, or a zip archive of it, relative to the experiment file."),
             SourceOptions.TestFraction, .. SourceOptions.PerhapsDealt,
         ],
         (o, task) => Load(FileRules.Of(o, task)));
@@ -23,10 +23,14 @@ internal static class ImagesSource
         if (train.Length == 0)
             throw new InputException($"{rules.Path}: there are no training samples; {Layout}.");
         if (parts.Contains("") && parts.Count > 1)
-            throw new InputException($"{rules.Path}: both layouts are mixed; {Layout}.");
+            throw new InputException($"{rules.Path}: the two directory layouts are mixed; {Layout}.");
         var classes = train.Select(name => Names.Composed(ClassOf(name))).ToHashSet();
         if (Array.Find(test, name => !classes.Contains(Names.Composed(ClassOf(name)))) is { } unknown)
-            throw new InputException($"{folder.Where(unknown)}: train/ has no folder '{ClassOf(unknown)}'; rename or remove this one.");
+        {
+            throw new InputException(
+                $"{folder.Where(unknown)}: train/ has no directory '{ClassOf(unknown)}'; rename or remove this test directory.");
+        }
+
         var pictures = new Pictures(folder.Files.Count, asStored: rules.LaterRules.IsStored);
         foreach (var name in train.Concat(test))
             pictures.Add(folder.Where(name), folder.ReadBytes(name));
@@ -34,7 +38,7 @@ internal static class ImagesSource
 
         StoredSamples Take(int first, string[] names)
         {
-            var (shape, labels) = (pictures.Shape, new StoredLabels($"{rules.Path}, folders", [], Array.ConvertAll(names, ClassOf)));
+            var (shape, labels) = (pictures.Shape, new StoredLabels($"{rules.Path}, directories", [], Array.ConvertAll(names, ClassOf)));
             var bytes = pictures.Bytes[(first * shape.Size)..((first + names.Length) * shape.Size)];
             return new(new ByteFeatures(bytes, shape.Size, divisor: 255), shape.Size, shape, labels);
         }

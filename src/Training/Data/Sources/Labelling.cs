@@ -40,7 +40,7 @@ internal static class Labelling
         foreach (var labels in (StoredLabels?[])[train.Labels, test?.Labels])
         {
             if (labels?.Texts is [var text, ..])
-                throw new InputException($"{labels.Where}: '{text}' is text, but half_squared_error needs numbers; store numbers.");
+                throw new InputException($"{labels.Where}: '{text}' is text, but half_squared_error needs numeric targets; store numbers.");
         }
 
         var isInteger = train.Labels.IsInteger && test?.Labels.IsInteger is null or true && classes is > 0 and <= MaxClasses;
@@ -54,7 +54,8 @@ internal static class Labelling
         if ((train.Labels.Texts ?? test?.Labels.Texts) is [var text, ..])
         {
             throw new InputException(
-                $"{train.Labels.Where}: '{text}' is text; store whole numbers from 0 for classes, the same for all clients, or numbers.");
+                $"{train.Labels.Where}: '{text}' is text; store class labels as integers >= 0 with the same numbering for all clients, or "
+                + "store numeric targets.");
         }
 
         return classes is > 0 and <= MaxClasses
@@ -71,12 +72,12 @@ internal static class Labelling
         if (names.Count > Math.Max(FewClasses, samples / 2))
         {
             throw new InputException(
-                $"{train.Labels.Where}: {names.Count} different labels, such as '{texts[0]}', in {samples} samples are no classes; "
-                + "classes are numbered from 0.");
+                $"{train.Labels.Where}: {names.Count} distinct labels, such as '{texts[0]}', in {samples} samples are too many to be "
+                + "classes; class labels are numbered from 0.");
         }
 
         var count = Count(rules, names.Count);
-        var many = names.Count == 1 ? "1 label is 1 class" : $"{names.Count} labels are the classes 0 to {names.Count - 1}";
+        var many = names.Count == 1 ? "1 label is mapped to 1 class" : $"{names.Count} labels are mapped to classes 0 to {names.Count - 1}";
         return new SourceData(
             train.WithClasses(Array.ConvertAll(texts, names.At), count),
             testTexts is null ? null : test!.WithClasses(Array.ConvertAll(testTexts, names.At), count))
@@ -89,7 +90,8 @@ internal static class Labelling
     private static int Count(FileRules rules, int found) => rules.Classes is not { } wanted || wanted >= found
         ? rules.Classes ?? found
         : throw new InputException(
-            $"data.classes: {wanted}, but the labels of {rules.Path} need {found}; give at least {found}, or remove the key.");
+            $"data.classes: {wanted} is too small, because the labels of {rules.Path} need {found} classes; use at least {found}, or "
+            + "remove the key.");
 
     // Classes without a sample are outputs of the model that nothing trains.
     private static IReadOnlyList<string> Gaps(StoredSamples train, StoredSamples? test, int count)
@@ -102,8 +104,7 @@ internal static class Labelling
         var list = string.Join(", ", missing.Take(shown)) + (missing.Length > shown ? ", ..." : "");
         return missing.Length == 0
             ? []
-            : [$"{train.Labels.Where}: labels are whole numbers and stay as they are, so data.classes is {count}; no sample has class "
-                + $"{list}."];
+            : [$"{train.Labels.Where}: integer labels are used unchanged, so data.classes is {count}; no sample has class {list}."];
     }
 
     private static void RequireSameKind(StoredLabels train, StoredLabels? test)
@@ -111,8 +112,8 @@ internal static class Labelling
         if (test is null || (train.Texts is null == test.Texts is null && train.AreWhole == test.AreWhole))
             return;
         throw new InputException(
-            $"{test.Where}: of test and training labels one is whole numbers and the other is not; save both as int64 (classes) or "
-                + "both as text.");
+            $"{test.Where}: the training and test labels have different types, and only one is integer; save both as int64 (classes) "
+            + "or both as text.");
     }
 
     private static InputException TooLarge(StoredLabels labels)

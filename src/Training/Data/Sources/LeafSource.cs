@@ -3,16 +3,16 @@ namespace Starling.Training.Data.Sources;
 /// <summary>The users of LEAF's data sets, each of which is a client.</summary>
 internal static class LeafSource
 {
-    private const string Files = "A JSON file, or a folder or zip archive of them";
+    private const string Files = "A JSON file, or a directory or zip archive of JSON files";
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "leaf",
-        "JSON files of the benchmark LEAF; already partitioned.",
+        "JSON files in the format of the LEAF benchmark, already partitioned.",
         [
             SourceOptions.Folder(FileFormat.Leaf, $"{Files}, such as LEAF's data/train."),
             SourceOptions.Folder(FileFormat.Leaf, $"{Files} with test samples, such as LEAF's data/test.") with
             {
-                Name = "test_path", Required = false, DefaultText = "there are no test samples",
+                Name = "test_path", Required = false, DefaultText = "no test samples",
             },
             .. SourceOptions.Shape,
         ],
@@ -27,7 +27,8 @@ internal static class LeafSource
         if (test is not null && (test.Width != train.Width || test.IsText != train.IsText))
         {
             throw new InputException(
-                $"{testPath}: samples have {test.Width} values, those of {rules.Path} {train.Width}, or are of another kind.");
+                $"{testPath}: the test samples have {test.Width} values and those of {rules.Path} have {train.Width}, or their types "
+                + "differ; both must have the same length and type.");
         }
 
         rules = train.IsText ? rules with { Classes = rules.Classes ?? LeafSamples.Alphabet.Length } : rules;

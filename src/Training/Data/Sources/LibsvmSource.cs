@@ -5,12 +5,12 @@ internal static class LibsvmSource
 {
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "libsvm",
-        "Svmlight text, `label index:value ...`; plain, .gz or .bz2.",
+        "A LIBSVM (svmlight) text file with lines `label index:value ...`, uncompressed or as .gz or .bz2.",
         [
             SourceOptions.FileOrClients(FileFormat.Libsvm), SourceOptions.TestFile(FileFormat.Libsvm),
             Option.Count("features", null, "Number of features.") with
             {
-                Required = false, Max = 100_000_000, DefaultText = "the largest index of both files",
+                Required = false, Max = 100_000_000, DefaultText = "the largest index in the training and test files",
             },
             SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
@@ -22,7 +22,7 @@ internal static class LibsvmSource
         var test = testPath is null ? null : InputFile.Read(testPath, file => LibsvmFile.Read(testPath, file, features));
         var width = features ?? Math.Max(files.Max(file => file.Content.LargestIndex), test?.LargestIndex ?? 0);
         if (width == 0)
-            throw new InputException($"{rules.Path}: no sample has a feature; every line needs index:value behind its label.");
+            throw new InputException($"{rules.Path}: no sample has a feature; each line needs index:value pairs after its label.");
         return ClientFiles.Load(
             rules, [.. files.Select(file => new ClientSamples(file.Client, Dense(rules, file.Path, file.Content, width)))],
             test is null ? null : Dense(rules, testPath!, test, width));

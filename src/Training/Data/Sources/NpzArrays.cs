@@ -9,7 +9,7 @@ internal static class NpzArrays
         var header = reader.Header(name);
         return header is { Count: > 0, Shape.Length: > 1 }
             ? reader.ReadAsSingle(name)
-            : throw new InputException($"{path}, array '{name}': shape {header.ShapeText} where (samples, features) is needed.");
+            : throw new InputException($"{path}, array '{name}': the shape is {header.ShapeText}, but it must be (samples, features).");
     }
 
     /// <summary>Reads labels: numbers of any type, or text.</summary>
@@ -17,7 +17,7 @@ internal static class NpzArrays
     {
         var (header, where) = (reader.Header(name), $"{path}, array '{name}'");
         if (header.Shape is not [var n] || n != samples)
-            throw new InputException($"{where}: shape {header.ShapeText} where ({samples},) is needed, one label for each sample.");
+            throw new InputException($"{where}: the shape is {header.ShapeText}, but it must be ({samples},), with one label per sample.");
         if (header.Type == NpyType.Text)
         {
             var texts = reader.ReadTexts(name);
@@ -47,8 +47,8 @@ internal static class NpzArrays
         if (shape.Length == 0 || !shape.AsSpan(1).SequenceEqual(expected.AsSpan(1)))
         {
             throw new InputException(
-                $"{path}, array '{name}': samples have shape ({string.Join(", ", shape.Skip(1))}), those of '{first}' "
-                + $"({string.Join(", ", expected[1..])}); both must be equal.");
+                $"{path}, array '{name}': samples have shape ({string.Join(", ", shape.Skip(1))}), but those of '{first}' have shape "
+                + $"({string.Join(", ", expected[1..])}); the shapes must match.");
         }
     }
 

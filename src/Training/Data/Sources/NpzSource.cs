@@ -7,7 +7,7 @@ public static class NpzSource
     /// <summary>What the catalogue says of it.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "npz",
-        "Arrays X and y, optional test_X and test_y.",
+        "An NPZ file with the arrays X and y, and optionally test_X and test_y.",
         [SourceOptions.FileOrClients(FileFormat.Npz), SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt],
         (o, task) => Load(FileRules.Of(o, task), task.PartitionOptions.TextOrNull("path")));
 

@@ -59,7 +59,7 @@ internal sealed class Numbering
     /// <summary>Which name has which number, for a person: all of few, the first and the last of many.</summary>
     /// <param name="what">What is numbered, such as <c>class</c>.</param>
     public string Describe(string what) => Enumerate(what) + (Formats.Names.FindAlike(_names) is var (first, second)
-        ? $"; {first} and {second} are two, though they look much the same"
+        ? $"; {first} and {second} look alike but are treated as different"
         : "");
 
     private string Enumerate(string what) => Count <= Shown

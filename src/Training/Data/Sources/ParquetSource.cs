@@ -5,13 +5,14 @@ internal static class ParquetSource
 {
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "parquet",
-        "Columns of a Parquet file: numbers, lists of numbers or pictures.",
+        "A Parquet table whose columns contain numbers, lists of numbers or images.",
         [
-            SourceOptions.Folder(FileFormat.Parquet, "The data file, relative to this file; or a folder with the files of one table."),
+            SourceOptions.Folder(
+                FileFormat.Parquet, "The data file, or a directory with the files of one table, relative to the experiment file."),
             SourceOptions.TestFile(FileFormat.Parquet), SourceOptions.Label,
-            new("columns", OptionKind.Words, "The columns with features.")
+            new("columns", OptionKind.Words, "The feature columns.")
             {
-                DefaultText = "all others that hold numbers; else the one that holds lists or pictures",
+                DefaultText = "all other numeric columns; if there are none, the column with lists or images",
             },
             SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
@@ -25,7 +26,11 @@ internal static class ParquetSource
         var owners = clients is null ? null : table.ReadTexts(table.Find(clients, "data.partition.column"));
         var (names, notes) = options.List<string>("columns") is { } given ? ([.. given], []) : Guess(path, table, [label, clients]);
         if (names.Contains(label) || names.Contains(clients) || names.Distinct().Count() < names.Length)
-            throw new InputException("data.columns: name each feature once, and neither the label nor the column of clients.");
+        {
+            throw new InputException(
+                "data.columns: list each feature column once, and do not include the label column or the client column.");
+        }
+
         var train = Read(rules, path, table, label, names);
         using var testFolder = options.TextOrNull("test_path") is { } testPath ? ParquetFolder.Open(testPath, asStored) : null;
         var testTable = testFolder is null ? folder.Test : testFolder.Test ?? testFolder.Train;
@@ -33,7 +38,8 @@ internal static class ParquetSource
         if (test is not null && (test.Width != train.Width || test.Image != train.Image))
         {
             throw new InputException(
-                $"{testTable!.Path}: samples have {test.Width} features, those of {table.Path} {train.Width}; make them equal.");
+                $"{testTable!.Path}: samples have {test.Width} features, but those of {table.Path} have {train.Width}; the "
+                + "numbers must match.");
         }
 
         var source = Labelling.Load(rules, train, test);
@@ -49,15 +55,15 @@ internal static class ParquetSource
         features = numbers.Length > 0 ? numbers : features;
         if (numbers.Length == 0 && features.Length != 1)
         {
-            var fault = features.Length == 0 ? "no column holds features" : "several columns hold lists or pictures";
-            throw new InputException($"{path}: {fault}; the columns are {List(table.Columns, Describe)}: set data.columns.");
+            var fault = features.Length == 0 ? "no column contains features" : "several columns contain lists or images";
+            throw new InputException($"{path}: {fault}; the columns are {List(table.Columns, Describe)}. Set data.columns.");
         }
 
         var left = rest.Except(features).ToArray();
         return ([.. features.Select(column => column.Name)], left.Length == 0 ? [] :
         [
-            $"{path}: {List(left, Describe)} {(left.Length == 1 ? "is" : "are")} left out, and the features are "
-                + $"{List(features, column => column.Name)}; data.columns chooses others.",
+            $"{path}: {List(left, Describe)} {(left.Length == 1 ? "is" : "are")} ignored, and the features are "
+            + $"{List(features, column => column.Name)}; set data.columns to choose other columns.",
         ]);
     }
 
@@ -73,7 +79,11 @@ internal static class ParquetSource
     {
         var columns = Array.ConvertAll(names, name => table.Find(name, "data.columns"));
         if (Array.Find(columns, column => !column.IsUsable) is { } wrong)
-            throw new InputException($"{path}, column '{wrong.Name}': it holds {wrong.Holds}, and features are numbers or pictures.");
+        {
+            throw new InputException(
+                $"{path}, column '{wrong.Name}': the column contains {wrong.Holds}, but features must be numbers or images.");
+        }
+
         if (table.Rows == 0)
             throw new InputException($"{path}: there are no rows in the file.");
         var labels = ReadLabels(path, table, table.Find(label, "data.label"));
@@ -86,7 +96,7 @@ internal static class ParquetSource
         }
 
         if (Array.Find(columns, column => column.Holds == ParquetColumn.Pictures) is { } picture)
-            throw new InputException($"data.columns: '{picture.Name}' holds pictures, beside which there can be no other column.");
+            throw new InputException($"data.columns: '{picture.Name}' contains images, so it must be the only feature column.");
         var (features, width) = table.ReadFeatures(columns);
         return new(features, width, ImageAxes.Of(rules, path, [table.Rows, width]), labels);
     }
@@ -98,7 +108,8 @@ internal static class ParquetSource
         {
             ParquetColumn.Texts => new(where, [], table.ReadTexts(column)),
             ParquetColumn.Numbers => new(where, table.ReadNumbers(column)) { IsInteger = column.IsInteger },
-            _ => throw new InputException($"{where}: it holds {column.Holds}; labels are numbers or text: set data.label to another."),
+            _ => throw new InputException(
+                $"{where}: the column contains {column.Holds}, but labels must be numbers or text; set data.label to another column."),
         };
     }
 }

@@ -1,39 +1,43 @@
 namespace Starling.Training.Data.Sources;
 
-/// <summary>What a source yields before it is split and dealt out.</summary>
-/// <param name="Samples">The training samples, or all samples where <paramref name="Test"/> is null.</param>
+/// <summary>The data that a source returns, before the test split and partitioning.</summary>
+/// <param name="Samples">The training samples, or all samples if <paramref name="Test"/> is null.</param>
 /// <param name="Test">The source's own test samples, or null.</param>
-/// <param name="Owners">The client of each sample, where the source comes partitioned.</param>
-/// <param name="Clients">Number of clients, where the source comes partitioned.</param>
+/// <param name="Owners">The client of each sample, if the source is already partitioned.</param>
+/// <param name="Clients">Number of clients, if the source is already partitioned.</param>
 public sealed record SourceData(Dataset Samples, Dataset? Test = null, int[]? Owners = null, int Clients = 0)
 {
-    /// <summary>The client of each of the source's own test samples; null where they belong to nobody.</summary>
+    /// <summary>The client of each of the source's own test samples, or null if they do not belong to clients.</summary>
     public int[]? TestOwners { get; init; }
 
-    /// <summary>The source's own samples of the upper level; null: it has none.</summary>
+    /// <summary>The source's own upper-level samples for a bilevel problem, or null if it has none.</summary>
     internal UpperSamples? Upper { get; init; }
 
-    /// <summary>The labels that the classes stand for; null: they stand for themselves.</summary>
+    /// <summary>The original label of each class, or null if the labels are class indices.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
-    /// <summary>What a person should know of how the files were read.</summary>
+    /// <summary>Notes for the user on how the files were read.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Whether features are numbers of characters, and so no measurements.</summary>
+    /// <summary>Whether the features are character indices rather than numeric values.</summary>
     internal bool IsText { get; init; }
 
-    /// <summary>Whether names that look the same are several, as they once were.</summary>
+    /// <summary>Whether names that look the same are kept distinct, as in earlier versions.</summary>
     internal bool NamesAsStored { get; init; }
 
-    /// <summary>Whether clients would be others if names that look the same were several.</summary>
+    /// <summary>Whether client names that look the same were merged into one client.</summary>
     internal bool JoinsClients { get; private init; }
 
-    /// <summary>The same samples as those of clients with names, numbered by value where all names are numbers, else by their
-    /// characters.</summary>
+    /// <summary>
+    /// Assigns the samples to named clients. Clients are numbered in numeric order if all names are numbers, and in character order
+    /// otherwise.
+    /// </summary>
     /// <param name="clients">The client of each sample.</param>
-    /// <param name="where">File and column, for the note that says who has which number.</param>
-    /// <param name="testClients">The client of each test sample; null: they belong to nobody, as where some of the clients have no training
-    /// samples.</param>
+    /// <param name="where">The file and column, for the note that lists the number of each client.</param>
+    /// <param name="testClients">
+    /// The client of each test sample, or null if test samples do not belong to clients. They also belong to no client if one of these
+    /// clients has no training samples.
+    /// </param>
     internal SourceData OwnedBy(string[] clients, string where, string[]? testClients = null)
     {
         var names = Numbering.OfNames(clients, NamesAsStored);

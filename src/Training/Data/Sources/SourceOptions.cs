@@ -1,68 +1,73 @@
 namespace Starling.Training.Data.Sources;
 
-/// <summary>Options that sources share. <see cref="DataLoader"/> follows those of splitting and dealing, the source the others.</summary>
+/// <summary>
+/// Options shared by data sources. <see cref="DataLoader"/> applies those for splitting and partitioning; the source applies the rest.
+/// </summary>
 public static class SourceOptions
 {
     internal const string Windows = "windows-1252";
 
-    /// <summary>Share of the samples set aside for testing, where the source has no test samples of its own.</summary>
+    /// <summary>Fraction of the samples held out for testing if the source has no test set of its own.</summary>
     public static Option TestFraction { get; } =
-        Option.Decay("test_fraction", 0.2, "Share set aside for testing by a seeded permutation, where there is no official split.");
+        Option.Decay(
+            "test_fraction", 0.2,
+            "Fraction of the samples held out for testing if the dataset has no official split. They are chosen by a seeded permutation.");
 
-    /// <summary>What labels and axes do not tell of a file: number of classes, and shape of an image.</summary>
+    /// <summary>Options for what cannot be inferred from a file: the number of classes and the image shape.</summary>
     public static IReadOnlyList<Option> Shape { get; } =
     [
-        Option.Count("classes", null, "Number of classes, for labels with gaps or without the last ones.") with
+        Option.Count("classes", null, "Number of classes. Set it if some classes, such as the last ones, do not occur in the labels.") with
         {
             Required = false, Max = 1_000_000, DefaultText = "one more than the largest label",
         },
-        Image("Channels, height and width of a sample, for rows of numbers that are images.", "as the axes of the array say"),
+        Image("Channels, height and width of a sample, if the rows are flattened images.", "taken from the shape of the array"),
     ];
 
-    /// <summary>How many training samples are used, and how they are dealt to clients.</summary>
+    /// <summary>Options for how many training samples are used and how they are partitioned across clients.</summary>
     public static IReadOnlyList<Option> Dealt { get; } =
     [
-        Option.Count("train_samples", null, "Use the first so many samples of a seeded permutation.") with
+        Option.Count("train_samples", null, "Use only this many training samples: the first ones of a seeded permutation.") with
         {
             Required = false, DefaultText = "all",
         },
-        Option.Count("clients", null, "Number of simulated clients; 0 where all clients are external.", min: 0),
-        new("partition", OptionKind.Section, "How training samples are dealt to clients.")
+        Option.Count("clients", null, "Number of simulated clients, or 0 if all clients are external.", min: 0),
+        new("partition", OptionKind.Section, "How the training samples are partitioned across clients (IID or non-IID).")
         {
-            Nullable = true, DefaultText = "iid; synthetic: each client keeps what was generated for it",
+            Nullable = true, DefaultText = "iid; with synthetic data, each client keeps the samples generated for it",
         },
     ];
 
     /// <summary>
-    /// As <see cref="Dealt"/>, where a file or a column may say how many clients there are; ExperimentRules asks for the number where none
-    /// does.
+    /// Like <see cref="Dealt"/>, for sources in which a file or a column can determine the number of clients. ExperimentRules requires the
+    /// number if neither does.
     /// </summary>
     public static IReadOnlyList<Option> PerhapsDealt { get; } = [.. Dealt.Select(option => option.Name == "clients"
-        ? option with { Required = false, DefaultText = "as folder, partition file or column says; else it is needed" }
+        ? option with { Required = false, DefaultText = "taken from the directory, partition file or column; otherwise required" }
         : option)];
 
     /// <summary>Name of the column with labels.</summary>
-    internal static Option Label { get; } = new("label", OptionKind.Text, "The column with labels.") { Default = "label" };
+    internal static Option Label { get; } = new("label", OptionKind.Text, "Name of the label column.") { Default = "label" };
 
-    /// <summary>What text is that is not UTF-8.</summary>
+    /// <summary>The encoding of text that is not UTF-8.</summary>
     internal static Option Encoding { get; } =
-        Option.Choice("encoding", "utf-8", "What text is that is neither UTF-8 nor has a byte-order mark.", "utf-8", Windows) with
+        Option.Choice(
+            "encoding", "utf-8", "The encoding of a file that is not valid UTF-8 and has no byte-order mark.", "utf-8", Windows) with
         {
             IsLater = true,
         };
 
     /// <summary>The data file.</summary>
-    public static Option File(FileFormat format) => Option.File("path", "The data file, relative to this file.", format);
+    public static Option File(FileFormat format) => Option.File("path", "The data file, relative to the experiment file.", format);
 
     internal static Option FileOrClients(FileFormat format) =>
-        Folder(format, "The data file, relative to this file; or a folder with a file for each client.");
+        Folder(format, "The data file, or a directory with one file per client, relative to the experiment file.");
 
     internal static Option Folder(FileFormat format, string summary) => Option.File("path", summary, format) with { TakesFolder = true };
 
     internal static Option TestFile(FileFormat format) => new("test_path", OptionKind.File, "A file of test samples.")
     {
         Format = format,
-        DefaultText = "test_fraction of the samples are set aside",
+        DefaultText = "test_fraction of the samples are held out",
     };
 
     internal static Option Image(string summary, string defaultText) =>
@@ -72,19 +77,19 @@ public static class SourceOptions
         options.List<int>("image") is { } image ? new(image[0], image[1], image[2]) : null;
 }
 
-/// <summary>How a file of samples is read.</summary>
+/// <summary>Settings for reading a data file.</summary>
 /// <param name="Path">The file.</param>
-/// <param name="Labels">What labels are to the model.</param>
-/// <param name="Classes">Number of classes; null: one more than the largest label.</param>
-/// <param name="Image">How the features of a sample form an image; null: as the arrays' axes say.</param>
-/// <param name="NeedsImages">Whether the model takes images; samples that are none are refused then.</param>
+/// <param name="Labels">How the model uses the labels.</param>
+/// <param name="Classes">Number of classes, or null for one more than the largest label.</param>
+/// <param name="Image">The image shape of a sample, or null to take it from the shape of the array.</param>
+/// <param name="NeedsImages">Whether the model requires images. If so, other samples are rejected.</param>
 internal sealed record FileRules(
     string Path, LabelUse Labels = LabelUse.Classes, int? Classes = null, ImageShape? Image = null, bool NeedsImages = false)
 {
-    /// <summary>Refusals that came later, and whether the file is read as it was before them.</summary>
+    /// <summary>Validation rules added in later versions, and whether to read the file as it was read before them.</summary>
     public LaterRules LaterRules { get; init; } = LaterRules.OfNew;
 
-    /// <summary>What becomes of text that is not UTF-8.</summary>
+    /// <summary>How text that is not UTF-8 is handled.</summary>
     public TextRules Text { get; private init; } = TextRules.Utf8;
 
     public static FileRules Of(OptionValues options, DataTask task) =>

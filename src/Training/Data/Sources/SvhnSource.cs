@@ -6,7 +6,7 @@ internal static class SvhnSource
     private const int Side = 32, Channels = 3, Classes = 10;
 
     public static Kind<SourceData, DataTask> Kind { get; } =
-        new("svhn", "99,289 colour images of digits of house numbers, 32x32 pixels.", SourceOptions.Dealt, (_, task) =>
+        new("svhn", "99,289 colour images of house number digits, 32x32 pixels.", SourceOptions.Dealt, (_, task) =>
         {
             var entry = DataCatalogue.Find("svhn");
             var folder = task.Store.Fetch(entry);
@@ -20,7 +20,8 @@ internal static class SvhnSource
             || arrays.GetValueOrDefault("y") is not { Data: var labels } || labels.Length != count
             || Array.Exists(labels, label => label is < 1 or > Classes))
         {
-            throw new InputException($"{path}: X of shape (32, 32, 3, n) and n labels y of 1 to 10 are needed; get the original file.");
+            throw new InputException(
+                $"{path}: expected X with shape (32, 32, 3, n) and y with n labels from 1 to 10; download the original file.");
         }
 
         ImageAxes.TurnUpright(pixels, Side);

@@ -17,16 +17,16 @@ internal static class SyntheticSource
     private static readonly Option[] _options =
     [
         Option.Count("classes", 10, "Number of classes.", min: 2) with { Max = 100_000 },
-        Option.Count("features", 60, "Numbers per sample.") with { Max = 1_000_000 },
-        Option.Count("samples", 10_000, "Samples over all clients.", min: 2),
-        Option.NonNegative("heterogeneity", 1, "How much clients differ; 0: not at all."),
+        Option.Count("features", 60, "Number of features per sample.") with { Max = 1_000_000 },
+        Option.Count("samples", 10_000, "Total number of samples across all clients.", min: 2),
+        Option.NonNegative("heterogeneity", 1, "How much the clients' data differ; 0 means not at all."),
     ];
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "synthetic",
-        "Generated from the seed.",
+        "Synthetic data generated from the seed.",
         [
-            new("synthetic", OptionKind.Section, "What is generated.")
+            new("synthetic", OptionKind.Section, "The generator and its options.")
             {
                 Section = new([])
                 {
@@ -34,16 +34,16 @@ internal static class SyntheticSource
                     DefaultKind = "logistic",
                     Kinds =
                     [
-                        new("logistic", "Linear models that differ by client; labels are classes.", _options),
-                        new("least-squares", "Linear models that differ by client; labels are numbers.", _options),
+                        new("logistic", "Classification data from a different linear model for each client.", _options),
+                        new("least-squares", "Regression data from a different linear model for each client.", _options),
                         new(
-                            "fedprox", "Synthetic(α, β) of Li et al., MLSys 2020; labels are classes, sizes are log-normal.",
+                            "fedprox", "Synthetic(α, β) of Li et al., MLSys 2020: classification data with log-normal client sizes.",
                             [
                                 Option.NonNegative("alpha", null, "How much the clients' models differ, α."),
                                 Option.NonNegative("beta", null, "How much the clients' features differ, β."),
                             ]),
                         new(
-                            "fcube", "FCUBE of Li et al., ICDE 2022: 4 clients that differ by features alone; 2 classes.",
+                            "fcube", "FCUBE of Li et al., ICDE 2022: 2 classes and 4 clients that differ only in their features.",
                             []),
                     ],
                 },
@@ -55,7 +55,7 @@ internal static class SyntheticSource
             // Without clients there are test samples still: those of one.
             var clients = o.IntegerOrNull("clients") switch
             {
-                null => throw new InputException("data.clients: the number of clients is missing; give it."),
+                null => throw new InputException("data.clients: the number of clients is required; add this key."),
                 var given => Math.Max(1, given.Value),
             };
             var section = o.Section("synthetic")!;
@@ -72,14 +72,14 @@ internal static class SyntheticSource
         if (many > spec.Samples)
         {
             throw new InputException(
-                $"data.clients: {many} clients cannot share {spec.Samples} synthetic samples; give 1 to {spec.Samples}, or raise "
-                + "data.synthetic.samples.");
+                $"data.clients: cannot partition {spec.Samples} synthetic samples across {many} clients; use 1 to {spec.Samples} clients, "
+                + "or increase data.synthetic.samples.");
         }
 
         if ((long)spec.Samples * spec.Features > Array.MaxLength)
         {
             throw new InputException(
-                $"data.synthetic: {spec.Samples} samples × {spec.Features} features are more than memory can hold as one array.");
+                $"data.synthetic: {spec.Samples} samples × {spec.Features} features are too large for one array in memory.");
         }
 
         var outputs = !spec.HasTargets ? spec.Classes : 1;
@@ -178,8 +178,8 @@ internal static class FedProxClient
         if (sizes.Sum() * Features > Array.MaxLength)
         {
             throw new InputException(
-                $"data.synthetic: {clients} clients have {sizes.Sum():N0} samples, more than memory can hold as one array; use fewer "
-                + "clients.");
+                $"data.synthetic: {clients} clients have {sizes.Sum():N0} samples, which is too many for one array in memory; use "
+                + "fewer clients.");
         }
 
         var starts = new int[clients + 1];

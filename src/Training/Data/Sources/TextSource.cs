@@ -16,15 +16,19 @@ internal static class TextSource
 
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         Name,
-        "Plain text, cut into windows for a language model.",
+        "Plain text, split into windows for a language model.",
         [
-            SourceOptions.Folder(FileFormat.Text, "A text file, relative to this file; a folder with one for each client; or shakespeare.")
+            SourceOptions.Folder(
+                FileFormat.Text, "A text file or a directory with one file per client, relative to the experiment file; or shakespeare.")
                 with { Words = [Shakespeare] },
-            Option.Count("context", 64, "Tokens that the model sees of a sample.") with { Max = 1_000_000 },
-            Option.Choice("tokens", "character", "What a token is.", "character", "byte"),
-            Option.Count("stride", null, "Tokens from one training sample to the next.") with { Required = false, DefaultText = "context" },
-            Option.Decay("test_fraction", 0.1, "Share at the end of each file that is set aside for testing."),
-            Option.Count("loss_samples", 4096, "With more training samples, train_loss is estimated on about as many, evenly spaced."),
+            Option.Count("context", 64, "Context length: the number of input tokens per sample.") with { Max = 1_000_000 },
+            Option.Choice("tokens", "character", "Whether a token is a character or a byte.", "character", "byte"),
+            Option.Count("stride", null, "Distance in tokens between consecutive training samples.")
+                with { Required = false, DefaultText = "context" },
+            Option.Decay("test_fraction", 0.1, "Fraction at the end of each file that is held out for testing."),
+            Option.Count(
+                "loss_samples", 4096,
+                "If there are more training samples than this, train_loss is estimated from about this many, evenly spaced."),
             .. SourceOptions.PerhapsDealt,
         ],
         Load);
@@ -39,24 +43,30 @@ internal static class TextSource
         foreach (var (file, kept) in text.Files.Zip(train).Where(pair => pair.Second.Length <= context))
         {
             throw new InputException(file.Length <= context
-                ? $"data.path: {NameOf(file)} has {file.Length} {text.Unit}, a sample takes {context + 1}."
-                : $"data.path: {NameOf(file)} keeps {kept.Length} of its {file.Length} {text.Unit} for training, a sample takes "
-                    + $"{context + 1}; lower data.context or data.test_fraction.");
+                ? $"data.path: {NameOf(file)} has {file.Length} {text.Unit}, but one sample needs {context + 1}."
+                : $"data.path: {NameOf(file)} has {kept.Length} of its {file.Length} {text.Unit} left for training, but one sample needs "
+                    + $"{context + 1}; reduce data.context or data.test_fraction.");
         }
 
         var (samples, owners) = Windows(text, train, context, o.IntegerOrNull("stride") ?? context);
         var (tests, testOwners) = Windows(text, test, context, context);
         if (tests.Count == 0 && (share > 0 || task.Validates))
         {
-            var (key, remedy) = task.Validates ? ("evaluation.split", "use test") : ("data.test_fraction", "raise it, use 0");
+            var (key, remedy) = task.Validates ? ("evaluation.split", "use test") : ("data.test_fraction", "increase it, set it to 0");
             throw new InputException(
-                $"{key}: it sets at most {test.Max(part => part.Length)} {text.Unit} of a file aside, a sample takes {context + 1}; "
-                + $"{remedy}, or lower data.context.");
+                $"{key}: at most {test.Max(part => part.Length)} {text.Unit} of a file are held out, but one sample needs {context + 1}; "
+                + $"{remedy}, or reduce data.context.");
         }
 
         var source = new SourceData(samples, tests.Count == 0 ? null : tests) { IsText = true, ClassNames = text.Characters };
         if (tests.Count > 0 && test.Count(part => part.Length <= context) is > 0 and var untested)
-            source = source with { Notes = [$"{path}: the ends of {untested} of {test.Length} files are too short for a test sample."] };
+        {
+            source = source with
+            {
+                Notes = [$"{path}: in {untested} of {test.Length} files, the held-out part is too short for a test sample."],
+            };
+        }
+
         return owners is null ? source : source.OwnedBy(owners, $"{path}, files", tests.Count == 0 ? null : testOwners);
     }
 

@@ -37,7 +37,11 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
             numbers[character.Value] = 1;
         int[] found = [.. Enumerable.Range(0, CodePoints).Where(point => numbers[point] > 0)];
         if (found.Length > ushort.MaxValue)
-            throw new InputException($"data.tokens: {path} has {found.Length} different characters, above {ushort.MaxValue}; use byte.");
+        {
+            throw new InputException(
+                $"data.tokens: {path} has {found.Length} distinct characters, but the maximum is {ushort.MaxValue}; use byte.");
+        }
+
         for (var token = 0; token < found.Length; token++)
             numbers[found[token]] = (ushort)token;
         var tokens = Array.ConvertAll(texts, text => text.EnumerateRunes().Select(character => numbers[character.Value]).ToArray());
@@ -51,7 +55,7 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
         while (text.Read(buffer) is > 0 and var count)
         {
             if ((total += count) > MostBytes)
-                throw new InputException($"data.path: with {path} the text has more than {MostBytes / 1_000_000} MB; give a part of it.");
+                throw new InputException($"data.path: with {path}, the text exceeds {MostBytes / 1_000_000} MB; use only part of it.");
             content.Write(buffer, 0, count);
         }
 

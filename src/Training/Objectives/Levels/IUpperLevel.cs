@@ -41,10 +41,14 @@ internal static class UpperLevels
     /// <summary>Key <c>bilevel.direction</c>.</summary>
     public static IReadOnlyList<Kind> Directions { get; } =
     [
-        new("implicit", "By an adjoint, which takes products with second derivatives: four gradients a step.", []),
+        new(
+            "implicit",
+            "Implicit differentiation with an adjoint vector and Hessian-vector products. It costs four gradients per step.", []),
         new(
             "penalty",
-            "By a second model, which does not know the loss of the upper level: three gradients a step.",
-            [Option.Positive("penalty", 10, "Weight λ: the upper level settles about 1/λ beside the optimum, and the slower.")]),
+            "A penalty method with a second model that does not use the upper-level loss. It costs three gradients per step.",
+            [Option.Positive(
+                "penalty", 10,
+                "Penalty weight λ. The upper level converges to within about 1/λ of the optimum, and more slowly for larger λ.")]),
     ];
 }

@@ -16,8 +16,8 @@ internal sealed class LearnedBody : IUpperLevel
 
     public static Kind<IUpperLevel, UpperTask> Kind { get; } = new(
         "body",
-        "All layers but the last.",
-        [Option.Positive("ridge", null, "How strongly the last layer is held down.") with { Example = "0.01" }],
+        "Learns all layers except the last.",
+        [Option.Positive("ridge", null, "The L2 penalty on the last layer.") with { Example = "0.01" }],
         (o, task) => new LearnedBody(task.Model, o.Number("ridge")));
 
     public UpperTensor? Tensor => null;

@@ -18,11 +18,13 @@ internal sealed class LearnedRidge : IUpperLevel
 
     public static Kind<IUpperLevel, UpperTask> Kind { get; } = new(
         "ridge",
-        "How strongly each parameter is held down.",
+        "Learns the L2 penalty per parameter.",
         [
-            Option.Choice("per", "parameter", "Whether each parameter has a ridge of its own, or each tensor.", "parameter", "tensor"),
-            Option.Positive("largest", 1, "No ridge becomes larger; with the loss's curvature it must stay below 2/learning_rate."),
-            new("start", OptionKind.Number, "The number x with which all begin; a ridge is largest/(1 + exp(-x)).") { Default = -2.0 },
+            Option.Choice("per", "parameter", "Whether to learn one L2 penalty per parameter or one per tensor.", "parameter", "tensor"),
+            Option.Positive(
+                "largest", 1,
+                "Upper bound on each L2 penalty. Together with the curvature of the loss, it must stay below 2/learning_rate."),
+            new("start", OptionKind.Number, "Initial value of every x. The L2 penalty is largest/(1 + exp(-x)).") { Default = -2.0 },
         ],
         (o, task) => new LearnedRidge(task.Model, o.Text("per") == "tensor", o.Number("largest"), o.Number("start")));
 

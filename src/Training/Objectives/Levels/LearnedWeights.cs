@@ -9,10 +9,10 @@ internal sealed class LearnedWeights(UpperTask task, double ridge, double start)
 
     public static Kind<IUpperLevel, UpperTask> Kind { get; } = new(
         "weights",
-        "How much the samples of each client count.",
+        "Learns a weight for each client's samples.",
         [
-            Option.Positive("ridge", null, "How strongly the model is held down.") with { Example = "0.01" },
-            new("start", OptionKind.Number, "The number x with which all clients begin; a weight is 1/(1 + exp(-x)).") { Default = 0.0 },
+            Option.Positive("ridge", null, "The L2 penalty on the model.") with { Example = "0.01" },
+            new("start", OptionKind.Number, "Initial value of x for every client. The weight is 1/(1 + exp(-x)).") { Default = 0.0 },
         ],
         (o, task) => new LearnedWeights(task, o.Number("ridge"), o.Number("start")));
 
