@@ -9,7 +9,7 @@ internal sealed class ApiProblem(string kind, string message) : StarlingExceptio
     private const int MaxMessage = 6000;
 
     /// <summary>An unexpected exception.</summary>
-    public static ApiProblem Internal { get; } = new(ProblemKind.Internal, "The server failed; its log says why.");
+    public static ApiProblem Internal { get; } = new(ProblemKind.Internal, "Internal server error; see the server log for details.");
 
     public string Kind { get; } = kind;
 
@@ -49,7 +49,7 @@ internal sealed class ApiProblem(string kind, string message) : StarlingExceptio
         ApiProblem problem => problem,
         InputException input => new(ProblemKind.Invalid, Join(input.Faults)),
         BadHttpRequestException { InnerException: JsonException } => new(
-            ProblemKind.Invalid, "The body is not the JSON that /openapi.json describes."),
+            ProblemKind.Invalid, "The request body does not match the JSON schema in /openapi.json."),
         BadHttpRequestException bad => new(ProblemKind.Invalid, bad.Message) { Http = bad.StatusCode },
         NewerVersionException => new(ProblemKind.Precondition, e.Message),
         StarlingException => new(ProblemKind.Internal, e.Message),

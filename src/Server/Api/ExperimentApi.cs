@@ -16,22 +16,23 @@ internal static class ExperimentApi
     {
         var group = app.MapGroup("/v1/experiments").RequireAuthorization(Policies.Admin).WithTags("experiments")
             .ProducesProblem(StatusCodes.Status401Unauthorized);
-        group.MapGet("", List).WithSummary("Lists all experiments, or at most limit of them that were submitted after a given one.")
+        group.MapGet("", List).WithSummary("Lists experiments. Use after and limit to page through them in order of submission.")
             .ProducesProblem(StatusCodes.Status400BadRequest);
-        group.MapPost("", Submit).WithSummary("Submits an experiment with the files that it names inputs/NAME.")
+        group.MapPost("", Submit).WithSummary("Submits an experiment and the files that it refers to as inputs/NAME.")
             .WithMetadata(new BodyLimit(options.MaxJsonBytes))
             .ProducesProblem(StatusCodes.Status400BadRequest).ProducesProblem(StatusCodes.Status413PayloadTooLarge);
-        group.MapPost("/plan", Plan).WithSummary("Says what an experiment would cost, or why it cannot be run. Nothing is stored.")
+        group.MapPost("/plan", Plan).WithSummary("Estimates the cost of an experiment, or reports why it cannot run. Nothing is stored.")
             .WithMetadata(new BodyLimit(options.MaxJsonBytes)).ProducesProblem(StatusCodes.Status413PayloadTooLarge);
         group.MapGet("/{id}", Get).WithSummary("Returns an experiment with its status.").ProducesProblem(StatusCodes.Status404NotFound);
-        group.MapGet("/{id}/rounds", Rounds).WithSummary($"Lists committed rounds from a given one on, at most {RoundsAtOnce} per request.")
+        group.MapGet("/{id}/rounds", Rounds).WithSummary(
+            $"Lists committed rounds, starting at a given round, at most {RoundsAtOnce} per request.")
             .ProducesProblem(StatusCodes.Status404NotFound);
         group.MapPost("/{id}/cancel", Cancel).WithSummary("Cancels a queued or running experiment.")
             .ProducesProblem(StatusCodes.Status409Conflict);
         group.MapPost("/{id}/resume", Resume).WithSummary("Resumes a cancelled or failed experiment.")
             .ProducesProblem(StatusCodes.Status409Conflict);
         group.MapGet("/{id}/files", Files).WithSummary("Lists the files of a complete run.").ProducesProblem(StatusCodes.Status409Conflict);
-        group.MapGet("/{id}/archive", Archive).WithSummary("Downloads the run directory of a complete run, packed as zip.")
+        group.MapGet("/{id}/archive", Archive).WithSummary("Downloads the run directory of a complete run as a zip archive.")
             .Produces(StatusCodes.Status200OK, contentType: "application/zip").ProducesProblem(StatusCodes.Status409Conflict);
         group.MapGet("/{id}/files/{**name}", Fetch).WithSummary("Downloads a file of a complete run.")
             .Produces(StatusCodes.Status200OK, contentType: "application/octet-stream").ProducesProblem(StatusCodes.Status404NotFound);

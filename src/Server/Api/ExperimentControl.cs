@@ -8,8 +8,8 @@ namespace Starling.Server.Api;
 internal sealed class ExperimentControl(
     ExperimentStore store, FilePieces files, IGrainFactory grains, TimeProvider time, IHostApplicationLifetime lifetime)
 {
-    private const string SiloAway = "The silo that runs it does not respond; another silo will resume it.";
-    private const string StorageAway = "Storage is unavailable; the experiment resumes when it is back.";
+    private const string SiloAway = "The silo that runs this experiment is not responding; another silo will resume it.";
+    private const string StorageAway = "Storage is unavailable; the experiment will resume when storage is available again.";
     private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(200);
 
     // Proxies end a stream that is silent for a minute.
@@ -33,12 +33,13 @@ internal sealed class ExperimentControl(
     public async Task<IReadOnlyList<ExperimentInfo>> List(string after = "", int count = int.MaxValue)
     {
         if (count < 1)
-            throw new InputException($"{count} experiments cannot be listed; ask for at least one.");
+            throw new InputException($"Cannot list {count} experiments; the limit must be an integer >= 1.");
         var ids = await Ids();
         var first = after == "" ? 0 : Array.IndexOf(ids, after) + 1;
         return after == "" || first > 0
             ? await List(ids.Skip(first).Take(count))
-            : throw new InputException($"There is no experiment {after} after which a list could go on; begin it anew.");
+            : throw new InputException(
+                $"Cannot continue the list after experiment {after}, which does not exist; request the first page again.");
     }
 
     /// <summary>The experiments of these ids, but for those that are not there.</summary>
@@ -57,7 +58,7 @@ internal sealed class ExperimentControl(
     public async Task<ExperimentInfo> Cancel(string id)
     {
         await Stored(id);
-        return await Grain(id).Cancel() ? await Get(id) : throw await Refuse(id, "only one that is queued or running can be cancelled");
+        return await Grain(id).Cancel() ? await Get(id) : throw await Refuse(id, "only a queued or running experiment can be cancelled");
     }
 
     /// <summary>Resumes a cancelled or failed experiment from its last committed round.</summary>
@@ -65,7 +66,7 @@ internal sealed class ExperimentControl(
     public async Task<ExperimentInfo> Resume(string id)
     {
         await Stored(id);
-        return await Grain(id).Resume() ? await Get(id) : throw await Refuse(id, "only one that was cancelled or failed can be resumed");
+        return await Grain(id).Resume() ? await Get(id) : throw await Refuse(id, "only a cancelled or failed experiment can be resumed");
     }
 
     /// <summary>
@@ -128,7 +129,7 @@ internal sealed class ExperimentControl(
         var info = await Stored(id);
         return info.Status.Phase == ExperimentPhase.Complete && await Task.Run(() => store.RunFiles(id)) is { } found
             ? found
-            : throw await Refuse(id, "it has files when it is complete");
+            : throw await Refuse(id, "its files are available only when it is complete");
     }
 
     /// <summary>The content of a file of a complete run, piece by piece, each at most 1 MiB.</summary>
@@ -151,7 +152,7 @@ internal sealed class ExperimentControl(
 
     // Without asking its grain what it waits for.
     private Task<ExperimentInfo> Stored(string id) => Task.Run(() => Find(ExperimentId.Require(id)) ?? throw new ApiProblem(
-        ProblemKind.NotFound, $"There is no experiment {id}; `starling list` shows those that are there."));
+        ProblemKind.NotFound, $"There is no experiment {id}; run `starling list` to see all experiments."));
 
     // Reads from storage, or returns the alternative while storage is unavailable.
     private static async Task<(T Value, bool IsAway)> Try<T>(Func<Task<T>> read, T otherwise)

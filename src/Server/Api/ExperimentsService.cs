@@ -71,7 +71,7 @@ internal sealed class ExperimentsService(ExperimentControl control, Submissions 
         }
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {
-            throw new RpcException(new(StatusCode.Unavailable, "The server is stopping; the experiment goes on when it is started again."));
+            throw new RpcException(new(StatusCode.Unavailable, "The server is stopping; the experiment will resume after a restart."));
         }
     }
 
@@ -124,7 +124,8 @@ internal sealed class ExperimentsService(ExperimentControl control, Submissions 
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested)
         {
-            throw new RpcException(new(StatusCode.DeadlineExceeded, $"Nothing came for {_patience.TotalSeconds} seconds; submit again."));
+            throw new RpcException(new(
+                StatusCode.DeadlineExceeded, $"No data was received for {_patience.TotalSeconds} seconds; submit again."));
         }
         finally
         {
@@ -150,8 +151,8 @@ internal sealed class ExperimentsService(ExperimentControl control, Submissions 
         else
         {
             throw new InputException(max == 1
-                ? "After the header, a submission consists of chunks of its attachments."
-                : $"At most {max} experiments are taken at once, each a header and the chunks of its attachments.");
+                ? "After the header, a submission may contain only chunks of its attachments."
+                : $"You can submit at most {max} experiments at once, each as a header followed by the chunks of its attachments.");
         }
     }
 }

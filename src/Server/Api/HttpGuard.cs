@@ -7,10 +7,10 @@ namespace Starling.Server.Api;
 internal sealed class HttpGuard(RequestDelegate next, HostNames hosts, Rejections rejections, ILogger<HttpGuard> log)
 {
     private static readonly ApiProblem _foreignHost = new(
-        ProblemKind.Host, "The header Host does not name this server; start it with --hosts NAME if it should.");
+        ProblemKind.Host, "The Host header does not match this server; to allow that name, start the server with --hosts NAME.");
 
     private static readonly ApiProblem _noJson = new(
-        ProblemKind.ContentType, "The content type must be application/json, also of an empty body.");
+        ProblemKind.ContentType, "The content type must be application/json, even if the body is empty.");
 
     private static readonly ApiProblem _compressed = new(
         ProblemKind.Encoding, "Compressed messages are not supported; send them uncompressed.");

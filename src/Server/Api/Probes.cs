@@ -58,6 +58,6 @@ internal static class Probes
         public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
             Task.FromResult(trainers.AreAlive
                 ? HealthCheckResult.Healthy()
-                : HealthCheckResult.Unhealthy("A training thread has ended; restart the server."));
+                : HealthCheckResult.Unhealthy("A training thread has stopped; restart the server."));
     }
 }

@@ -14,7 +14,7 @@ internal static class SubmissionRules
         if (text.Length > MaxText)
             throw TooMuch("The experiment file is larger than 1 MiB.");
         if (files.Count > limits.MaxAttachments)
-            throw TooMuch($"{files.Count} attachments are more than the maximum of {limits.MaxAttachments}.");
+            throw TooMuch($"The submission has {files.Count} attachments, but the maximum is {limits.MaxAttachments}.");
         long total = 0;
         foreach (var file in files)
         {
@@ -22,7 +22,11 @@ internal static class SubmissionRules
             if (file.Sha256.Length != HashBytes)
                 throw new InputException($"attachment {file.Name}: a SHA-256 has 32 bytes, not {file.Sha256.Length}.");
             if (file.Length < 0 || file.Length > limits.MaxAttachmentBytes - total)
-                throw TooMuch($"attachment {file.Name}: with it, attachments exceed the maximum of {limits.MaxAttachmentBytes} bytes.");
+            {
+                throw TooMuch($"attachment {file.Name}: the total size of the attachments exceeds the maximum of "
+                    + $"{limits.MaxAttachmentBytes} bytes.");
+            }
+
             total += file.Length;
         }
 
@@ -36,27 +40,31 @@ internal static class SubmissionRules
     {
         List<string> faults = [];
         if (experiment.Device != "auto" && Kind(experiment.Device) != Kind(target.Device))
-            faults.Add($"device: this server computes on {target.Device}; use auto or {Kind(target.Device)}.");
+            faults.Add($"device: this server runs on {target.Device}; use auto or {Kind(target.Device)}.");
         (string Key, bool IsSet)[] files = [("trajectory", experiment.Output.Trajectory), ("state", experiment.Output.State)];
         foreach (var (key, isSet) in files)
         {
             if (isSet)
             {
                 faults.Add(
-                    $"output.{key}: a server does not keep what changes in every round; "
-                    + "leave it out, or use `starling run` without --server.");
+                    $"output.{key}: a server does not store this per-round output; remove the key, or use `starling run` "
+                    + "without --server.");
             }
         }
 
         if (experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name).IsAsynchronous)
-            faults.Add("algorithm.name: a server has no exchanges between two nodes; use `starling run` without --server.");
+            faults.Add("algorithm.name: a server does not support asynchronous pairwise gossip; use `starling run` without --server.");
         if (experiment.Participation.Kind == "difficulty")
-            faults.Add("participation.kind: a server does not choose clients by difficulty; use `starling run` without --server.");
+        {
+            faults.Add(
+                "participation.kind: a server does not support selecting clients by difficulty; use `starling run` without --server.");
+        }
+
         if (experiment.Evaluation.Personalised && experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name).HasPersonalModels)
         {
             faults.Add(
-                $"evaluation.personalised: on a server the personal models of {experiment.Algorithm.Name} stay with their clients; "
-                + "use `starling run` without --server.");
+                $"evaluation.personalised: a server cannot evaluate the personal models of {experiment.Algorithm.Name}, because they stay "
+                + "on the clients; use `starling run` without --server.");
         }
 
         if (faults.Count > 0)
@@ -69,7 +77,8 @@ internal static class SubmissionRules
     public static RunSetup Checked(RunSetup setup) =>
         setup is { HasPersonalPart: true, IsGossip: false, Experiment.Evaluation.Personalised: true }
             ? throw new InputException(
-                "evaluation.personalised: on a server personal parts stay with their clients; use `starling run` without --server.")
+                "evaluation.personalised: a server cannot evaluate personal parameters, because they stay on the clients; "
+                + "use `starling run` without --server.")
             : setup;
 
     private static ApiProblem TooMuch(string message) => new(ProblemKind.Limit, message);

@@ -144,8 +144,8 @@ internal sealed class Submissions(
             if (stored == 0)
                 throw;
             throw new StarlingException(
-                $"Storage failed when only the first {stored} of {all.Count} experiments were stored: "
-                + $"{string.Join(", ", ids.Take(stored))}. They run; submit the others again, or cancel these. ({e.Message})");
+                $"Storage failed after the first {stored} of {all.Count} experiments were stored: {string.Join(", ", ids.Take(stored))}. "
+                + $"These will run; submit the others again, or cancel these. ({e.Message})");
         }
     }
 
@@ -228,9 +228,9 @@ internal sealed class IncomingFiles : IDisposable
         if (bytes.IsEmpty)
             throw new InputException("A chunk of an attachment is empty; send only chunks with content.");
         if (_file is null)
-            throw new InputException("The chunks have more bytes than the attachments in the header.");
+            throw new InputException("The chunks contain more bytes than the header declares for the attachments.");
         if (bytes.Length > _left)
-            throw new InputException($"attachment {Due.Name}: it is longer than the {Due.Length} bytes announced.");
+            throw new InputException($"attachment {Due.Name}: it is longer than the declared {Due.Length} bytes.");
         _file.Write(bytes);
         _hash!.AppendData(bytes);
         _left -= bytes.Length;
@@ -276,7 +276,7 @@ internal sealed class IncomingFiles : IDisposable
         _hash = null;
         if (!hash.GetHashAndReset().AsSpan().SequenceEqual(Due.Sha256))
             throw new InputException(
-                $"attachment {Due.Name}: its content does not have the SHA-256 announced; send attachments in the header's order.");
+                $"attachment {Due.Name}: its content does not match the declared SHA-256; send attachments in the order of the header.");
     }
 }
 

@@ -53,7 +53,7 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
             cancellation.ThrowIfCancellationRequested();
         }
 
-        return answer.IsCompleted ? await answer : throw new OrleansException("Its order or its answer was lost.");
+        return answer.IsCompleted ? await answer : throw new OrleansException("The request to the silo, or its response, was lost.");
     }
 
     private async Task<AssignmentResult> Decoded(AssignmentResult result)

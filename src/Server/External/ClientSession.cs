@@ -48,7 +48,7 @@ internal sealed class ClientSession : IDisposable
     public void Post(ServerMessage message)
     {
         if (!Outbox.Post(message))
-            End(StatusCode.ResourceExhausted, "The client does not read its messages.");
+            End(StatusCode.ResourceExhausted, "The client is not reading its messages.");
     }
 
     public void Beat()
@@ -61,7 +61,7 @@ internal sealed class ClientSession : IDisposable
     public void End(StatusCode code, string why) => _ended.TrySetResult(new(code, why));
 
     /// <summary>Ends the session because the client has a newer one.</summary>
-    public void Replace() => End(StatusCode.Aborted, "Another stream of this client has taken over.");
+    public void Replace() => End(StatusCode.Aborted, "A newer connection from this client has replaced this one.");
 
     /// <summary>Ends the session because the experiment is over.</summary>
     public void Finish(Finished finished)
@@ -123,12 +123,12 @@ internal sealed class ClientSession : IDisposable
         if (ready.Samples is < 1 or > int.MaxValue)
             throw Incoming.Violation($"A client with {ready.Samples} samples cannot take part.");
         if (ready.KernelSignature.Length > MaxSignature)
-            throw Incoming.Violation($"A kernel signature has at most {MaxSignature} characters.");
+            throw Incoming.Violation($"A kernel signature may have at most {MaxSignature} characters.");
         if (Lacking(ready) is [_, ..] keys)
         {
             throw new RpcException(new(
                 StatusCode.FailedPrecondition,
-                $"This client does not know {string.Join(", ", keys)}, which its work depends on in this experiment; update it."));
+                $"This experiment requires {string.Join(", ", keys)}, which this client does not support; update the client."));
         }
 
         if (Slot.IsSecure)

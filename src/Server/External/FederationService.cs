@@ -23,14 +23,14 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         // The Hello of a broken connection may be read late, after the client has reconnected; it must not replace the new session.
         context.CancellationToken.ThrowIfCancellationRequested();
         using var session = gateway.Open(slot);
-        using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, "The connection is broken."));
+        using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, "The connection was lost."));
         using var writing = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         Welcome(session);
         var sending = Send(session, responseStream, writing.Token);
         var receiving = Receive(session, requestStream);
         var end = await session.Ended;
         gateway.Close(session);
-        log.ClientLeft(slot.Experiment.Id, slot.Client, end.Detail == "" ? "the experiment is over" : end.Detail);
+        log.ClientLeft(slot.Experiment.Id, slot.Client, end.Detail == "" ? "the experiment has ended" : end.Detail);
         // Cancelling a write resets the stream, and the client would never see why it ended.
         session.Outbox.Close();
         await Task.WhenAny(sending, Task.Delay(_timeout, _silo.Time, context.CancellationToken));
@@ -51,7 +51,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
             if (first?.Hello is not { } hello)
                 throw Incoming.Violation("The first message must be Hello.");
             if (hello.Client > int.MaxValue || context.GetHttpContext().Features.Get<Caller>()?.MayBe((int)hello.Client) != true)
-                throw Error(StatusCode.PermissionDenied, $"The token is not one of client {hello.Client}.");
+                throw Error(StatusCode.PermissionDenied, $"The token does not belong to client {hello.Client}.");
             return await Find(hello);
         }
         catch (RpcException e)
@@ -62,7 +62,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         catch (Exception e) when (e is TimeoutException or InputException)
         {
             Status status = e is TimeoutException
-                ? new(StatusCode.DeadlineExceeded, "Hello did not come in time.")
+                ? new(StatusCode.DeadlineExceeded, "The client did not send Hello in time.")
                 : new(StatusCode.FailedPrecondition, e.Message);
             services.Rejections.Add(new(ProblemKind.Hello, status.Detail), context.Method);
             throw new RpcException(status);
@@ -76,14 +76,14 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         {
             throw Error(
                 StatusCode.FailedPrecondition,
-                $"This server speaks version {Protocol} of the protocol, the client version {hello.Protocol}; update the older one.");
+                $"The server uses protocol version {Protocol}, but the client uses version {hello.Protocol}; update the older one.");
         }
 
         var id = hello.Experiment;
         if (id == "")
             id = await OnlyOne();
         else if (!ExperimentId.IsOne(id) || await Task.Run(() => _silo.Store.Submission(id)) is null)
-            throw Error(StatusCode.NotFound, "There is no such experiment; `starling list` shows them.");
+            throw Error(StatusCode.NotFound, "There is no such experiment; run `starling list` to see all experiments.");
         var experiment = await _silo.LoadAsync(id);
         var setup = experiment.Setup;
         if (hello.Client < setup.Clients && setup.IsExternal((int)hello.Client))
@@ -93,7 +93,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 ? slot
                 : throw Error(
                     StatusCode.FailedPrecondition,
-                    $"Experiment {id} has secure_aggregation, and this client cannot mask its updates; update the client.");
+                    $"Experiment {id} uses secure_aggregation, but this client cannot mask its updates; update the client.");
         }
 
         var (first, last) = (setup.SimulatedClients, setup.Clients - 1);
@@ -114,9 +114,10 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         return waiting.Count switch
         {
             1 => waiting[0],
-            0 => throw Error(StatusCode.NotFound, "No experiment waits for clients."),
+            0 => throw Error(StatusCode.NotFound, "No experiment is waiting for clients."),
             _ => throw Error(
-                StatusCode.FailedPrecondition, $"Several experiments wait for clients ({string.Join(", ", waiting)}); name one."),
+                StatusCode.FailedPrecondition,
+                $"Several experiments are waiting for clients ({string.Join(", ", waiting)}); specify which one to join."),
         };
     }
 
@@ -150,7 +151,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         }
         catch (Exception e)
         {
-            session.End(StatusCode.Cancelled, $"The connection is broken: {e.Message}");
+            session.End(StatusCode.Cancelled, $"The connection was lost: {e.Message}");
         }
     }
 
@@ -160,7 +161,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         {
             while (!session.Ended.IsCompleted && await Incoming.Next(from, CancellationToken.None) is { } message)
                 await session.Take(message);
-            session.End(StatusCode.Cancelled, "The client has ended the stream.");
+            session.End(StatusCode.Cancelled, "The client closed the stream.");
         }
         catch (RpcException e)
         {
@@ -170,7 +171,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         }
         catch (Exception e)
         {
-            session.End(StatusCode.Cancelled, $"The connection is broken: {e.Message}");
+            session.End(StatusCode.Cancelled, $"The connection was lost: {e.Message}");
         }
     }
 }
@@ -188,7 +189,7 @@ internal static class Incoming
         }
         catch (Exception e) when (IsOfParser(e))
         {
-            throw Violation("The bytes sent are not a message of the protocol.");
+            throw Violation("The data received is not a valid protocol message.");
         }
     }
 

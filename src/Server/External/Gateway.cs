@@ -33,7 +33,8 @@ internal sealed class Gateway(SessionServices services, ILocalSiloDetails silo, 
         if (_sessions.Count <= MaxSessions)
             return session;
         _sessions.TryRemove(session.Address.Session, out _);
-        throw new RpcException(new(StatusCode.ResourceExhausted, $"This server has {MaxSessions} streams; join again later."));
+        throw new RpcException(new(
+            StatusCode.ResourceExhausted, $"This server has reached its limit of {MaxSessions} client streams; join again later."));
     }
 
     public void Close(ClientSession session) => _sessions.TryRemove(session.Address.Session, out _);

@@ -24,7 +24,7 @@ internal static class ReplyCheck
         try
         {
             if (!file.TryRead(buffer.Bytes))
-                return new(ProblemKind.ReplyHash, "The reply does not have the SHA-256 that was announced.");
+                return new(ProblemKind.ReplyHash, "The reply does not match its declared SHA-256.");
             if (slot.IsSecure)
                 return SecureReplies.Inspect(slot, order, buffer.Bytes);
             var (norm, max) = (NormOf(slot, order, samples, buffer), slot.Setup.Experiment.Federation.MaxUpdateNorm);
@@ -51,7 +51,7 @@ internal static class ReplyCheck
             case RemoteWork.Mix:
                 return buffer.VectorAt(0, setup.Gossip.FirstModel).IsFinite()
                     ? 0
-                    : throw new CodecException("The node's parameters hold a number that is infinite or NaN.");
+                    : throw new CodecException("The node's parameters contain a value that is infinite or NaN.");
             case RemoteWork.Send:
                 return setup.Gossip.Inspect(buffer, new(round, order.Phase, slot.Client, CancellationToken.None));
             default:

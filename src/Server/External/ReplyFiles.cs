@@ -73,7 +73,7 @@ internal sealed class ReplyFiles(string folder)
     }
 
     private static CodecException Gone(ReplyKey key) =>
-        new($"The reply of client {key.Client} in round {key.Round} is not on this server any more.");
+        new($"The reply of client {key.Client} in round {key.Round} is no longer on this server.");
 
     private string HomeOf(string experiment) => Path.Combine(folder, ExperimentId.Require(experiment));
 

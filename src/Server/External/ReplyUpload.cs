@@ -28,7 +28,7 @@ internal sealed class ReplyUpload
             // The client sent it before it knew that its order was replaced, or that the reply was complete from an earlier stream.
             if (chunk.Sha256 == _previous)
                 return;
-            throw Incoming.Violation("A chunk of a blob that was not requested was sent.");
+            throw Incoming.Violation("The client sent a chunk of a blob that was not requested.");
         }
 
         if (!file.TryAppend(chunk.Offset, chunk.Data.Span))

@@ -17,8 +17,8 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
         var why = ready.Samples > grid.MaxSamples
             ? SecureRuntime.TooManySamples(slot.Client, (int)ready.Samples, grid.MaxSamples.Value).Message
             : ready.LeastSum > most
-            ? $"This client asks for sums of at least {ready.LeastSum} clients, and a round of this experiment has at most {most} "
-                + "from outside."
+            ? $"This client requires secure aggregation over at least {ready.LeastSum} clients, but a round of this experiment has at most "
+                + $"{most} external clients."
             : null;
         if (why is not null)
             throw new RpcException(new(StatusCode.FailedPrecondition, why));
@@ -28,7 +28,7 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
     public static ApiProblem? Inspect(Slot slot, RemoteOrder order, ReadOnlySpan<byte> reply) =>
         order.Work != RemoteWork.Local || new KeyEntry(slot.Client, reply.ToArray()).IsSound
             ? null
-            : new(ProblemKind.ReplyContent, "The reply is not two different points of the curve P-256.");
+            : new(ProblemKind.ReplyContent, "The reply must consist of two different points on the curve P-256.");
 
     /// <summary>Whose shares a client could not open; null where it names none.</summary>
     public static SecureReply? Of(Failure failure) => failure.Unopened.Count == 0

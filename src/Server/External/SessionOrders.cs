@@ -106,7 +106,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
                 throw Incoming.Violation($"A reply to order {reply.Order} was sent; the newest one is {_number}.");
             if (reply.Order < _number || _answer is not null)
             {
-                Report(new(ProblemKind.ReplyStale, $"A reply to order {reply.Order} came after it had expired."));
+                Report(new(ProblemKind.ReplyStale, $"A reply to order {reply.Order} arrived after the order had expired."));
                 return;
             }
 
@@ -114,7 +114,11 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
         }
 
         if (reply.Digest.Length > MaxDigest || reply.Message is { Sha256.Length: not BlobLimits.HashBytes })
-            throw Incoming.Violation($"A reply's digest has at most {MaxDigest} bytes, its message's SHA-256 has {BlobLimits.HashBytes}.");
+        {
+            throw Incoming.Violation(
+                $"A reply's digest may have at most {MaxDigest} bytes, and the SHA-256 of its message must have {BlobLimits.HashBytes}.");
+        }
+
         if (CheckLength(order, (long)Math.Min(reply.Message?.Length ?? 0, long.MaxValue)) is { } problem)
             await Reject(order, reply.Order, problem);
         else if (reply.Message is null)
@@ -137,7 +141,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
     public async Task Take(Failure failure)
     {
         var said = failure.Reason.Length <= MaxText ? failure.Reason : failure.Reason[..MaxText];
-        var problem = new ApiProblem(ProblemKind.ClientFailed, $"The client says: {said.ReplaceLineEndings(" ")}");
+        var problem = new ApiProblem(ProblemKind.ClientFailed, $"The client reported: {said.ReplaceLineEndings(" ")}");
         if (failure.Order == _number && _order is { } order && _answer is null)
             await Reject(order, failure.Order, problem, SecureReplies.Of(failure));
         if (failure.LostState)
@@ -195,7 +199,7 @@ internal sealed class SessionOrders(ClientSession session, SessionServices servi
             ? null
             : new(
                 ProblemKind.ReplyLength,
-                $"A message of {length} bytes was announced; {(expected is null ? "1 to " : "")}{most} are possible.");
+                $"The client declared a message of {length} bytes, but the length must be {(expected is null ? "1 to " : "")}{most}.");
     }
 
     private async Task Fetch(RemoteOrder order, Reply reply)

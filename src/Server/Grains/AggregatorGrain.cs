@@ -301,15 +301,20 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     }
 }
 
-/// <summary>The aggregator of an experiment: server state, broadcast, reduction, commit. Key: the experiment's id.</summary>
+/// <summary>
+/// Coordinates the rounds of an experiment: it holds the server state, broadcasts the model, aggregates updates and commits each round. The
+/// grain key is the experiment ID.
+/// </summary>
 [Alias("starling.IAggregatorGrain")]
 internal interface IAggregatorGrain : IGrainWithStringKey
 {
-    /// <summary>Starts the next round or, after the last, publishes the run, unless that is in progress. Retries lost blocks.</summary>
+    /// <summary>
+    /// Starts the next round, or publishes the run after the last round, unless that is already in progress. Also retries lost blocks.
+    /// </summary>
     [Alias("GoOn")]
     Task GoOn();
 
-    /// <summary>What the experiment waits for, and until when; empty while it runs.</summary>
+    /// <summary>Describes what the experiment is waiting for and until when. Empty if it is not waiting.</summary>
     [Alias("Waiting")]
     Task<string> Waiting();
 
@@ -320,7 +325,7 @@ internal interface IAggregatorGrain : IGrainWithStringKey
     [OneWay]
     Task Completed(BlockResult result);
 
-    /// <summary>The result of a client that was dispatched by itself.</summary>
+    /// <summary>Receives the result of a client that was dispatched individually rather than in a block.</summary>
     [Alias("Finished")]
     [OneWay]
     Task Finished(ClientResult result);

@@ -107,8 +107,8 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
 }
 
 /// <summary>
-/// Sums the uploads of a block by ascending id. Those of external clients are read from their files one after another, and a large sum goes
-/// into a file itself, so that memory does not grow with the number of clients.
+/// Aggregates the uploads of a block in ascending order of client ID. Uploads of external clients are read from their files one at a time,
+/// and a large sum is itself written to a file, so memory use does not grow with the number of clients.
 /// </summary>
 internal sealed class BlockSum(LoadedExperiment experiment, SiloResources silo, IGrainFactory grains)
 {
@@ -116,7 +116,7 @@ internal sealed class BlockSum(LoadedExperiment experiment, SiloResources silo, 
     private readonly List<ClientResult> _lost = [];
     private object? _sum;
 
-    /// <summary>The report with the sum in place of the uploads. Clients whose upload could not be read are among the failures.</summary>
+    /// <summary>Replaces the uploads in a block's result with their sum. Clients whose upload cannot be read count as failures.</summary>
     public async Task<BlockResult> Add(BlockResult block)
     {
         var sum = Array.TrueForAll(block.Results, result => result.Stored is null)
@@ -188,11 +188,14 @@ internal sealed class BlockSum(LoadedExperiment experiment, SiloResources silo, 
     }
 }
 
-/// <summary>A block of clients: the unit of placement, failover and reduction. Key: EXPERIMENT/BLOCK.</summary>
+/// <summary>
+/// Runs a block, which is a group of clients with consecutive IDs. Blocks are the unit of placement on silos, of failover and of
+/// aggregation. The grain key is EXPERIMENT/BLOCK.
+/// </summary>
 [Alias("starling.IBlockGrain")]
 internal interface IBlockGrain : IGrainWithStringKey
 {
-    /// <summary>Starts the block's part of a round; a second order for the same round restarts it.</summary>
+    /// <summary>Starts the block's work for a round. A second request for the same round restarts the work.</summary>
     [Alias("Begin")]
     [ResponseTimeout(Parcel.Timeout)]
     Task Begin(BlockOrder order);
@@ -201,11 +204,11 @@ internal interface IBlockGrain : IGrainWithStringKey
     [OneWay]
     Task Finished(ClientResult result);
 
-    /// <summary>Whether the block is working on a round, or has reported it. Orders of lost participants are sent again.</summary>
+    /// <summary>Returns whether the block is working on a round or has reported it. Also resends requests to lost participants.</summary>
     [Alias("IsAt")]
     Task<bool> IsAt(RoundAddress round);
 
-    /// <summary>The external clients that have not replied, ascending.</summary>
+    /// <summary>Returns the external clients that have not replied, in ascending order.</summary>
     [Alias("Awaited")]
     Task<AwaitedClient[]> Awaited();
 }

@@ -1,9 +1,11 @@
 namespace Starling.Server.Grains;
 
-/// <summary>Brings the orders of an open round to its blocks, and again to those that are lost, in the aggregator's turns.</summary>
+/// <summary>
+/// Sends the requests of an open round to its blocks, and resends them to lost blocks. Use it only within the aggregator's turns.
+/// </summary>
 internal sealed class BlockOrders(IGrainFactory grains, SiloResources silo, OpenRound open)
 {
-    /// <summary>Sends the broadcast once to each silo, with the orders of its blocks.</summary>
+    /// <summary>Sends the broadcast once to each silo, together with the requests for that silo's blocks.</summary>
     public Task Send(IEnumerable<BlockOrder> orders)
     {
         var silos = silo.Cluster.Silos;
@@ -13,8 +15,8 @@ internal sealed class BlockOrders(IGrainFactory grains, SiloResources silo, Open
                 open.At, $"silo {blocks.Key}", open.Message?.Payloads)));
     }
 
-    /// <summary>Orders again the blocks whose activation or silo is gone.</summary>
-    /// <param name="isOpen">Whether the round is still waited for.</param>
+    /// <summary>Resends the requests of blocks whose activation or silo was lost.</summary>
+    /// <param name="isOpen">Returns whether the round is still open.</param>
     public async Task SendLost(Func<bool> isOpen)
     {
         foreach (var order in open.Missing)

@@ -15,7 +15,7 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
         // It may wait for a thread for long.
         return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Order, order)
             ? SimulatedClient.Work(experiment, order, objective, batch: null, CancellationToken.None)
-            : throw new OperationCanceledException("Another order has replaced this one."));
+            : throw new OperationCanceledException("A newer request has replaced this one."));
     }
 
     private async Task<ClientResult> DoRemotely(ClientOrder order)
@@ -30,6 +30,8 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
     }
 }
 
-/// <summary>One client of an experiment with a server, simulated here or at the far end of a stream.</summary>
+/// <summary>
+/// One client of a federated (not decentralised) experiment. It is either simulated or an external client on a gRPC stream.
+/// </summary>
 [Alias("starling.IClientGrain")]
 internal interface IClientGrain : IParticipantGrain;

@@ -1,12 +1,12 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// The wait for a call that brings an order. Its receiver may fetch parcels first, so that it fails only after
-/// <see cref="Parcel.Timeout"/>; but it, or its answer, may be lost while both silos live.
+/// Waits for a grain call that delivers a request. The receiver may first fetch chunked transfers, so the call times out only after
+/// <see cref="Parcel.Timeout"/>. However, the call or its response can be lost even while both silos are alive.
 /// </summary>
 /// <remarks>
-/// Orleans 10 itself brings that about. A connection that was opened to a dead silo may reach its successor on the same port, and is then
-/// used for that one too; 10 s after the first is declared dead it is closed, with what is under way.
+/// Orleans 10 itself causes such losses. A connection opened to a dead silo may reach its successor on the same port, and is then also used
+/// for the successor. It is closed 10 s after the first silo is declared dead, and messages in flight are lost.
 /// </remarks>
 internal sealed class Delivery(TimeProvider time, ILogger<Delivery> log)
 {
@@ -16,10 +16,11 @@ internal sealed class Delivery(TimeProvider time, ILogger<Delivery> log)
     private const double BytesPerSecond = 1.25e6;
 
     /// <summary>
-    /// Ends as the call does, or with a warning once it is overdue: the caller then goes on to ask who has its order, as it does anyway.
+    /// Completes when the call does, or logs a warning and returns once the call is overdue. The caller then continues with its regular
+    /// check of who has received the request.
     /// </summary>
-    /// <param name="receiver">Its kind and its number or address, for the log.</param>
-    /// <param name="contents">What the order carries; null: nothing.</param>
+    /// <param name="receiver">The receiver's type and its number or address, for the log.</param>
+    /// <param name="contents">The payloads of the request, or null if it has none.</param>
     public async Task UntilOverdue(Task call, RoundAddress at, string receiver, IEnumerable<Payload?>? contents)
     {
         var due = TimeSpan.FromSeconds(LeastSeconds + (Payload.LengthOf(contents) / BytesPerSecond));

@@ -1,9 +1,10 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// Brings the dispatches of scheduled rounds to clients, each message once to a silo, and again to clients that know nothing of it.
+/// Dispatches work to clients in scheduled rounds. It sends each broadcast once per silo, and resends it to clients that have lost their
+/// request.
 /// </summary>
-/// <param name="experiment">Its id.</param>
+/// <param name="experiment">The experiment ID.</param>
 internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, string experiment, Attempts attempts)
 {
     // By client: what it was sent last.
@@ -12,8 +13,8 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
     // Clients whose results are being fetched from another silo.
     private readonly HashSet<int> _coming = [];
 
-    /// <summary>Fetches a result where it lies on another silo.</summary>
-    /// <returns>Whether it is of what its client was sent last.</returns>
+    /// <summary>Fetches a result if it is on another silo.</summary>
+    /// <returns>Whether the result belongs to the client's latest dispatch.</returns>
     public async Task<bool> Receive(ClientResult result, Parcels parcels)
     {
         if (!IsCurrent(result) || !_coming.Add(result.Client))
@@ -29,10 +30,10 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
         }
     }
 
-    /// <summary>A client's work has to be done again.</summary>
+    /// <summary>Forgets a client's dispatch, so that its work is repeated.</summary>
     public void Forget(int client) => _sent.Remove(client);
 
-    /// <summary>Sends dispatches.</summary>
+    /// <summary>Sends each client its version of the model.</summary>
     public async Task Send(RunSetup setup, IReadOnlyList<SentVersion> dispatches)
     {
         if (dispatches.Count == 0)
@@ -59,7 +60,7 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
         }
     }
 
-    /// <summary>Tells clients that nobody needs their results.</summary>
+    /// <summary>Tells clients that their results are no longer needed.</summary>
     public async Task Drop(IReadOnlyList<int> clients)
     {
         foreach (var client in clients)
@@ -69,7 +70,7 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
         }
     }
 
-    /// <summary>Of clients that are at work, those that know nothing of it.</summary>
+    /// <summary>Returns the dispatches in progress that their clients have no record of.</summary>
     public async Task<IReadOnlyList<SentVersion>> Lost(RunSetup setup, SentVersion[] atWork)
     {
         var (silos, lost) = (silo.Cluster.Silos, new List<SentVersion>());
@@ -84,7 +85,7 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
         return lost;
     }
 
-    /// <summary>The external clients whose answers are missing.</summary>
+    /// <summary>Returns the external clients that have not replied.</summary>
     public async Task<AwaitedClient[]> Awaited(IEnumerable<SentVersion> atWork)
     {
         var awaited = await Task.WhenAll(
@@ -98,5 +99,5 @@ internal sealed class Dispatcher(IGrainFactory grains, SiloResources silo, strin
         Rendezvous.SiloOf(experiment, new Blocks(setup.Clients).Of(client), silos);
 }
 
-/// <summary>A client that gets a version of the model.</summary>
+/// <summary>A client and the model version that is sent to it.</summary>
 internal readonly record struct SentVersion(Participant Who, BroadcastMessage Message);

@@ -81,7 +81,9 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
     }
 }
 
-/// <summary>The status of an experiment: queued, running, complete, cancelled or failed. Key: the experiment's id.</summary>
+/// <summary>
+/// Manages the status of an experiment: queued, running, complete, cancelled or failed. The grain key is the experiment ID.
+/// </summary>
 [Alias("starling.IExperimentGrain")]
 internal interface IExperimentGrain : IGrainWithStringKey
 {
@@ -89,19 +91,19 @@ internal interface IExperimentGrain : IGrainWithStringKey
     [Alias("Touch")]
     Task Touch();
 
-    /// <summary>Cancels an active experiment; false if it was not active.</summary>
+    /// <summary>Cancels an active experiment. Returns false if it was not active.</summary>
     [Alias("Cancel")]
     Task<bool> Cancel();
 
-    /// <summary>Resumes an experiment from its last committed round; false if it was neither cancelled nor failed.</summary>
+    /// <summary>Resumes an experiment from its last committed round. Returns false if it was neither cancelled nor failed.</summary>
     [Alias("Resume")]
     Task<bool> Resume();
 
-    /// <summary>Whether the next round may begin.</summary>
+    /// <summary>Returns whether the next round may begin.</summary>
     [Alias("MayGoOn")]
     Task<bool> MayGoOn();
 
-    /// <summary>All files of the run are stored.</summary>
+    /// <summary>Reports that all files of the run have been stored.</summary>
     /// <param name="finalHash">SHA-256 of the final parameters.</param>
     /// <param name="remark">A warning about the result, or empty.</param>
     [Alias("Published")]

@@ -1,11 +1,11 @@
 namespace Starling.Server.Grains;
 
-/// <summary>A round of an external node. Its state stays with it; its parameters are sent here only for evaluation.</summary>
+/// <summary>Runs one round of an external node. The node keeps its own state and sends its parameters only for evaluation.</summary>
 internal sealed class ExternalNode(
     LoadedExperiment experiment, ExperimentStore store, RemoteEnd remote, IGrainFactory grains, Parcels parcels, ClientOrder order)
     : INodeWork
 {
-    /// <summary>Why the node was dropped; empty while it is not.</summary>
+    /// <summary>The reason why the node was dropped, or empty if it was not.</summary>
     public string Failure { get; private set; } = "";
 
     public async Task<Payload?> Send(int phase) =>

@@ -84,7 +84,8 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     private async Task Interrupt(RoundAddress round, int waiting)
     {
         var blocks = new Blocks((await Silo.LoadAsync(round.Experiment)).Setup.Clients);
-        WorkFailure why = new(FailureKind.Interrupted, $"A message to node {waiting} was lost with its sender; the round begins again.");
+        WorkFailure why = new(
+            FailureKind.Interrupted, $"A message to node {waiting} was lost together with its sender; the round will restart.");
         await GrainFactory.Block(round.Experiment, blocks.Of(waiting)).Finished(new(round, waiting, 0, null, 0, 0, [], why));
     }
 
@@ -92,14 +93,14 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         GrainFactory.Node(order.At.Experiment, to).Receive(new(order.At, phase, order.Who.Client, _sent[phase]));
 }
 
-/// <summary>The messages that a node has received in the current round. Used within one grain's turns.</summary>
+/// <summary>The messages that a node has received in the current round. Use it only within the turns of one grain.</summary>
 internal sealed class Mailbox
 {
     private readonly Dictionary<(int Phase, int From), Payload> _messages = [];
     private RoundAddress? _round;
     private (TaskCompletionSource Filled, int Phase, int[] From)? _waiting;
 
-    /// <summary>Stores a message; those of an older round or attempt are dropped.</summary>
+    /// <summary>Stores a message. Messages from an earlier round or attempt are discarded.</summary>
     public void Put(NeighbourMessage message)
     {
         if (!Turn(message.At))
@@ -114,7 +115,7 @@ internal sealed class Mailbox
         ? [.. from.Select(sender => (phase, sender)).Where(key => !_messages.ContainsKey(key))]
         : [];
 
-    /// <summary>Awaits all messages of a phase; in the order of their senders.</summary>
+    /// <summary>Waits for all messages of a phase and returns them in the order of their senders.</summary>
     /// <exception cref="OperationCanceledException">A later round or attempt has begun.</exception>
     public async Task<IReadOnlyList<Payload>> Take(RoundAddress round, int phase, int[] from)
     {
@@ -153,7 +154,7 @@ internal interface INodeGrain : IParticipantGrain
     [OneWay]
     Task Receive(NeighbourMessage message);
 
-    /// <summary>Resends a phase's message to a node that has lost it. Where nobody has it any more, the round begins again.</summary>
+    /// <summary>Resends a phase's message to a node that has lost it. If the message is no longer available, the round restarts.</summary>
     [Alias("Repeat")]
     [OneWay]
     Task Repeat(RoundAddress round, int phase, int to);

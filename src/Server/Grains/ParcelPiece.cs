@@ -4,18 +4,18 @@ using Orleans.Serialization.WireProtocol;
 
 namespace Starling.Server.Grains;
 
-/// <summary>Bytes of a <see cref="Parcel"/>. One that has come from another silo has a buffer of its own, which it fills.</summary>
+/// <summary>One chunk of a <see cref="Parcel"/>. A chunk received from another silo occupies the whole of its own buffer.</summary>
 [Immutable]
 [Alias("starling.ParcelPiece")]
 internal sealed record ParcelPiece(WireBuffer Buffer, int Offset, int Length)
 {
     public ReadOnlySpan<byte> Bytes => Buffer.Bytes.Slice(Offset, Length);
 
-    /// <summary>All of a buffer.</summary>
+    /// <summary>Creates a chunk that covers a whole buffer.</summary>
     public static ParcelPiece Of(WireBuffer buffer) => new(buffer, 0, buffer.Length);
 }
 
-/// <summary>Sends a piece as <see cref="WireBufferCodec"/> sends a whole buffer.</summary>
+/// <summary>Serializes a chunk in the same way as <see cref="WireBufferCodec"/> serializes a whole buffer.</summary>
 [RegisterSerializer]
 internal sealed class ParcelPieceCodec : IFieldCodec<ParcelPiece>
 {

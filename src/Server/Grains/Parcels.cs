@@ -3,19 +3,19 @@ using System.Diagnostics.CodeAnalysis;
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// Contents that are too large for a message between silos. The message carries a <see cref="Parcel"/> in their place, and its receiver
-/// fetches them piece by piece, so that other messages, and the probes by which silos know that they are alive, pass in between.
+/// Chunked transfer of payloads that are too large for one message between silos. The message carries a <see cref="Parcel"/> instead, and
+/// the receiver fetches the payload in chunks, so that other messages and the silos' liveness probes can pass in between.
 /// </summary>
-/// <param name="piece">Bytes that go within a message, or are fetched at a time.</param>
+/// <param name="piece">The maximum number of bytes that are sent inside a message or fetched at a time.</param>
 internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimeProvider time, int piece = Parcels.PieceBytes) : IDisposable
 {
     /// <summary>
-    /// Orleans' own limit for a message, which silos of earlier versions have. They cannot fetch parcels: while there is one, all that it
-    /// can receive goes within messages.
+    /// Orleans' default message size limit, which applies to silos of earlier versions. They do not support chunked transfer, so while one
+    /// is in the cluster, every payload that it can receive is sent inside a message.
     /// </summary>
     public const int MostInMessage = 100 << 20;
 
-    /// <summary>Bytes of a whole message: who takes part in a round, and so on, comes on top of its content.</summary>
+    /// <summary>The size limit of a whole message in bytes, including the payload and metadata such as the list of participants.</summary>
     public const int MostWithContent = 2 * MostInMessage;
 
     // At 1 Gbit/s, such a piece takes 30 ms.
@@ -29,7 +29,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
     private ITimer? _timer;
     private long _last;
 
-    /// <summary>Holds a content for those who will receive the message about it.</summary>
+    /// <summary>Keeps a payload available for the receivers of the message that refers to it.</summary>
     public Parcel Offer(Payload content)
     {
         LazyInitializer.EnsureInitialized(ref _timer, () => time.CreateTimer(_ => GiveUp(), null, _patience, _patience));
@@ -38,8 +38,8 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
         return parcel;
     }
 
-    /// <summary>Whether so many bytes have to go as a parcel.</summary>
-    /// <exception cref="OrleansException">They have, and a silo of an earlier version is there.</exception>
+    /// <summary>Returns whether a payload of this size needs a chunked transfer.</summary>
+    /// <exception cref="OrleansException">It does, but a silo of an earlier version is in the cluster.</exception>
     public bool IsTooMuch(long bytes)
     {
         if (bytes <= piece)
@@ -48,23 +48,23 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
             return true;
         return bytes <= MostInMessage
             ? false
-            : throw new OrleansException($"A silo of an earlier version cannot receive {bytes / 1e6:0} MB; upgrade it.");
+            : throw new OrleansException($"A silo that runs an earlier version cannot receive {bytes / 1e6:0} MB; upgrade it.");
     }
 
-    /// <summary>A round's message, if all silos can receive it.</summary>
-    /// <exception cref="OrleansException">A silo of an earlier version cannot.</exception>
+    /// <summary>Checks that all silos can receive a round's broadcast, and returns it.</summary>
+    /// <exception cref="OrleansException">A silo of an earlier version cannot receive it.</exception>
     public BroadcastMessage? Sendable(BroadcastMessage? message)
     {
         _ = IsTooMuch(Payload.LengthOf(message?.Payloads));
         return message;
     }
 
-    /// <summary>The next bytes of a parcel of this silo.</summary>
-    /// <exception cref="OrleansException">It was given up; who needs it asks for a new one.</exception>
+    /// <summary>Reads the next chunk of a payload that this silo holds.</summary>
+    /// <exception cref="OrleansException">The payload was released. The caller must request a new transfer.</exception>
     public ParcelPiece Read(long number, int offset)
     {
         if (!_offered.TryGetValue(number, out var offered) || !offered.Content.TryGetTarget(out var content))
-            throw new OrleansException("The silo does not hold this content any more.");
+            throw new OrleansException("The silo no longer has this payload.");
         var length = Math.Min(piece, content.Length - offset);
 
         // Whoever sent it may have let it go; of those who fetch it, the first to have all of it does so here.
@@ -73,8 +73,8 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
         return new(content.Buffer, offset, length);
     }
 
-    /// <summary>Fetches a content, unless it is here.</summary>
-    /// <exception cref="OrleansException">The other silo does not respond, or does not hold it any more.</exception>
+    /// <summary>Fetches a payload, unless it is already in this process.</summary>
+    /// <exception cref="OrleansException">The other silo does not respond, or no longer has the payload.</exception>
     public async Task Open(Payload? content)
     {
         if (content is null or { IsHere: true })
@@ -93,7 +93,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
         }
     }
 
-    /// <summary>Fetches contents one after another, so that no more than one is under way.</summary>
+    /// <summary>Fetches payloads one at a time, so that at most one transfer is in progress.</summary>
     public async Task Open(IEnumerable<Payload?> contents)
     {
         foreach (var content in contents)
@@ -113,7 +113,7 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
                 ? (await from.ReadPiece(parcel.Number, offset)).Buffer
                 : WireBuffer.Of(await from.Read(parcel.Number, offset));
             if (next.Length == 0 || next.Length > parcel.Length - offset)
-                throw new OrleansException($"{parcel}: a piece at byte {offset} has {next.Length} bytes.");
+                throw new OrleansException($"{parcel}: the chunk at byte {offset} has an unexpected length of {next.Length} bytes.");
             if (next.Length == parcel.Length)
                 return next;
             next.Bytes.CopyTo((whole ??= new(parcel.Length)).Bytes[offset..]);
@@ -135,15 +135,15 @@ internal sealed class Parcels(IGrainFactory grains, ClusterView cluster, TimePro
         }
     }
 
-    /// <param name="Held">The content while nobody has fetched it.</param>
+    /// <param name="Held">A strong reference to the payload, kept until it is first fetched.</param>
     private sealed record Offered(WeakReference<Payload> Content, Payload? Held, long Touched);
 }
 
-/// <summary>A content that another silo holds until it is fetched.</summary>
+/// <summary>A reference to a payload that another silo holds until it is fetched in chunks.</summary>
 /// <param name="Silo">That silo's address.</param>
-/// <param name="Number">Its number there.</param>
+/// <param name="Number">The number of the payload on that silo.</param>
 /// <param name="Length">Length in bytes.</param>
-/// <param name="HasPieces">Whether that silo knows <see cref="IParcelGrain.ReadPiece"/>.</param>
+/// <param name="HasPieces">Whether that silo supports <see cref="IParcelGrain.ReadPiece"/>.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.Parcel")]
@@ -151,12 +151,13 @@ internal sealed record Parcel(
     [property: Id(0)] string Silo, [property: Id(1)] long Number, [property: Id(2)] int Length, [property: Id(3)] bool HasPieces)
 {
     /// <summary>
-    /// How long a call may take whose receiver fetches parcels before it answers: 2 GB at 10 Mbit/s. A dead silo ends it at once.
+    /// The timeout for calls whose receiver fetches payloads before it responds. It allows 2 GB at 10 Mbit/s. If the silo dies, the call
+    /// fails immediately.
     /// </summary>
     public const string Timeout = "00:30:00";
 }
 
-/// <summary>What the serializer calls for contents on their way to another silo.</summary>
+/// <summary>The hooks that the serializer calls for payloads that are sent to another silo.</summary>
 [SuppressMessage("Performance", "CA1822", Justification = "Generated serializers call all of them on an instance.")]
 internal sealed class ParcelHooks(Parcels parcels)
 {
@@ -186,16 +187,16 @@ internal sealed class ParcelGrain(Parcels parcels) : Grain, IParcelGrain
     public Task<ParcelPiece> ReadPiece(long number, int offset) => Task.FromResult(parcels.Read(number, offset));
 }
 
-/// <summary>The parcels that a silo holds for others. Key: the silo's address.</summary>
+/// <summary>Serves the chunked transfers that a silo offers to other silos. The grain key is the silo's address.</summary>
 [Alias("starling.IParcelGrain")]
 internal interface IParcelGrain : IGrainWithStringKey
 {
-    /// <summary>The next bytes of a parcel, for another silo.</summary>
-    /// <exception cref="OrleansException">The silo does not hold it any more.</exception>
+    /// <summary>Returns the next chunk of a payload to another silo.</summary>
+    /// <exception cref="OrleansException">The silo no longer has the payload.</exception>
     [Alias("ReadPiece")]
     Task<ParcelPiece> ReadPiece(long number, int offset);
 
-    /// <summary>The same in an array, which silos of earlier versions ask for and answer with.</summary>
+    /// <summary>Returns the next chunk as an array. Silos of earlier versions call and implement this method.</summary>
     [Alias("Read")]
     Task<byte[]> Read(long number, int offset);
 }

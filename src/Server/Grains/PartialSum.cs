@@ -1,6 +1,6 @@
 namespace Starling.Server.Grains;
 
-/// <summary>A sum of uploads: the object itself or a file within a process, encoded between processes.</summary>
+/// <summary>A sum of uploads. Within a process, it is an object or a file. Between processes, it is sent in encoded form.</summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.PartialSum")]
@@ -27,7 +27,7 @@ internal sealed class PartialSum
 
     public bool IsInFile => _path is not null;
 
-    /// <summary>The sum as the serializer sees it; empty where it is in <see cref="Large"/>.</summary>
+    /// <summary>The serialized sum. Empty if the sum is in <see cref="Large"/>.</summary>
     [Id(0)]
     public byte[] Bytes
     {
@@ -35,7 +35,7 @@ internal sealed class PartialSum
         set => _bytes = value;
     }
 
-    /// <summary>The encoded sum where it is too large for a message; else null.</summary>
+    /// <summary>The encoded sum if it is too large for a message; otherwise null.</summary>
     [Id(1)]
     public Payload? Large
     {
@@ -43,8 +43,8 @@ internal sealed class PartialSum
         set => _large = value;
     }
 
-    /// <summary>Takes the sum, which the caller may change; called once.</summary>
-    /// <param name="codec">Decodes it where it came as bytes.</param>
+    /// <summary>Transfers ownership of the sum to the caller, which may change it. Call it only once.</summary>
+    /// <param name="codec">Decodes the sum if it arrived as bytes.</param>
     public object Take(StateCodec codec)
     {
         if (_sum is { } sum)

@@ -1,6 +1,8 @@
 namespace Starling.Server.Grains;
 
-/// <summary>The grain of a client or node: works on its newest order, here or over the stream of an external client.</summary>
+/// <summary>
+/// The base class of client and node grains. It handles the latest request, either locally or through the stream of an external client.
+/// </summary>
 internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grains) : Grain, IParticipantGrain
 {
     // How often the block has asked since the result was sent; null while there is none.
@@ -79,29 +81,32 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
     }
 }
 
-/// <summary>A client or node: what its block asks of it, and what the stream of an external one tells it. Key: EXPERIMENT/CLIENT.</summary>
+/// <summary>
+/// A client or node. Its block sends it requests, and the stream of an external client delivers replies to it. The grain key is
+/// EXPERIMENT/CLIENT.
+/// </summary>
 [Alias("starling.IParticipantGrain")]
 internal interface IParticipantGrain : IGrainWithStringKey
 {
-    /// <summary>Starts the work of a round; calls Finished of the block at its end.</summary>
+    /// <summary>Starts the work of a round, and calls the block's Finished method when it is done.</summary>
     [Alias("Begin")]
     [ResponseTimeout(Parcel.Timeout)]
     Task Begin(ClientOrder order);
 
-    /// <summary>The result of a dispatch is not needed.</summary>
+    /// <summary>Tells the participant that the result of a dispatch is no longer needed.</summary>
     [Alias("Drop")]
     [OneWay]
     Task Drop(RoundAddress at);
 
-    /// <summary>Whether it is working on a round, or has finished it and its result may still arrive.</summary>
+    /// <summary>Returns whether the participant is working on a round, or has finished it and the result may still arrive.</summary>
     [Alias("IsAt")]
     Task<bool> IsAt(RoundAddress round);
 
-    /// <summary>The client and its deadline, if it is external and has not replied; else null.</summary>
+    /// <summary>Returns the client and its deadline if it is external and has not replied; otherwise null.</summary>
     [Alias("Awaited")]
     Task<AwaitedClient?> Awaited();
 
-    /// <summary>Attaches the client's stream; a pending order is sent over it. Repeated periodically.</summary>
+    /// <summary>Attaches the client's stream and sends any pending request over it. Called periodically.</summary>
     [Alias("Attach")]
     Task Attach(StreamAddress stream);
 
@@ -111,7 +116,9 @@ internal interface IParticipantGrain : IGrainWithStringKey
     [Alias("Return")]
     Task Return(RemoteReply reply);
 
-    /// <summary>Gives the order of a phase of a secure sum, unless it is pending, and waits two seconds at most for the answer.</summary>
+    /// <summary>
+    /// Sends the request for a phase of secure aggregation, unless it is already pending, and waits up to two seconds for the reply.
+    /// </summary>
     [Alias("Exchange")]
     Task<PhaseProgress> Exchange(int client, RemoteOrder order);
 

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// An encoded message or state: by reference within a process, as bytes between processes. What is too large for a message between silos
-/// travels as a <see cref="Parcel"/>, which the receiver fetches with <see cref="Parcels.Open(Payload?)"/>.
+/// An encoded message or state. It is passed by reference within a process and as bytes between processes. A payload that is too large for
+/// a message between silos is sent as a <see cref="Parcel"/>, which the receiver fetches with <see cref="Parcels.Open(Payload?)"/>.
 /// </summary>
 [GenerateSerializer]
 [Immutable]
@@ -31,7 +31,7 @@ internal sealed class Payload
     /// <summary>Wraps a buffer, which must not be changed afterwards.</summary>
     public Payload(WireBuffer buffer) => _buffer = buffer;
 
-    /// <summary>The numbers of a vector, shape (d), 4d bytes.</summary>
+    /// <summary>Encodes a vector of shape (d) in 4d bytes.</summary>
     public static Payload Of(Vector vector)
     {
         var buffer = new WireBuffer(4 * vector.Length);
@@ -39,11 +39,11 @@ internal sealed class Payload
         return new(buffer);
     }
 
-    /// <summary>Bytes of all contents that are there; 0 for null.</summary>
+    /// <summary>Returns the total size of the payloads in bytes. Null counts as 0.</summary>
     public static long LengthOf(IEnumerable<Payload?>? payloads) => payloads?.Sum(payload => (long?)payload?.Length) ?? 0;
 
-    /// <summary>Says that contents travel in one message: where they are too large together, each goes by itself.</summary>
-    /// <param name="isDirect">Whether the receiver knows <see cref="Direct"/>.</param>
+    /// <summary>Marks payloads as part of one message. If they are too large together, each is transferred separately.</summary>
+    /// <param name="isDirect">Whether the receiver supports <see cref="Direct"/>.</param>
     public static void Join(IEnumerable<Payload?> payloads, bool isDirect = false)
     {
         Payload[] all = [.. payloads.OfType<Payload>()];
@@ -52,7 +52,7 @@ internal sealed class Payload
             (payload._load, payload._isDirect) = (load, isDirect);
     }
 
-    /// <exception cref="InvalidOperationException">It lies on another silo and has not been fetched.</exception>
+    /// <exception cref="InvalidOperationException">The content is on another silo and has not been fetched.</exception>
     public WireBuffer Buffer => _buffer ?? throw new InvalidOperationException($"{_parcel} has not been fetched.");
 
     public int Length => _buffer?.Length ?? _parcel!.Length;
@@ -63,7 +63,7 @@ internal sealed class Payload
     /// <summary>The content as it is sent to external clients, hashed once for all streams.</summary>
     public BlobSource Blob => LazyInitializer.EnsureInitialized(ref _blob, () => new(() => new(Buffer.Memory))).Value;
 
-    /// <summary>The content as the serializer sees it; empty where it is a parcel, or <see cref="Direct"/>.</summary>
+    /// <summary>The serialized content. Empty if it is sent as a chunked transfer or in <see cref="Direct"/>.</summary>
     [Id(0)]
     public byte[] Bytes
     {
@@ -71,7 +71,7 @@ internal sealed class Payload
         set => _buffer = WireBuffer.Of(value);
     }
 
-    /// <summary>Where the content lies; null where it is in the message.</summary>
+    /// <summary>The location of the content, or null if it is in the message.</summary>
     [Id(1)]
     public Parcel? Parcel
     {
@@ -79,7 +79,7 @@ internal sealed class Payload
         set => (_parcel, _buffer) = (value, value is null ? _buffer : null);
     }
 
-    /// <summary>The content where it is in the message and was not copied into <see cref="Bytes"/>; else null.</summary>
+    /// <summary>The content if it is in the message and was not copied into <see cref="Bytes"/>; otherwise null.</summary>
     [Id(2)]
     public WireBuffer? Direct
     {
@@ -87,7 +87,7 @@ internal sealed class Payload
         set => _buffer = value ?? _buffer;
     }
 
-    /// <summary>Hands the content over to be fetched, if a message cannot hold it.</summary>
+    /// <summary>Offers the content as a chunked transfer if it does not fit in a message.</summary>
     internal void Leave(Parcels parcels)
     {
         if (IsHere)

@@ -4,7 +4,9 @@ namespace Starling.Server.Grains;
 [Reentrant]
 internal sealed class PreloadGrain(SiloResources silo) : Grain, IPreloadGrain
 {
-    /// <summary>Has the silos of a cluster load an experiment that begins: the first round would wait for each that has not.</summary>
+    /// <summary>
+    /// Asks all silos to load an experiment that is starting, so that the first round does not have to wait for each of them.
+    /// </summary>
     public static void OnAll(IGrainFactory grains, ClusterView cluster, string experiment)
     {
         if (cluster.Silos is not { Length: > 1 } silos || !cluster.AllKnow(typeof(IPreloadGrain)))
@@ -21,7 +23,7 @@ internal sealed class PreloadGrain(SiloResources silo) : Grain, IPreloadGrain
     }
 }
 
-/// <summary>Loads an experiment's data and model on a silo before its first order comes. Key: the silo's address.</summary>
+/// <summary>Loads an experiment's data and model on a silo before the first request arrives. The grain key is the silo's address.</summary>
 [Alias("starling.IPreloadGrain")]
 internal interface IPreloadGrain : IGrainWithStringKey
 {

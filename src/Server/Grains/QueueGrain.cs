@@ -1,8 +1,8 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// Nothing is handed out here: who may begin follows from the stored experiments alone, so that asking twice, or after a silo's death,
-/// gives the same answer.
+/// This grain does not allocate slots. It derives which experiments may begin from the stored experiments alone, so a repeated call, or a
+/// call after a silo has crashed, gives the same answer.
 /// </summary>
 internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
 {
@@ -34,8 +34,8 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
     public Task<string> Waiting(string experiment) => Task.FromResult(Before(experiment) switch
     {
         < 0 => "",
-        0 => $"Queued: {_places} experiments run at a time; this one is the next.",
-        var before => $"Queued: {_places} experiments run at a time; {before} begin before this one.",
+        0 => $"Queued: {_places} experiments run at a time; this one is next.",
+        var before => $"Queued: {_places} experiments run at a time; {before} ahead of this one in the queue.",
     });
 
     // How many begin before it when places become free; negative where there is one for it.
@@ -87,15 +87,15 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
     }
 }
 
-/// <summary>The line of experiments that wait for a place, in the order in which they were submitted. Key: 0.</summary>
+/// <summary>The queue of experiments that are waiting to run, in order of submission. The grain key is 0.</summary>
 [Alias("starling.IQueueGrain")]
 internal interface IQueueGrain : IGrainWithIntegerKey
 {
-    /// <summary>Whether there is a place for a queued experiment.</summary>
+    /// <summary>Returns whether a queued experiment may start.</summary>
     [Alias("MayBegin")]
     Task<bool> MayBegin(string experiment);
 
-    /// <summary>What a queued experiment waits for; empty where it waits for nothing.</summary>
+    /// <summary>Describes what a queued experiment is waiting for. Empty if it is not waiting.</summary>
     [Alias("Waiting")]
     Task<string> Waiting(string experiment);
 }

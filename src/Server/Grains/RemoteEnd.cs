@@ -1,7 +1,7 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// An external client as its grain sees it: its stream, its current order and the deadline. Used within the grain's turns.
+/// A grain's view of an external client: its stream, its current request and the deadline. Use it only within the grain's turns.
 /// </summary>
 internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     private Pending? _pending;
     private (RemoteOrder Order, Task<RemoteReply> Reply)? _polled;
 
-    /// <summary>Attaches a stream, replacing a previous one, and sends the pending order over it.</summary>
+    /// <summary>Attaches a stream, replacing any previous one, and sends the pending request over it.</summary>
     public async Task Attach(StreamAddress stream)
     {
         var old = _stream;
@@ -30,7 +30,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
             (_stream, _absentSince) = (null, time.GetTimestamp());
     }
 
-    /// <summary>The pending order's client and deadline; null where none is pending.</summary>
+    /// <summary>Returns the client and deadline of the pending request, or null if none is pending.</summary>
     public AwaitedClient? Awaited(int client) => _pending is { Answer.Task.IsCompleted: false } pending
         ? new(
             client,
@@ -38,18 +38,18 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
             pending.SinceUtc + Patience(pending) - time.GetElapsedTime(Since(pending), pending.Since))
         : null;
 
-    /// <summary>Completes the pending order with its reply; replies to other orders are ignored.</summary>
+    /// <summary>Completes the pending request with its reply. Replies to other requests are ignored.</summary>
     public void Return(RemoteReply reply)
     {
         if (_pending is { } pending && pending.Order.IsAnswer(reply.At, reply.Work, reply.Phase))
             pending.Answer.TrySetResult(reply);
     }
 
-    /// <summary>Sends an order and awaits the reply.</summary>
-    /// <returns>Its answer; a failure if there is none in time. An order given after this one ends it.</returns>
+    /// <summary>Sends a request and waits for the reply.</summary>
+    /// <returns>The reply, or a failure if none arrives in time. A newer request also ends this one.</returns>
     public async Task<RemoteReply> Do(RemoteOrder order)
     {
-        _pending?.Answer.TrySetResult(RemoteReply.Failed(_pending.Order, "Another order has replaced this one."));
+        _pending?.Answer.TrySetResult(RemoteReply.Failed(_pending.Order, "A newer request has replaced this one."));
         var pending = _pending = new(order, time.GetTimestamp(), time.GetUtcNow());
         await Deliver(pending);
         while (!pending.Answer.Task.IsCompleted && Left(pending) is var left && left > TimeSpan.Zero)
@@ -66,8 +66,8 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
         return await pending.Answer.Task;
     }
 
-    /// <summary>Sends an order, unless it is pending, and awaits the reply for no longer than a call between grains may take.</summary>
-    /// <returns>As <see cref="Do"/>; null while there is no answer.</returns>
+    /// <summary>Sends a request, unless it is already pending, and waits for the reply no longer than a grain call may take.</summary>
+    /// <returns>The same as <see cref="Do"/>, or null if there is no reply yet.</returns>
     public async Task<RemoteReply?> Poll(RemoteOrder order)
     {
         if (_polled?.Order.IsSame(order) != true)
@@ -82,8 +82,10 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
         return await reply;
     }
 
-    /// <summary>Bytes of a masked update have come: the deadline begins again.</summary>
-    /// <param name="mostSeconds">It does not once the order is so old, or a client could keep the round open for ever.</param>
+    /// <summary>Reports that part of a masked update has arrived, which restarts the deadline.</summary>
+    /// <param name="mostSeconds">
+    /// The age of the request after which the deadline no longer restarts, so that a client cannot keep the round open forever.
+    /// </param>
     public void Heard(RoundAddress at, double mostSeconds)
     {
         if (_pending is { Order.Work: RemoteWork.Mask } pending && pending.Order.At == at

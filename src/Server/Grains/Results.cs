@@ -4,16 +4,16 @@ namespace Starling.Server.Grains;
 
 /// <summary>The result of a client or node in a round.</summary>
 /// <param name="Samples">Number of its samples n_i.</param>
-/// <param name="Message">A client's upload; a node's parameters where they are wanted; else null.</param>
+/// <param name="Message">A client's upload, or a node's parameters if they were requested; otherwise null.</param>
 /// <param name="BytesUp">Encoded bytes that it sent.</param>
 /// <param name="BytesDown">Encoded bytes that it received.</param>
-/// <param name="Digest">Fingerprint of its state after the work; empty where it keeps none.</param>
-/// <param name="Failure">Why there is no result, else null.</param>
+/// <param name="Digest">Fingerprint of its state after the work. Empty if it is stateless.</param>
+/// <param name="Failure">The reason why there is no result; otherwise null.</param>
 /// <param name="Stored">The file of an external client's upload; else null.</param>
-/// <param name="IsForeign">Whether the client's kernel signature is another than the server's.</param>
-/// <param name="Lengths">Of a node: encoded bytes of its message to each neighbour, by phase; else null.</param>
-/// <param name="ErrorNorm">Of a client with DiceSGD: length of what it is yet to feed back; else null.</param>
-/// <param name="Secure">Of an external client in a secure sum: its keys, in place of an upload; else null.</param>
+/// <param name="IsForeign">Whether the client's kernel signature differs from the server's.</param>
+/// <param name="Lengths">For a node, the encoded size in bytes of its message to each neighbour, by phase; otherwise null.</param>
+/// <param name="ErrorNorm">For a DiceSGD client, the norm of the error that it has not yet fed back; otherwise null.</param>
+/// <param name="Secure">For an external client in secure aggregation, its keys, which replace the upload; otherwise null.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.ClientResult")]
@@ -36,7 +36,7 @@ internal sealed record ClientResult(
 }
 
 /// <summary>Why a client has no result.</summary>
-/// <param name="Round">Of <see cref="FailureKind.Damaged"/>: the round whose state is damaged.</param>
+/// <param name="Round">For <see cref="FailureKind.Damaged"/>, the round whose state is damaged.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.WorkFailure")]
@@ -49,44 +49,46 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
             new(FailureKind.Damaged, e.Message, row.Round),
         _ when IsTransient(e) => new(FailureKind.Interrupted, e.Message),
         StarlingException => new(FailureKind.Failed, e.Message),
-        DbException => new(FailureKind.Failed, $"The database refuses what the experiment asks of it: {e.Message}"),
+        DbException => new(FailureKind.Failed, $"The database rejected an operation of the experiment: {e.Message}"),
         _ => new(FailureKind.Failed, $"Internal error, please report it: {e}"),
     };
 
     /// <summary>
-    /// Whether a retry may succeed: storage or a silo is unavailable, a silo has yet to be restarted with another program or a newer
-    /// version, or a later attempt at the round has started.
+    /// Returns whether a retry may succeed. This is the case if storage or a silo is unavailable, if a silo must first be restarted with
+    /// another plug-in or a newer version, or if a later attempt at the round has started.
     /// </summary>
-    /// <remarks>Orleans' runtime throws InvalidOperationException at a grain that still works after its activation has ended.</remarks>
+    /// <remarks>Orleans throws InvalidOperationException in a grain that is still working after its activation has ended.</remarks>
     public static bool IsTransient(Exception e) =>
         StorageException.IsUnavailable(e)
         || e is OrleansException or OperationCanceledException or OtherProgramException or NewerVersionException
             or InvalidOperationException { Source: "Orleans.Runtime" };
 }
 
-/// <summary>Kinds of failures, by their consequence.</summary>
+/// <summary>Types of failure, classified by their consequence.</summary>
 public enum FailureKind
 {
-    /// <summary>The client is left out of the round.</summary>
+    /// <summary>The client is dropped from the round.</summary>
     Dropped,
 
     /// <summary>Storage or a silo is unavailable: the round is retried later.</summary>
     Interrupted,
 
-    /// <summary>A stored state is damaged: the round that led to it is run again.</summary>
+    /// <summary>A stored state is damaged: the round that produced it is run again.</summary>
     Damaged,
 
     /// <summary>A loss or parameter is not finite: the experiment ends.</summary>
     Diverged,
 
-    /// <summary>A fault of the server: the experiment ends.</summary>
+    /// <summary>An internal server error: the experiment ends.</summary>
     Failed,
 }
 
 /// <summary>The result of a block.</summary>
-/// <param name="Sum">The sum over the block's uploads; null with nodes, or where there is none.</param>
-/// <param name="Results">Who took part, ascending; uploads are not repeated, nodes' parameters are there where they were wanted.</param>
-/// <param name="Failures">Who did not.</param>
+/// <param name="Sum">The sum of the block's uploads. Null in a decentralised experiment or if there are no uploads.</param>
+/// <param name="Results">
+/// The results of the participants, in ascending order. They omit uploads, but include the parameters of nodes if requested.
+/// </param>
+/// <param name="Failures">The participants that failed.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.BlockResult")]
@@ -97,7 +99,7 @@ internal sealed record BlockResult(
     [property: Id(3)] ClientResult[] Results,
     [property: Id(4)] ClientResult[] Failures);
 
-/// <summary>An external client whose answer a round waits for.</summary>
+/// <summary>An external client whose reply a round is waiting for.</summary>
 /// <param name="Until">Its deadline, after which the round continues without it.</param>
 [GenerateSerializer]
 [Immutable]
@@ -108,23 +110,23 @@ internal sealed record AwaitedClient(
 /// <summary>The connection state of an external client.</summary>
 internal enum Presence
 {
-    /// <summary>It has not joined since the silo knows of it.</summary>
+    /// <summary>It has not joined since the silo started tracking it.</summary>
     Missing,
 
     /// <summary>It was connected and has disconnected.</summary>
     Away,
 
-    /// <summary>It is connected and has its order.</summary>
+    /// <summary>It is connected and has received its request.</summary>
     Working,
 }
 
-/// <summary>The reply of an external client to an order.</summary>
+/// <summary>The reply of an external client to a request.</summary>
 /// <param name="Samples">Number of the client's samples n_i.</param>
-/// <param name="Message">The file of its message; null where there is none.</param>
+/// <param name="Message">The file that contains its message, or null if there is none.</param>
 /// <param name="Digest">Fingerprint of its state, as the client reports it.</param>
-/// <param name="IsForeign">Whether its kernel signature is another than the server's.</param>
-/// <param name="Failure">Why there is no reply, else null.</param>
-/// <param name="Secure">In a secure sum: what the reply says beside its file; else null.</param>
+/// <param name="IsForeign">Whether its kernel signature differs from the server's.</param>
+/// <param name="Failure">The reason why there is no reply; otherwise null.</param>
+/// <param name="Secure">In secure aggregation, the parts of the reply that are not in its file; otherwise null.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.RemoteReply")]
@@ -143,7 +145,7 @@ internal sealed record RemoteReply(
         new(order.At, order.Work, order.Phase, 0, null, [], false, reason);
 }
 
-/// <summary>A reply's message in a file of a silo.</summary>
+/// <summary>The message of a reply, stored in a file on a silo.</summary>
 /// <param name="Length">Length of the message in bytes.</param>
 [GenerateSerializer]
 [Immutable]
@@ -151,7 +153,7 @@ internal sealed record RemoteReply(
 internal sealed record StoredReply([property: Id(0)] string Silo, [property: Id(1)] ReplyKey Key, [property: Id(2)] int Length)
 {
     /// <summary>Reads the message, from whichever silo it is on.</summary>
-    /// <exception cref="CodecException">It is not there any more.</exception>
+    /// <exception cref="CodecException">The file no longer exists.</exception>
     public async Task<Payload> Read(IGrainFactory grains, Parcels parcels)
     {
         var content = await grains.GetGrain<IGatewayGrain>(Silo).Read(this);

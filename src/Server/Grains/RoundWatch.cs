@@ -1,14 +1,14 @@
 namespace Starling.Server.Grains;
 
-/// <summary>Looks after a round while its blocks work. Used within the aggregator's turns.</summary>
+/// <summary>Monitors a round while its blocks are working. Use it only within the aggregator's turns.</summary>
 internal sealed class RoundWatch(IGrainFactory grains, SiloResources silo, Waiting waiting)
 {
     // Shorter waits are not reported.
     private static readonly TimeSpan _minReported = TimeSpan.FromSeconds(2);
     private bool _isLooking;
 
-    /// <summary>Retries the blocks whose activation or silo is lost, and says which external clients the round waits for.</summary>
-    /// <param name="isOpen">Whether the round still is.</param>
+    /// <summary>Retries blocks whose activation or silo was lost, and reports which external clients the round is waiting for.</summary>
+    /// <param name="isOpen">Returns whether the round is still open.</param>
     public async Task Look(CommittedRun run, OpenRound open, Func<bool> isOpen)
     {
         if (_isLooking)
@@ -26,7 +26,7 @@ internal sealed class RoundWatch(IGrainFactory grains, SiloResources silo, Waiti
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)
         {
-            waiting.Paused("a silo does not respond; its blocks restart on another one.");
+            waiting.Paused("a silo is not responding; its blocks will restart on another silo.");
             throw;
         }
         finally

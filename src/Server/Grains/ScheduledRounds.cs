@@ -1,17 +1,17 @@
 namespace Starling.Server.Grains;
 
-/// <summary>Rounds whose clients are dispatched one by one. Used within the aggregator's turns.</summary>
+/// <summary>Runs rounds whose clients are dispatched individually. Use it only within the aggregator's turns.</summary>
 internal sealed class ScheduledRounds(Dispatcher dispatcher, IGrainFactory grains, Parcels parcels, Waiting waiting)
 {
     private readonly List<ClientResult> _finished = [];
 
-    /// <summary>Whether the next wait for a result is to look for dispatches that were lost.</summary>
+    /// <summary>Whether to check for lost dispatches during the next wait for a result.</summary>
     public bool IsCheckDue { get; set; } = true;
 
-    /// <summary>Whether results have come that the schedule has not seen.</summary>
+    /// <summary>Whether there are results that the schedule has not processed yet.</summary>
     public bool HasResults => _finished.Count > 0;
 
-    /// <returns>Whether the result is of what its client was sent last.</returns>
+    /// <returns>Whether the result belongs to the client's latest dispatch.</returns>
     public async Task<bool> Receive(ClientResult result)
     {
         if (!await dispatcher.Receive(result, parcels))
@@ -23,8 +23,8 @@ internal sealed class ScheduledRounds(Dispatcher dispatcher, IGrainFactory grain
         return true;
     }
 
-    /// <summary>Goes on to the next aggregation, or until the result of a client is missing or has failed.</summary>
-    /// <param name="isCurrent">Whether the run still is the one to go on with.</param>
+    /// <summary>Advances to the next aggregation, stopping early if a client's result is missing or is a failure.</summary>
+    /// <param name="isCurrent">Returns whether this run is still the current one.</param>
     /// <returns>The sums of the aggregation, or null.</returns>
     public async Task<BlockResult[]?> Advance(CommittedRun run, ScheduledState scheduled, Func<bool> isCurrent)
     {

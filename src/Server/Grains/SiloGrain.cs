@@ -1,6 +1,6 @@
 namespace Starling.Server.Grains;
 
-/// <remarks>Its type and interface keep their old names in messages, so that silos of different versions understand each other.</remarks>
+/// <remarks>The type and its interface keep their old names in messages, so that silos of different versions stay compatible.</remarks>
 [GrainType("worker")]
 [SiloPlacement]
 [Reentrant]
@@ -29,7 +29,7 @@ internal sealed class SiloGrain(Parcels parcels) : Grain, ISiloGrain
     }
 }
 
-/// <summary>Receives a round's broadcast once per silo and forwards it to the silo's blocks. Key: the silo's address.</summary>
+/// <summary>Receives a round's broadcast once per silo and forwards it to the silo's blocks. The grain key is the silo's address.</summary>
 [Alias("starling.IWorkerGrain")]
 internal interface ISiloGrain : IGrainWithStringKey
 {
@@ -37,12 +37,12 @@ internal interface ISiloGrain : IGrainWithStringKey
     [ResponseTimeout(Parcel.Timeout)]
     Task Begin(SiloOrder order);
 
-    /// <summary>Starts the work of clients in rounds that follow from simulated time.</summary>
+    /// <summary>Starts the work of clients in rounds that are driven by simulated time.</summary>
     [Alias("Dispatch")]
     [ResponseTimeout(Parcel.Timeout)]
     Task Dispatch(SiloDispatch dispatch);
 
-    /// <summary>Of clients that belong on this silo, those that are at work on what they were sent.</summary>
+    /// <summary>Returns which of the given clients of this silo are working on their dispatch.</summary>
     [Alias("AtWork")]
     Task<int[]> AtWork(ClientAddress[] clients);
 }

@@ -2,7 +2,7 @@ using Orleans.Runtime.Placement;
 
 namespace Starling.Server.Grains;
 
-/// <summary>Puts a grain on the silo that its key names.</summary>
+/// <summary>Places a grain on the silo whose address is the grain's key.</summary>
 [AttributeUsage(AttributeTargets.Class, AllowMultiple = false)]
 internal sealed class SiloPlacementAttribute() : PlacementAttribute(new SiloPlacement());
 

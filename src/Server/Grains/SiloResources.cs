@@ -1,18 +1,18 @@
 namespace Starling.Server.Grains;
 
-/// <summary>What the grains of a silo share.</summary>
-/// <param name="Files">Inputs and files of runs.</param>
+/// <summary>The resources that the grains of a silo share.</summary>
+/// <param name="Files">The input and output files of runs.</param>
 /// <param name="Experiments">The experiments in this silo's memory.</param>
-/// <param name="Trainers">The threads that train, device by device.</param>
+/// <param name="Trainers">The training threads of each device.</param>
 /// <param name="ReplyFiles">Replies of external clients.</param>
-/// <param name="Parcels">What is too large for messages between silos.</param>
+/// <param name="Parcels">Chunked transfer of payloads that are too large for messages between silos.</param>
 internal sealed record SiloResources(
     ExperimentStore Store, FilePieces Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
     ReplyFiles ReplyFiles, Parcels Parcels, Delivery Delivery, ClusterView Cluster, TimeProvider Time)
 {
-    /// <summary>Limits how many uploads of external clients are read from files at a time, for checking or summing.</summary>
+    /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);
 
-    /// <summary>An experiment on this silo's first device.</summary>
+    /// <summary>Loads an experiment on this silo's first device.</summary>
     public ValueTask<LoadedExperiment> LoadAsync(string id) => Experiments.Get(id, Trainers.First.Target);
 }

@@ -3,10 +3,10 @@ namespace Starling.Server.Grains;
 /// <summary>The local work of a simulated client.</summary>
 internal static class SimulatedClient
 {
-    /// <summary>Does it, on a thread that trains, and stores the client's next state.</summary>
-    /// <param name="objective">That thread's.</param>
-    /// <param name="batch">Takes the state; null: it is written at once.</param>
-    /// <param name="cancellation">Observed before each local step.</param>
+    /// <summary>Runs the local training on a training thread and stores the client's new state.</summary>
+    /// <param name="objective">The objective that belongs to the thread.</param>
+    /// <param name="batch">Collects the state for a batched write, or null to write it immediately.</param>
+    /// <param name="cancellation">Checked before each local step.</param>
     public static ClientResult Work(
         LoadedExperiment experiment, ClientOrder order, ClientObjective objective, StateBatch? batch, CancellationToken cancellation)
     {

@@ -29,24 +29,24 @@ internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers traine
     private NodeTask TaskOf(int phase) => new(order.At.Round, phase, order.Who.Client, CancellationToken.None);
 }
 
-/// <summary>The work of one node in a round: sending and mixing in turn, phase after phase.</summary>
+/// <summary>The work of one node in a round: in each phase, it sends a message and then mixes the messages that it received.</summary>
 internal interface INodeWork
 {
-    /// <summary>Local work before a mixing.</summary>
-    /// <param name="phase">Phase, 0-based, in order.</param>
-    /// <returns>What each neighbour receives; null where the node is dropped.</returns>
+    /// <summary>Runs the local work that precedes a mixing step.</summary>
+    /// <param name="phase">The phase, 0-based. Phases are called in order.</param>
+    /// <returns>The message for each neighbour, or null if the node was dropped.</returns>
     Task<Payload?> Send(int phase);
 
-    /// <summary>Mixes what arrived.</summary>
+    /// <summary>Mixes the received messages.</summary>
     /// <param name="phase">Phase, 0-based.</param>
-    /// <param name="inbox">Ascending by sender, the node's own message included.</param>
-    /// <returns>The result; null where the node is dropped.</returns>
+    /// <param name="inbox">The messages in ascending order of sender, including the node's own.</param>
+    /// <returns>The result, or null if the node was dropped.</returns>
     Task<MixResult?> Mix(int phase, InboxMessage[] inbox);
 }
 
-/// <summary>The result of a mixing.</summary>
+/// <summary>The result of a mixing step.</summary>
 /// <param name="Samples">Number of the node's samples n_i.</param>
-/// <param name="Digest">Fingerprint of the state after the last phase, else empty.</param>
-/// <param name="Model">The parameters x_i after the last phase where wanted, 4d bytes, else null.</param>
-/// <param name="IsForeign">Whether the node's kernel signature is another than the server's.</param>
+/// <param name="Digest">Fingerprint of the state after the last phase. Empty in earlier phases.</param>
+/// <param name="Model">The parameters x_i (4d bytes) after the last phase, if requested; otherwise null.</param>
+/// <param name="IsForeign">Whether the node's kernel signature differs from the server's.</param>
 internal sealed record MixResult(int Samples, byte[] Digest, Payload? Model, bool IsForeign = false);

@@ -1,8 +1,8 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// Calls Touch on every active experiment each second, so that one whose silo died resumes elsewhere, and lets go of what those that are
-/// over have left on this silo.
+/// Calls Touch on every active experiment once per second, so that an experiment whose silo has died resumes on another silo. It also
+/// releases the resources that finished experiments still hold on this silo.
 /// </summary>
 internal sealed class Supervisor(
     ExperimentStore store, LoadedExperiments experiments, ReplyFiles replyFiles, IGrainFactory grains, ILocalSiloDetails silo,

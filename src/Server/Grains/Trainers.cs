@@ -4,8 +4,8 @@ using Starling.Training.Threads;
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// The training threads of a device: one client per thread, those with most samples first. Each thread caches the models of the last 4
-/// experiments. On the CPU there is one thread per core; a GPU has one, and clients queue for it.
+/// The training threads of a device. Each thread trains one client at a time, starting with the clients that have the most samples, and
+/// caches the models of the last 4 experiments. The CPU has one thread per core. A GPU has one thread, and clients queue for it.
 /// </summary>
 internal sealed class Trainers : IDisposable
 {
@@ -32,10 +32,10 @@ internal sealed class Trainers : IDisposable
 
     public bool AreAlive => Array.TrueForAll(_threads, thread => thread.IsAlive);
 
-    /// <summary>Does a piece of work on one of the threads.</summary>
-    /// <param name="experiment">Its model is passed to the work.</param>
+    /// <summary>Runs a work item on one of the threads.</summary>
+    /// <param name="experiment">The experiment whose model the work item uses.</param>
     /// <param name="samples">The client's number of samples: clients with more start earlier.</param>
-    /// <param name="work">Gets the thread's objective.</param>
+    /// <param name="work">The work item. It receives the thread's objective.</param>
     /// <returns>The result or exception of the work.</returns>
     public async Task<T> Run<T>(LoadedExperiment experiment, int samples, Func<ClientObjective, T> work)
     {
@@ -44,12 +44,12 @@ internal sealed class Trainers : IDisposable
         return result!;
     }
 
-    /// <summary>Does a piece of work per client, in <see cref="Portions"/>.</summary>
-    /// <param name="experiment">Its model is passed to the work.</param>
-    /// <param name="clients">At least one, ascending.</param>
-    /// <param name="samples">Of a client: those with more start earlier.</param>
-    /// <param name="work">Gets the client and the thread's objective.</param>
-    /// <returns>Ends when no thread works for it any more, with an exception of the work if there was one.</returns>
+    /// <summary>Runs one work item per client, in work batches (<see cref="Portions"/>).</summary>
+    /// <param name="experiment">The experiment whose model the work items use.</param>
+    /// <param name="clients">At least one client, in ascending order.</param>
+    /// <param name="samples">Returns a client's number of samples. Clients with more samples start earlier.</param>
+    /// <param name="work">The work item. It receives the client and the thread's objective.</param>
+    /// <returns>A task that completes when all threads have stopped working on these items. It fails if a work item threw.</returns>
     public Task Run(LoadedExperiment experiment, int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
     {
         return Run(experiment, Portions.Of(clients, samples, Threads).ConvertAll(portion => new Piece(
@@ -62,7 +62,7 @@ internal sealed class Trainers : IDisposable
         }
     }
 
-    /// <summary>Ends the threads after their current work.</summary>
+    /// <summary>Stops the threads after their current work.</summary>
     public void Dispose()
     {
         _isOver = true;
@@ -129,7 +129,7 @@ internal sealed class ResidentModels
     // Most recent first.
     private readonly List<WeakReference<LoadedExperiment>> _last = [];
 
-    /// <summary>The objective of an experiment, with a network of its own.</summary>
+    /// <summary>Returns the objective of an experiment, with its own network.</summary>
     public ClientObjective Of(LoadedExperiment experiment)
     {
         _last.RemoveAll(entry => !entry.TryGetTarget(out var other) || ReferenceEquals(other, experiment));

@@ -6,8 +6,8 @@ using Orleans.Serialization.WireProtocol;
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// Writes a buffer into a message from where it lies, and reads it into recycled memory. An array in between, at either end, is a large
-/// object, and every few of those cost a collection of the whole heap.
+/// Serializes a buffer directly into a message, and deserializes it into pooled memory. An intermediate array at either end would be
+/// allocated on the large object heap, where every few allocations trigger a full garbage collection.
 /// </summary>
 [RegisterSerializer]
 internal sealed class WireBufferCodec : IFieldCodec<WireBuffer?>
@@ -21,7 +21,7 @@ internal sealed class WireBufferCodec : IFieldCodec<WireBuffer?>
             Write(ref writer, fieldIdDelta, expectedType, typeof(WireBuffer), value.Bytes);
     }
 
-    /// <summary>Writes bytes as a field of some type, which <see cref="ReadValue"/> reads.</summary>
+    /// <summary>Writes bytes as a field of the given type. <see cref="ReadValue"/> reads them back.</summary>
     public static void Write<TBufferWriter>(
         ref Writer<TBufferWriter> writer, uint fieldIdDelta, Type? expectedType, Type type, ReadOnlySpan<byte> bytes)
         where TBufferWriter : IBufferWriter<byte>
@@ -40,7 +40,7 @@ internal sealed class WireBufferCodec : IFieldCodec<WireBuffer?>
         ReferenceCodec.MarkValueField(reader.Session);
         var length = reader.ReadVarUInt32();
         if (length > reader.Length)
-            throw new OrleansException($"A message of {reader.Length} bytes announces a content of {length}.");
+            throw new OrleansException($"A message of {reader.Length} bytes declares a payload of {length} bytes.");
         var buffer = new WireBuffer((int)length);
         reader.ReadBytes(buffer.Bytes);
         return buffer;

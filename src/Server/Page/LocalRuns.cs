@@ -57,7 +57,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
 
     public Task<PageDetails> Details(string id)
     {
-        var folder = Find(id) ?? throw new ApiProblem(ProblemKind.NotFound, "This run is not in the folder any more.");
+        var folder = Find(id) ?? throw new ApiProblem(ProblemKind.NotFound, "This run is no longer in the directory.");
         var manifest = Manifest.Read(Checked(folder.Manifest, MaxText));
 
         var views = File.Exists(folder.Views) ? RunViews.Parse(File.ReadAllBytes(Checked(folder.Views, MaxText)), folder.Views) : null;
@@ -127,9 +127,9 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
     }
 
     private static string Checked(string path, long limit) => !IsPlain(path)
-        ? throw new InputException($"{path}: this is no ordinary file; the page follows no links.")
+        ? throw new InputException($"{path}: this is not a regular file; the dashboard does not follow symbolic links.")
         : new FileInfo(path).Length > limit
-        ? throw new InputException($"{path}: this file is larger than {limit >> 20} MiB, the most that the page reads.")
+        ? throw new InputException($"{path}: this file is larger than the dashboard's limit of {limit >> 20} MiB.")
         : path;
 
     // Pipes and devices have no length; to open one could wait for ever.

@@ -58,15 +58,15 @@ internal static class PageApi
     {
         var group = app.MapGroup("/v1/experiments");
         group.MapGet("/newest", Newest)
-            .WithSummary("Returns the newest runs and those of run=ID, or 304 where If-None-Match has the ETag that they still have.")
+            .WithSummary("Returns the newest runs and those selected with run=ID, or 304 if If-None-Match matches their current ETag.")
             .Produces<RunList>().Produces(StatusCodes.Status304NotModified);
-        group.MapGet("/events", Events).WithSummary("Sends the list of all runs now and whenever it changes, as server-sent events.")
+        group.MapGet("/events", Events).WithSummary("Streams the list of all runs as server-sent events, immediately and on every change.")
             .Produces(StatusCodes.Status200OK, contentType: "text/event-stream");
-        group.MapGet("/curves", Curves).WithSummary("Returns the curves of several runs, thinned to what a chart can show.");
+        group.MapGet("/curves", Curves).WithSummary("Returns the curves of several runs, downsampled for a chart.");
         group.MapGet("/comparison", Comparison).Produces<ComparedArms>().ProducesProblem(StatusCodes.Status400BadRequest)
-            .WithSummary("Says which of several experiments is better, as `starling compare` does. The first run=ID is of the baseline.");
+            .WithSummary("Compares several experiments, as `starling compare` does. The first run=ID identifies the baseline.");
         group.MapGet("/{id}/details", (string id, IRunSource runs) => runs.Details(id))
-            .WithSummary("Returns what there is of a run beside its curves.").ProducesProblem(StatusCodes.Status404NotFound);
+            .WithSummary("Returns the details of a run, without its curves.").ProducesProblem(StatusCodes.Status404NotFound);
         return group;
     }
 
@@ -116,7 +116,7 @@ internal static class PageApi
         static (string Id, int From) Wanted(string text) =>
             text.LastIndexOf(':') is > 0 and var colon && int.TryParse(text[(colon + 1)..], CultureInfo.InvariantCulture, out var from)
                 ? (text[..colon], from)
-                : throw new InputException("run: write run=ID:ROUND, with the first round wanted.");
+                : throw new InputException("run: use the form run=ID:ROUND, where ROUND is the first round to return.");
     }
 
     private static async Task<ComparedArms> Comparison([FromQuery] string[] run, IRunSource runs)

@@ -28,7 +28,11 @@ public sealed class PageServer : IAsyncDisposable
     public static async Task<PageServer> StartAsync(string folder, int port, CancellationToken cancellation = default)
     {
         if (!Directory.Exists(folder))
-            throw new InputException($"{folder}: there is no such folder; name one of run directories, or run an experiment first.");
+        {
+            throw new InputException(
+                $"{folder}: there is no such directory; specify one that contains run directories, or run an experiment first.");
+        }
+
         var app = Build(Path.GetFullPath(folder), port);
         try
         {
@@ -43,7 +47,8 @@ public sealed class PageServer : IAsyncDisposable
         catch (IOException e) when (e.InnerException is AddressInUseException)
         {
             await app.DisposeAsync();
-            throw new InputException($"--port: another program listens to port {port}, perhaps another page; choose one with --port.");
+            throw new InputException(
+                $"--port: port {port} is already in use, possibly by another dashboard; choose another port with --port.");
         }
     }
 

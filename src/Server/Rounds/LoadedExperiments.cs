@@ -73,9 +73,9 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FilePiece
 /// <param name="wanted">SHA-256 of the experiment's program; null: it had none.</param>
 /// <param name="here">This silo's.</param>
 internal sealed class OtherProgramException(string? wanted, ProgramSource? here) : StarlingException(
-    $"The experiment was submitted to a server {(wanted is null ? "without a program" : $"with the program of SHA-256 {wanted}")}, "
-    + $"and this one has {(here is null ? "none" : $"{here.Name}, SHA-256 {here.Sha256}")}; "
-    + "restart it with the right one: `starling serve FILE.cs`.");
+    $"The experiment was submitted to a server {(wanted is null ? "without a plug-in" : $"with the plug-in of SHA-256 {wanted}")}, but "
+    + $"this server has {(here is null ? "none" : $"{here.Name}, SHA-256 {here.Sha256}")}; restart it with the matching plug-in: `starling "
+    + "serve FILE.cs`.");
 
 /// <summary>An experiment in this silo's memory.</summary>
 internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStore store)

@@ -20,13 +20,13 @@ internal sealed class Waiting
     }
 
     /// <summary>The round is retried when the obstacle is gone.</summary>
-    public void Paused(string reason) => (Text, _isPause) = ($"Paused; it resumes by itself: {reason}", true);
+    public void Paused(string reason) => (Text, _isPause) = ($"Paused, and will resume automatically: {reason}", true);
 
     /// <summary>A round had too few replies and is retried until it has enough.</summary>
     /// <returns>Whether this is new: an attempt ends at once where the clients that it needs have been away for long.</returns>
     public bool TooFew(int round, int replies, int needed, string reasons)
     {
-        var text = $"Round {round} is retried until it has {needed} replies; it had {replies}. {reasons}";
+        var text = $"Round {round} received {replies} replies and will be retried until it has {needed}. {reasons}";
         var isNew = text != Text;
         (Text, _isPause) = (text, false);
         return isNew;
@@ -48,8 +48,8 @@ internal sealed class Waiting
         var groups = clients.GroupBy(client => client.Presence).OrderBy(group => group.Key)
             .Select(group => $"{Names([.. group])} {Word(group.Key)}");
         var until = clients.Max(client => client.Until).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
-        var where = phase is null ? "" : $" in phase {phase} of its secure sum";
-        Text = $"Round {round} waits{where} until {until} at the latest for {string.Join(", ", groups)}; it needs {needed} replies.";
+        var where = phase is null ? "" : $" in phase {phase} of secure aggregation";
+        Text = $"Round {round} is waiting{where} for {string.Join(", ", groups)} until {until} at the latest; it needs {needed} replies.";
         _isPause = false;
     }
 
@@ -63,7 +63,7 @@ internal sealed class Waiting
     private static string Word(Presence presence) => presence switch
     {
         Presence.Missing => "(not joined)",
-        Presence.Away => "(not connected any more)",
-        _ => "(at work)",
+        Presence.Away => "(disconnected)",
+        _ => "(working)",
     };
 }

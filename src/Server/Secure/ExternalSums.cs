@@ -75,7 +75,7 @@ internal sealed class ExternalSums
         Seat[] seats = [.. local.SelectMany(block => block.Results).Where(result => result.Secure is not null).Select(Seat.Of)];
         var doubled = KeyEntry.Doubled(seats.Select(SumAttempt.EntryOf));
         foreach (var seat in seats.Where(seat => doubled.Contains(seat.Client)))
-            seat.Silence = "Another client has given one of its keys, too.";
+            seat.Silence = "Another client sent one of the same keys.";
         return (Seat.Willing(seats),
         [
             .. local.SelectMany(block => block.Failures).Select(failure => new DroppedClient(failure.Client, failure.Failure!.Reason)),
@@ -108,9 +108,9 @@ internal sealed class ExternalSums
     private async Task<SumEnd> WithoutSpoilers(SumAttempt attempt)
     {
         foreach (var client in attempt.Spent)
-            _leftOut[client] = "It gave its masked update in an attempt that was given up.";
+            _leftOut[client] = "It already sent its masked update in an attempt that was abandoned.";
         foreach (var client in attempt.Spoilers)
-            _leftOut[client] = "Most of its neighbours could not open its shares.";
+            _leftOut[client] = "Most of its neighbours could not decrypt its shares.";
         await Task.Run(() => _services.Rows.Delete(_at!.Round));
         return SumEnd.Retry(
             _at!, attempt.Staying.Length, attempt.Needed, [.. _leftOut.Select(client => new DroppedClient(client.Key, client.Value))]);

@@ -30,7 +30,7 @@ internal sealed class PhaseCalls(IGrainFactory grains, TimeProvider time, Waitin
         {
             seat.BytesDown += orders[i].Message?.Content.Length ?? 0;
             seat.BytesUp += replies[i].Message?.Length ?? replies[i].Secure?.Content.Length ?? 0;
-            seat.Silence = replies[i].Failure is { } failure ? $"Silent in {name}. {failure}" : null;
+            seat.Silence = replies[i].Failure is { } failure ? $"Dropped out in {name}. {failure}" : null;
         }
 
         return seats.Index().ToDictionary(seat => seat.Item.Client, seat => replies[seat.Index]);

@@ -31,7 +31,7 @@ internal sealed record Seat(int Client, int Samples, int Least, bool IsForeign, 
         Seat[] left = [.. seats.Where(seat => seat.Silence is null).OrderBy(seat => seat.Least)];
         var count = left.Length;
         for (; count > 0 && left[count - 1].Least > count; count--)
-            left[count - 1].Silence = $"It asks for sums of at least {left[count - 1].Least} clients, and {count} are left.";
+            left[count - 1].Silence = $"It requires secure aggregation over at least {left[count - 1].Least} clients; {count} remain.";
         return [.. left.Take(count).OrderBy(seat => seat.Client)];
     }
 }

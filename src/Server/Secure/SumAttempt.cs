@@ -114,7 +114,7 @@ internal sealed class SumAttempt
         var replies = await Ask(RemoteWork.Unmask, client => (unmasking.Order(client), unmasking.ReplyLength(client)));
         var given = Staying.ToDictionary(seat => seat.Client, seat => replies[seat.Client].Secure!.Content);
         Void = await Task.Run(() => !unmasking.CanJoin(given.ContainsKey) ? TooFew("UNMASK")
-            : unmasking.Unmask(sum, given) is [var spoiled, ..] ? $"the shares of client {spoiled} do not give its secret"
+            : unmasking.Unmask(sum, given) is [var spoiled, ..] ? $"the secret of client {spoiled} cannot be reconstructed from its shares"
             : "");
         InSum = Void == "" ? unmasking.Clients : [];
         return Void == "";
@@ -126,8 +126,8 @@ internal sealed class SumAttempt
     private Unmasking UnmaskingOf(Seat[] inSum) => new(_shares!, inSum.Select(seat => seat.Client));
 
     private string TooFew(string phase) => Staying.Length < Needed
-        ? $"{Staying.Length} clients were left in {phase}, and it needs {Needed}"
-        : $"too few neighbours of one client were left in {phase}";
+        ? $"{Staying.Length} clients remained in {phase}, but {Needed} are required"
+        : $"too few neighbours of one client remained in {phase}";
 
     // One update at a time, so that memory does not grow with the clients. Null where a file is lost: its client is silent then.
     // A silo that does not answer pauses the round instead, which goes on with the same orders.

@@ -17,7 +17,7 @@ internal sealed record SumEnd(BlockResult Block, (int Replies, int Needed)? TooF
     public static SumEnd Void(RoundAddress at, SumAttempt attempt, IEnumerable<BlockResult> local, DroppedClient[] dropped)
     {
         var others = attempt.Staying.Select(seat => seat.Client).Concat(Simulated(local).Select(result => result.Client))
-            .Select(client => new DroppedClient(client, $"The secure sum is void: {attempt.Void}."));
+            .Select(client => new DroppedClient(client, $"Secure aggregation failed: {attempt.Void}."));
         return new(new(at, 0, null, [], Failures(at, [.. dropped, .. Silent(attempt.Ring), .. others])), null, attempt.Ring);
     }
 

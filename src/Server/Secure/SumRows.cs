@@ -75,7 +75,7 @@ internal sealed class SumRows(IRowStore rows, string experiment)
     private void Add(int owner, int round, byte[] row)
     {
         if (!rows.Add(KeyOf(owner, round), row))
-            throw new OperationCanceledException($"Another process has gone on with the secure sum of round {round}.");
+            throw new OperationCanceledException($"Another process has taken over the secure aggregation of round {round}.");
     }
 
     private (T? Document, byte[] After) Read<T>(int owner, int round)

@@ -20,8 +20,8 @@ internal sealed class BearerHandler(
 
     private const string Basic = "Basic";
 
-    private string _why = "A token is needed: ask the server's administrator for one (`starling token create`), "
-        + "and give it in STARLING_TOKEN or by --token-file.";
+    private string _why = "Authentication is required: ask the server's administrator for a token (`starling token create`), and pass it "
+        + "in STARLING_TOKEN or with --token-file.";
 
     protected override Task<AuthenticateResult> HandleAuthenticateAsync()
     {
@@ -36,7 +36,9 @@ internal sealed class BearerHandler(
 
     protected override Task HandleChallengeAsync(AuthenticationProperties properties)
     {
-        Response.Headers.WWWAuthenticate = IsForBrowsers ? $"{Basic} realm=\"Starling: a token as password\", charset=\"UTF-8\"" : Scheme;
+        Response.Headers.WWWAuthenticate = IsForBrowsers
+            ? $"{Basic} realm=\"Starling: enter a token as the password\", charset=\"UTF-8\""
+            : Scheme;
         return rejections.Reject(Context, new(ProblemKind.Unauthenticated, _why));
     }
 

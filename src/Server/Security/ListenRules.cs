@@ -19,9 +19,9 @@ internal static class ListenRules
         foreach (var url in (Uri[])[options.GrpcUrl, options.HttpUrl])
         {
             if (url.Scheme is not ("http" or "https") || url.PathAndQuery != "/")
-                throw new InputException($"--urls: {url} is not a URL to listen on. Example: http://127.0.0.1:5080");
+                throw new InputException($"--urls: {url} is not a valid URL to listen on. Example: http://127.0.0.1:5080");
             if (url.Scheme == "https" && options.Certificate is null)
-                throw new InputException($"--urls: {url} needs a certificate: --cert and --key.");
+                throw new InputException($"--urls: {url} needs a certificate; specify one with --cert and --key.");
         }
 
         if (options.Cluster is not { } place || options.Certificate is not null || IPAddress.IsLoopback(place.Address))
@@ -29,8 +29,8 @@ internal static class ListenRules
         return options.IsInsecure
             ? "TLS between silos"
             : throw new InputException(
-                $"--advertise: {place.Address} is reached from other machines, and TLS between silos is missing: "
-                + "give a certificate with --cert and --key, or say --insecure if the network is yours alone.");
+                $"--advertise: {place.Address} is reachable from other machines, but TLS between silos is missing: specify a certificate "
+                + "with --cert and --key, or pass --insecure if only you can access the network.");
     }
 
     private static string? CheckUrls(ServerOptions options, Tokens tokens)
@@ -48,8 +48,8 @@ internal static class ListenRules
         return missing is null || options.IsInsecure
             ? missing
             : throw new InputException(
-                $"--urls: {open[0]} is reached from other machines, and {missing} {(missing == "TLS" ? "is" : "are")} missing: "
-                + "use https URLs with --cert and --key, make a token with `starling token create`, "
-                + "or say --insecure if the network is yours alone.");
+                $"--urls: {open[0]} is reachable from other machines, but {missing} {(missing == "TLS" ? "is" : "are")} missing: use https "
+                + "URLs with --cert and --key and create a token with `starling token create`, or pass --insecure if only you can "
+                + "access the network.");
     }
 }

@@ -53,7 +53,7 @@ internal sealed class OpenRequests(Tokens tokens, Rejections rejections, TimePro
     {
         string?[] invalid = [.. _open.Values.Distinct().Where(token => !tokens.IsValid(token))];
         foreach (var (request, _) in _open.Where(open => invalid.Contains(open.Value)))
-            rejections.Add(new(ProblemKind.Unauthenticated, "Its token is not valid any more; the request is ended."), request.End());
+            rejections.Add(new(ProblemKind.Unauthenticated, "The token is no longer valid, so the request was terminated."), request.End());
     }
 }
 

@@ -25,7 +25,8 @@ internal sealed record ServerIdentity(SslStreamCertificateContext? Shown, X509Ce
         {
             return place?.Authority is null
                 ? new(null, null)
-                : throw new InputException("--cluster-authority: it needs a certificate for this server; give one with --cert and --key.");
+                : throw new InputException(
+                    "--cluster-authority: this option requires a server certificate; specify one with --cert and --key.");
         }
 
         var (own, others) = Certificates.Load(files);
@@ -65,19 +66,23 @@ internal sealed record ServerIdentity(SslStreamCertificateContext? Shown, X509Ce
         var certificate = Certificate!;
         if (now < certificate.NotBefore)
         {
-            return $"the certificate is not valid before {certificate.NotBefore.ToUniversalTime():u}; "
-                + "see that this machine's clock is right, or give another with --cert.";
+            return $"the certificate is not valid before {certificate.NotBefore.ToUniversalTime():u}; check this machine's clock, or "
+                + "specify another certificate with --cert.";
         }
 
         if (now > certificate.NotAfter)
-            return $"the certificate expired on {certificate.NotAfter.ToUniversalTime():u}; give another with --cert.";
+            return $"the certificate expired on {certificate.NotAfter.ToUniversalTime():u}; specify another with --cert.";
         if (!IsFor(_server))
-            return "the certificate is not for servers: its extended key usage lacks serverAuth; give another with --cert.";
+            return "the certificate cannot be used by a server: its extended key usage lacks serverAuth; specify another with --cert.";
         if (isClustered && !IsFor(_client))
-            return "the certificate is not for silos, which are clients, too: its key usage lacks clientAuth; give another with --cert.";
+        {
+            return "the certificate cannot be used by a silo, which also acts as a TLS client: its extended key usage lacks clientAuth; "
+                + "specify another with --cert.";
+        }
+
         return Authority is null || IsIssued(certificate, [], out var why)
             ? null
-            : $"the certificate is not one of the authority that --cluster-authority names: {why}";
+            : $"the certificate cannot be verified with the certificate authority in --cluster-authority: {why}";
     }
 
     // A certificate without the extension is valid for every usage.
@@ -112,24 +117,26 @@ internal sealed record ServerIdentity(SslStreamCertificateContext? Shown, X509Ce
 /// <summary>Reads certificates.</summary>
 internal static class Certificates
 {
-    private const string Remedy = "Give PEM files with --cert and --key, or a .pfx file whose password is in STARLING_CERT_PASSWORD.";
+    private const string Remedy = "Specify PEM files with --cert and --key, or a .pfx file with its password in STARLING_CERT_PASSWORD.";
 
     /// <summary>A certificate with its private key, and the other certificates in its file, which are those of its issuers.</summary>
     /// <exception cref="InputException">They cannot be read, or there is no private key.</exception>
     public static (X509Certificate2 Own, X509Certificate2Collection Others) Load(CertificateFiles files)
     {
         var (own, all) = Read(
-            files.Path, $"no certificate with a private key can be read here: {{0}} {Remedy}", () => (Open(files), OpenAll(files)));
+            files.Path, $"cannot read a certificate with a private key from this file: {{0}} {Remedy}",
+            () => (Open(files), OpenAll(files)));
         return own.HasPrivateKey
             ? (own, [.. all.Where(other => !other.RawDataMemory.Span.SequenceEqual(own.RawDataMemory.Span))])
-            : throw new InputException($"{files.Path}: the private key of the certificate is missing; give it with --key.");
+            : throw new InputException($"{files.Path}: the private key of the certificate is missing; specify it with --key.");
     }
 
     /// <summary>The certificate of an authority, without a private key.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>
     public static X509Certificate2 LoadAuthority(string path) => Read(
         path,
-        "no certificate can be read here: {0} Give the authority's certificate, PEM or DER, with --cluster-authority.",
+        "cannot read a certificate from this file: {0} Specify the certificate authority's certificate, in PEM or DER format, with "
+        + "--cluster-authority.",
         () => X509CertificateLoader.LoadCertificateFromFile(path));
 
     private static bool IsPfx(CertificateFiles files) => Path.GetExtension(files.Path).ToLowerInvariant() is ".pfx" or ".p12";

@@ -61,7 +61,7 @@ internal sealed class TokenFile(string directory) : ITokenList
     {
         try
         {
-            var file = JsonNode.Parse(File.ReadAllText(_path)) as JsonArray ?? throw new JsonException("It is no list.");
+            var file = JsonNode.Parse(File.ReadAllText(_path)) as JsonArray ?? throw new JsonException("The content is not a JSON array.");
             return (file, [
                 .. file.Where(record => Enum.TryParse<Role>((string?)record?["role"], ignoreCase: true, out _))
                     .Select(record => record.Deserialize<TokenRecord>(_json)!),
@@ -70,7 +70,8 @@ internal sealed class TokenFile(string directory) : ITokenList
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             throw new StarlingException(
-                $"{_path}: this is not a list of tokens: {e.Message} Move it away and make new ones with `starling token create`.", e);
+                $"{_path}: this is not a list of tokens: {e.Message} Move the file elsewhere and create new tokens with "
+                + "`starling token create`.", e);
         }
     }
 

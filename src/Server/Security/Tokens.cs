@@ -40,7 +40,7 @@ public sealed class Tokens
     public string Create(Role role, int? client, double? days)
     {
         if ((role == Role.Client) != client is not null)
-            throw new InputException("--client: give it for the role client, and for no other role.");
+            throw new InputException("--client: this option is required for the role client and is not allowed for other roles.");
         var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(IdBytes));
         var token = $"{id}.{Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretBytes))}";
         var now = _time.GetUtcNow();
@@ -54,7 +54,7 @@ public sealed class Tokens
     public void Revoke(string id)
     {
         if (!_list.Remove(id))
-            throw new InputException("There is no token of this id; `starling token list` shows them.");
+            throw new InputException("There is no token with this ID; run `starling token list` to see all tokens.");
     }
 
     /// <summary>The bearer of a token; null, and why, if it is not valid.</summary>

@@ -1,54 +1,66 @@
 namespace Starling.Server.Startup;
 
-/// <summary>Options of a server.</summary>
+/// <summary>The configuration of a <see cref="StarlingServer"/>.</summary>
 public sealed record ServerOptions
 {
-    /// <summary>Data directory; created if it is missing.</summary>
+    /// <summary>The data directory. It is created if it does not exist.</summary>
     public required string Data { get; init; }
 
-    /// <summary>Connection string of the PostgreSQL database for experiments; null: files in <see cref="Data"/>. Never logged.</summary>
+    /// <summary>
+    /// The connection string of the PostgreSQL database that stores experiments, or null to store them as files in <see cref="Data"/>. It
+    /// is never logged.
+    /// </summary>
     public string? Database { get; init; }
 
-    /// <summary>The cluster that the server belongs to, by way of <see cref="Database"/>; null: it is alone.</summary>
+    /// <summary>
+    /// The cluster settings of this server, or null for a standalone server. Silos (Orleans server processes) discover each other through
+    /// <see cref="Database"/>.
+    /// </summary>
     public ClusterPlace? Cluster { get; init; }
 
-    /// <summary>Folder of tokens.json, which servers may share; null: <see cref="Database"/> or, without one, <see cref="Data"/>.</summary>
+    /// <summary>
+    /// The directory of tokens.json, which several servers may share. If null, tokens are stored in <see cref="Database"/> or, without a
+    /// database, in <see cref="Data"/>.
+    /// </summary>
     public string? TokenFolder { get; init; }
 
-    /// <summary>What experiments may name, the same on all servers of a cluster; by default what comes with Starling.</summary>
+    /// <summary>
+    /// The algorithms, models and other components that experiments can use. It must be the same on all servers of a cluster. The default
+    /// is the built-in catalogue.
+    /// </summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 
-    /// <summary>Where gRPC is served; port 0 is a free one.</summary>
+    /// <summary>The URL of the gRPC endpoint. Port 0 selects a free port.</summary>
     public Uri GrpcUrl { get; init; } = new("http://127.0.0.1:5080");
 
-    /// <summary>Where JSON over HTTP is served; port 0 is a free one.</summary>
+    /// <summary>The URL of the HTTP/JSON endpoint. Port 0 selects a free port.</summary>
     public Uri HttpUrl { get; init; } = new("http://127.0.0.1:5081");
 
-    /// <summary>Further values of the HTTP header Host that the server accepts.</summary>
+    /// <summary>Additional values of the HTTP Host header that the server accepts.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
-    /// <summary>Whether it may listen beyond this machine without TLS or tokens.</summary>
+    /// <summary>Whether the server may accept connections from other machines without TLS or tokens.</summary>
     public bool IsInsecure { get; init; }
 
     /// <summary>The certificate for TLS, or null.</summary>
     public CertificateFiles? Certificate { get; init; }
 
-    /// <summary>Where models are computed: auto, cpu, or cuda:0,cuda:1 and the like.</summary>
+    /// <summary>The devices to train on: auto, cpu, or a list such as cuda:0,cuda:1.</summary>
     public string Devices { get; init; } = "auto";
 
-    /// <summary>Whether the gRPC services describe themselves (server reflection) to whoever has a token.</summary>
+    /// <summary>Whether gRPC server reflection is enabled for callers with any valid token.</summary>
     public bool HasReflection { get; init; }
 
-    /// <summary>Whether Orleans' dashboard is served to administrators, at <c>/dashboard</c> of <see cref="HttpUrl"/>.</summary>
+    /// <summary>Whether the Orleans dashboard is served to administrators, at <c>/dashboard</c> under <see cref="HttpUrl"/>.</summary>
     public bool HasDashboard { get; init; }
 
-    /// <summary>Maximum number of files with an experiment.</summary>
+    /// <summary>Maximum number of files attached to an experiment.</summary>
     public int MaxAttachments { get; init; } = 64;
 
-    /// <summary>Maximum total size of these files in bytes.</summary>
+    /// <summary>Maximum total size of the attached files, in bytes.</summary>
     public long MaxAttachmentBytes { get; init; } = 1L << 30;
 
-    /// <summary>Maximum size of a submission in JSON in bytes; it is held in memory.</summary>
+    /// <summary>Maximum size of a JSON submission, in bytes. Such a submission is held in memory.</summary>
     public long MaxJsonBytes { get; init; } = 64L << 20;
 
     /// <summary>Maximum number of open connections.</summary>
@@ -60,9 +72,11 @@ public sealed record ServerOptions
     /// <summary>Minimum level of log messages.</summary>
     public LogLevel LogLevel { get; init; } = LogLevel.Information;
 
-    /// <summary>The server's tokens.</summary>
-    /// <param name="time">Tells whether a token has expired.</param>
-    /// <exception cref="InputException">The database cannot be used, or tokens from before it are still in <see cref="Data"/>.</exception>
+    /// <summary>Opens the server's token store.</summary>
+    /// <param name="time">The clock that determines whether a token has expired.</param>
+    /// <exception cref="InputException">
+    /// The database cannot be used, or a database is configured but <see cref="Data"/> still contains a tokens.json.
+    /// </exception>
     public Tokens Tokens(TimeProvider time)
     {
         if (TokenFolder is not null || Database is null)
@@ -70,8 +84,8 @@ public sealed record ServerOptions
         if (!new TokenFile(Data).IsNew)
         {
             throw new InputException(
-                $"{Data}: there is a tokens.json here, but tokens are kept in the database: "
-                + $"say --tokens {Data} to go on with it, or move it away and make tokens with `starling token create`.");
+                $"{Data}: this directory contains a tokens.json, but tokens are stored in the database: pass --tokens {Data} to keep using "
+                + "the file, or move it elsewhere and create tokens with `starling token create`.");
         }
 
         DatabaseStart.Prepare(Database);
@@ -80,7 +94,7 @@ public sealed record ServerOptions
 }
 
 /// <summary>The files of a certificate.</summary>
-/// <param name="Path">PEM, or PKCS #12 (.pfx).</param>
-/// <param name="Key">The private key in PEM, or null where <paramref name="Path"/> holds it too.</param>
-/// <param name="Password">Opens the key or the .pfx file; null if it is not protected.</param>
+/// <param name="Path">The certificate file, in PEM or PKCS #12 (.pfx) format.</param>
+/// <param name="Key">The PEM file with the private key, or null if <paramref name="Path"/> contains the key.</param>
+/// <param name="Password">The password of the key or the .pfx file, or null if it is not encrypted.</param>
 public sealed record CertificateFiles(string Path, string? Key, string? Password);

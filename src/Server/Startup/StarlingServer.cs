@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 
 namespace Starling.Server.Startup;
 
-/// <summary>A running server: silo, gRPC and HTTP in this process.</summary>
+/// <summary>A running Starling server. It hosts a silo (an Orleans server), the gRPC services and the HTTP API in this process.</summary>
 public sealed class StarlingServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -20,18 +20,18 @@ public sealed class StarlingServer : IAsyncDisposable
         (GrpcUrl, HttpUrl) = (At(options.GrpcUrl, bound[0]), At(options.HttpUrl, bound[1]));
     }
 
-    /// <summary>Where gRPC is served.</summary>
+    /// <summary>The URL of the gRPC endpoint.</summary>
     public Uri GrpcUrl { get; }
 
-    /// <summary>Where JSON over HTTP is served.</summary>
+    /// <summary>The URL of the HTTP/JSON endpoint.</summary>
     public Uri HttpUrl { get; }
 
-    /// <summary>The server's parts.</summary>
+    /// <summary>The server's dependency injection container.</summary>
     public IServiceProvider Services => _app.Services;
 
-    /// <summary>Starts a server, which resumes its active experiments.</summary>
-    /// <param name="options">Its options.</param>
-    /// <param name="cancellation">Cancels the start.</param>
+    /// <summary>Starts a server and resumes its active experiments.</summary>
+    /// <param name="options">The server's configuration.</param>
+    /// <param name="cancellation">Cancels the startup.</param>
     /// <exception cref="InputException">The options are invalid or not allowed.</exception>
     public static async Task<StarlingServer> StartAsync(ServerOptions options, CancellationToken cancellation = default)
     {
@@ -39,7 +39,7 @@ public sealed class StarlingServer : IAsyncDisposable
         foreach (var device in options.Devices.Split(',', StringSplitOptions.TrimEntries))
             ComputeTarget.Of(device);
         if (options.Cluster is not null && options.Database is null)
-            throw new InputException("--cluster: silos find each other by a database; name it with --database.");
+            throw new InputException("--cluster: silos discover each other through a database; specify it with --database.");
         var identity = ServerIdentity.Load(options, TimeProvider.System.GetUtcNow());
         ListenRules.CheckPlaces(options);
         await PrepareDatabase(options, cancellation);
@@ -68,7 +68,7 @@ public sealed class StarlingServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops the server within seconds; its experiments resume at the next start.</summary>
+    /// <summary>Stops the server within seconds. Its experiments resume the next time it starts.</summary>
     public async ValueTask DisposeAsync()
     {
         await _app.StopAsync();
@@ -114,7 +114,7 @@ public sealed class StarlingServer : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new InputException($"{directory}: the data directory cannot be made: {e.Message} Choose another with --data.");
+            throw new InputException($"{directory}: the data directory cannot be created: {e.Message} Choose another with --data.");
         }
 
         try
@@ -128,12 +128,12 @@ public sealed class StarlingServer : IAsyncDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new InputException(
-                $"{directory}: another server uses this data directory, or it cannot be written; "
-                + "stop the other, or choose another directory with --data.");
+                $"{directory}: this data directory is in use by another server or is not writable; stop the other server, or choose "
+                + "another directory with --data.");
         }
     }
 
-    /// <summary>Why a server could not start, with thing, place and remedy, in one line.</summary>
+    /// <summary>Turns a startup failure into a one-line error that states the problem, its location and the remedy.</summary>
     internal static StarlingException Describe(Exception failure, ServerOptions options)
     {
         var causes = new List<Exception>();
@@ -150,12 +150,12 @@ public sealed class StarlingServer : IAsyncDisposable
             IOException when port is not null => new StarlingException(
                 $"--urls: {failure.Message} Stop the other program, or choose another port.", failure),
             _ when options.Cluster is { } place && port is not null => new StarlingException(
-                $"--silo-port, --gateway-port: ports {place.SiloPort} and {place.GatewayPort} of {place.Address} cannot be listened to: "
-                + $"{port.Message}. Choose others, or another address with --advertise.",
+                $"--silo-port, --gateway-port: cannot listen on ports {place.SiloPort} and {place.GatewayPort} of {place.Address}: "
+                + $"{port.Message}. Choose other ports, or another address with --advertise.",
                 failure),
             _ when port is not null => new StarlingException(
-                $"--urls: {options.GrpcUrl} or {options.HttpUrl} cannot be listened to: {port.Message}. "
-                + "Name an address of this machine and a port that is free to you.",
+                $"--urls: cannot listen on {options.GrpcUrl} or {options.HttpUrl}: {port.Message}. Use an address of this machine and a "
+                + "free port that you are allowed to use.",
                 failure),
             _ => new StarlingException(
                 $"The server could not start: {causes[^1].GetType().Name}: {causes[^1].Message.ReplaceLineEndings(" ").TrimEnd('.')}. "

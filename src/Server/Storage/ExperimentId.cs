@@ -16,7 +16,7 @@ internal static partial class ExperimentId
     /// <exception cref="InputException">It does not have the form of an id.</exception>
     public static string Require(string text) => IsOne(text)
         ? text
-        : throw new InputException("This is not the id of an experiment; `starling list` shows them.");
+        : throw new InputException("This is not a valid experiment ID; run `starling list` to see all experiments.");
 
     private static string Short(string name)
     {

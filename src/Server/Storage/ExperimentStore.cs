@@ -49,7 +49,7 @@ internal sealed class ExperimentStore(IRowStore rows)
         }
         catch (StorageException e)
         {
-            var message = $"{e.Message} Resume the experiment: it goes on from its last round.";
+            var message = $"{e.Message} Resume the experiment to continue from its last round.";
             return new(ExperimentPhase.Failed, message, null) { IsDamaged = true };
         }
     }

@@ -38,7 +38,7 @@ internal interface IRowStore
 /// <summary>A stored row is missing or differs from what was written.</summary>
 /// <param name="why">The damage, as part of a sentence.</param>
 internal sealed class StorageException(RowKey key, string why)
-    : StarlingException($"Row {key.Table} of experiment {key.Experiment}, owner {key.Owner}, round {key.Round} is damaged: {why}.")
+    : StarlingException($"The {key.Table} record of experiment {key.Experiment}, owner {key.Owner}, round {key.Round} is damaged: {why}.")
 {
     public RowKey Key { get; } = key;
 

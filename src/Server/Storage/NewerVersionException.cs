@@ -6,5 +6,5 @@ namespace Starling.Server.Storage;
 /// </summary>
 internal sealed class NewerVersionException(RowKey key)
     : StarlingException(
-        $"Experiment {key.Experiment}: row {key.Table}, owner {key.Owner}, round {key.Round} was stored by a newer version of Starling; "
-        + "update this server.");
+        $"Experiment {key.Experiment}: the {key.Table} record of owner {key.Owner}, round {key.Round} was stored by a newer version of "
+        + "Starling; update this server.");

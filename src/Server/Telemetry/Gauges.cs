@@ -73,9 +73,9 @@ internal sealed class ServerGauges
     public ServerGauges(Instruments instruments, Gateway gateway, ExperimentStore store)
     {
         var meter = instruments.Meter;
-        meter.CreateObservableGauge("starling.memory", Memory, "By", "Memory of this process: resident, and managed of it.");
+        meter.CreateObservableGauge("starling.memory", Memory, "By", "Memory of this process: the resident memory and its managed part.");
         meter.CreateObservableGauge(
-            "starling.clients", () => Clients(gateway), null, "External clients with a stream here: working or waiting.");
+            "starling.clients", () => Clients(gateway), null, "External clients connected to this server, working or waiting.");
         meter.CreateObservableGauge("starling.experiments", () => Experiments(store), null, "Experiments by phase.");
     }
 

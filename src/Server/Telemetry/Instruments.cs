@@ -28,10 +28,10 @@ internal sealed class Instruments
         _rounds = Meter.CreateCounter<long>("starling.rounds", null, "Committed rounds.");
         _bytesUp = Meter.CreateCounter<long>("starling.upload", Bytes, "Encoded bytes sent in committed rounds.");
         _bytesDown = Meter.CreateCounter<long>("starling.download", Bytes, "Encoded bytes received in committed rounds.");
-        _dropped = Meter.CreateCounter<long>("starling.dropped", null, "Clients left out of a round.");
+        _dropped = Meter.CreateCounter<long>("starling.dropped", null, "Clients dropped from a round.");
         _rejections = Meter.CreateCounter<long>("starling.rejections", null, "Rejected requests and messages, by reason.");
         _roundSeconds = Meter.CreateHistogram<double>(
-            "starling.round.duration", "s", "Time of a round, by phase: work or evaluation.", null, _roundBuckets);
+            "starling.round.duration", "s", "Duration of a round, by phase: work or evaluation.", null, _roundBuckets);
     }
 
     /// <summary>The meter, for instruments that other parts of the server add.</summary>

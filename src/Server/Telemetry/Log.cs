@@ -3,13 +3,13 @@ namespace Starling.Server.Telemetry;
 /// <summary>The server's log messages with their event ids.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(1, LogLevel.Error, "Experiment {Experiment} pauses: {Reason}")]
+    [LoggerMessage(1, LogLevel.Error, "Experiment {Experiment} is paused: {Reason}")]
     public static partial void ExperimentPaused(this ILogger log, string experiment, string reason);
 
     [LoggerMessage(2, LogLevel.Error, "Experiment {Experiment} failed: {Reason}")]
     public static partial void ExperimentGivenUp(this ILogger log, string experiment, string reason);
 
-    [LoggerMessage(3, LogLevel.Error, "Experiment {Experiment}: a stored state is damaged; loading the round before it")]
+    [LoggerMessage(3, LogLevel.Error, "Experiment {Experiment}: a stored state is damaged; loading the previous round")]
     public static partial void RowDamaged(this ILogger log, StorageException e, string experiment);
 
     [LoggerMessage(4, LogLevel.Error, "Experiment {Experiment}: rerunning from round {Round}: {Reason}")]
@@ -40,14 +40,16 @@ internal static partial class Log
     [LoggerMessage(12, LogLevel.Warning, "--insecure: other machines can reach this server without {What}")]
     public static partial void Insecure(this ILogger log, string what);
 
-    [LoggerMessage(14, LogLevel.Warning, "The database does not answer yet, so the server waits for it: {Reason}")]
+    [LoggerMessage(14, LogLevel.Warning, "Waiting for the database, which is not responding yet: {Reason}")]
     public static partial void DatabaseAwaited(this ILogger log, string reason);
 
-    [LoggerMessage(15, LogLevel.Information, "The database answers")]
+    [LoggerMessage(15, LogLevel.Information, "The database is available")]
     public static partial void DatabaseIsThere(this ILogger log);
 
-    [LoggerMessage(16, LogLevel.Warning, "Other silos of the cluster do not answer, so this one waits for them: {Silos}. "
-        + "See that they reach each other by these addresses, and that all have the same certificate or --cluster-authority")]
+    [LoggerMessage(
+        16, LogLevel.Warning,
+        "Waiting for other silos of the cluster that are not responding: {Silos}. Check that the silos can reach each other at these "
+        + "addresses, and that all use the same certificate or --cluster-authority")]
     public static partial void SilosAwaited(this ILogger log, string silos);
 
     [LoggerMessage(17, LogLevel.Information, "This silo has joined the cluster")]
@@ -61,11 +63,12 @@ internal static partial class Log
     [LoggerMessage(19, LogLevel.Debug, "The server could not start")]
     public static partial void StartFailed(this ILogger log, Exception e);
 
-    [LoggerMessage(20, LogLevel.Warning, "Experiment {Experiment}: this silo does the assignment of {Silo} in round {Round}: {Reason}")]
+    [LoggerMessage(20, LogLevel.Warning, "Experiment {Experiment}: this silo takes over the work of {Silo} in round {Round}: {Reason}")]
     public static partial void AssignmentTakenOver(this ILogger log, string experiment, int round, string silo, string reason);
 
     [LoggerMessage(21, LogLevel.Warning,
-        "Experiment {Experiment}: an order of round {Round} to {Receiver} has no answer after {Seconds:F0} s; if lost, it is given again")]
+        "Experiment {Experiment}: a request of round {Round} to {Receiver} has no response after {Seconds:F0} s; it will be resent "
+        + "if it was lost")]
     public static partial void OrderOverdue(this ILogger log, string experiment, int round, string receiver, double seconds);
 
     [LoggerMessage(13, LogLevel.Error, "Experiment {Experiment} is skipped: {Reason}")]
@@ -74,24 +77,27 @@ internal static partial class Log
     [LoggerMessage(31, LogLevel.Information, "Experiment {Experiment}: client {Client} has left: {Why}")]
     public static partial void ClientLeft(this ILogger log, string experiment, int client, string why);
 
-    [LoggerMessage(32, LogLevel.Warning, "Experiment {Experiment}: the reply of client {Client} could not be passed on; retrying")]
+    [LoggerMessage(32, LogLevel.Warning, "Experiment {Experiment}: the reply of client {Client} could not be forwarded; retrying")]
     public static partial void ReplyNotReturned(this ILogger log, Exception e, string experiment, int client);
 
     [LoggerMessage(34, LogLevel.Warning,
         "Experiment {Experiment}: round {Round} is retried: it has {Replies} of the {Needed} replies needed. {Reasons}")]
     public static partial void RoundHasTooFew(this ILogger log, string experiment, int round, int replies, int needed, string reasons);
 
-    [LoggerMessage(35, LogLevel.Warning, "Experiment {Experiment}: the views of its last round could not be made")]
+    [LoggerMessage(35, LogLevel.Warning, "Experiment {Experiment}: the dashboard views of its last round could not be created")]
     public static partial void ViewsNotMade(this ILogger log, Exception e, string experiment);
 
     [LoggerMessage(33, LogLevel.Warning, "Checking the sessions of external clients failed; retrying")]
     public static partial void SessionsNotChecked(this ILogger log, Exception e);
 
-    [LoggerMessage(36, LogLevel.Information, "Experiment {Experiment}: round {Round} has a secure sum of {Clients} clients: "
-        + "LOCAL {Local:F2} s, SHARE {Share:F2} s, MASK {Mask:F2} s, UNMASK {Unmask:F2} s")]
+    [LoggerMessage(
+        36, LogLevel.Information,
+        "Experiment {Experiment}: round {Round} completed secure aggregation of {Clients} clients: LOCAL {Local:F2} s, SHARE {Share:F2} s, "
+        + "MASK {Mask:F2} s, UNMASK {Unmask:F2} s")]
     public static partial void SumDone(
         this ILogger log, string experiment, int round, int clients, double local, double share, double mask, double unmask);
 
-    [LoggerMessage(37, LogLevel.Warning, "Experiment {Experiment}: round {Round} has no participants, since its secure sum is void: {Why}")]
+    [LoggerMessage(
+        37, LogLevel.Warning, "Experiment {Experiment}: round {Round} has no participants because secure aggregation failed: {Why}")]
     public static partial void SumVoid(this ILogger log, string experiment, int round, string why);
 }

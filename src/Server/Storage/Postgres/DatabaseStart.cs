@@ -59,7 +59,8 @@ internal static class DatabaseStart
         catch (Exception e) when (e is ArgumentException or FormatException)
         {
             throw new InputException(
-                "--database: not a connection string. Example: Host=db.example;Database=starling;Username=starling;Password=...");
+                "--database: this is not a valid connection string. Example: "
+                + "Host=db.example;Database=starling;Username=starling;Password=...");
         }
     }
 
@@ -67,5 +68,5 @@ internal static class DatabaseStart
     private static bool IsAway(Exception e) => e is DbException { IsTransient: true } or TimeoutException or SocketException;
 
     private static InputException Refused(Exception e) =>
-        new($"--database: the database cannot be used: {e.Message} See that it runs, and that this user may make tables there.");
+        new($"--database: the database cannot be used: {e.Message} Check that it is running and that this user may create tables.");
 }

@@ -79,7 +79,7 @@ internal sealed class LargeRows(NpgsqlDataSource source, int most, int piece)
             for (; into.Length > 0; into = into[at..])
             {
                 if (slice.IsEmpty)
-                    slice = slices.MoveNext() ? slices.Current : throw new StorageException(key, "its end is missing");
+                    slice = slices.MoveNext() ? slices.Current : throw new StorageException(key, "it is truncated");
                 at = Math.Min(into.Length, slice.Length);
                 slice.Span[..at].CopyTo(into);
                 slice = slice[at..];
@@ -93,7 +93,10 @@ internal sealed class LargeRows(NpgsqlDataSource source, int most, int piece)
         using (var silos = new NpgsqlCommand(SilosBefore, connection))
         {
             if (silos.ExecuteScalar() is string before)
-                throw new IOException($"Values beyond 1 GiB are stored once the silos of an earlier version are updated: {before}.");
+            {
+                throw new IOException(
+                    $"Values larger than 1 GiB cannot be stored until these silos of an earlier version are updated: {before}.");
+            }
         }
 
         PostgresRowStore.Write(connection, key, RowFormat.HeadOfPieces(value));
