@@ -29,7 +29,7 @@ internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
             ({ } host, _, Order.Types.Kind.Local) => Local(host, order, state, read(order.Message), objective, cancellation),
             (_, { } host, Order.Types.Kind.Send) => Send(host, order, state, objective, cancellation),
             (_, { } host, Order.Types.Kind.Mix) => Mix(host, order, state, read, objective, cancellation),
-            _ => throw new CodecException($"The server ordered {order.Kind}, which is not part of this algorithm."),
+            _ => throw new CodecException($"The server requested {order.Kind}, which is not part of this algorithm."),
         };
     }
 

@@ -105,7 +105,9 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         if (work.Kept(order) is { } kept)
             Reply(order, kept);
         else if (!work.HasState(order))
-            Fail(order, $"The state of round {order.StateRound} is not in this client's folder: it has lost its state.", lostState: true);
+        {
+            Fail(order, $"The client has lost its state: round {order.StateRound} is not in its state directory.", lostState: true);
+        }
         else
             await Download(order.Message is { } message ? [message] : [.. order.Inbox.Select(inbound => inbound.Message)]);
     }
@@ -137,7 +139,11 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
 
         await Task.Run(() => work.Prepare(_welcome!));
         if (work.IsSecure)
-            request.Report($"updates leave with masks only, for sums of at least {request.Secure ?? SumTerms.LeastClients} clients");
+        {
+            request.Report("updates are sent only with masks, for secure aggregation over at least "
+                + $"{request.Secure ?? SumTerms.LeastClients} clients");
+        }
+
         PostReady();
     }
 
@@ -157,7 +163,7 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         {
             // The message may tell of the update, such as in which step it diverged.
             request.Report(e.Message);
-            Fail(order, "The client cannot do its work; its own terminal says why.", lostState: false);
+            Fail(order, "The client could not complete its work; see the client's own output for the reason.", lostState: false);
         }
         catch (StarlingException e)
         {
@@ -167,7 +173,7 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         {
             // The message names a path of this machine, which is not for the server.
             request.Report(e.Message);
-            Fail(order, "The client cannot read or write its state folder.", lostState: false);
+            Fail(order, "The client cannot read or write its state directory.", lostState: false);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class Downloads(string folder) : IDisposable
         Dispose();
         var wanted = blobs.DistinctBy(blob => blob.Sha256).ToArray();
         if (Array.Find(wanted, blob => !IsPossible(blob, maxBytes)) is { } wrong)
-            throw new CodecException($"The server announced {wrong.Length} bytes; at most {maxBytes} are possible.");
+            throw new CodecException($"The server declared {wrong.Length} bytes, but the maximum is {maxBytes}.");
         DeleteAllBut([.. wanted.Select(blob => PathOf(blob.Sha256))]);
         foreach (var blob in wanted)
             _open[blob.Sha256] = BlobFile.Open(PathOf(blob.Sha256), blob.Sha256.Span, (long)blob.Length);
@@ -38,7 +38,7 @@ internal sealed class Downloads(string folder) : IDisposable
             return buffer;
         Dispose();
         File.Delete(PathOf(blob.Sha256));
-        throw new CodecException("What the server sent does not have the SHA-256 that it announced.");
+        throw new CodecException("The data from the server does not match its declared SHA-256.");
     }
 
     public void Dispose()

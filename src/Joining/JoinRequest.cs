@@ -1,57 +1,60 @@
 namespace Starling.Joining;
 
-/// <summary>Which experiment a client joins, as whom and with what.</summary>
+/// <summary>The settings of an external client: the experiment to join, the client's ID and its data.</summary>
 /// <param name="Server">URL of the server.</param>
-/// <param name="Experiment">Id of the experiment. Empty: the only one of the server that waits for clients.</param>
-/// <param name="Client">Number of the client, 0-based; the experiment says which numbers are external.</param>
-/// <param name="Samples">Training samples of the client; they are never sent.</param>
-/// <param name="StateFolder">Folder for the client's state between rounds; created if missing. A client that loses it cannot go on.</param>
+/// <param name="Experiment">The experiment ID. If empty, the client joins the only experiment that is waiting for clients.</param>
+/// <param name="Client">The client ID, 0-based. The experiment determines which IDs belong to external clients.</param>
+/// <param name="Samples">The client's training samples. They are never sent to the server.</param>
+/// <param name="StateFolder">
+/// The directory for the client state between rounds. It is created if it does not exist. A client that loses its state cannot resume.
+/// </param>
 public sealed record JoinRequest(Uri Server, string Experiment, int Client, Dataset Samples, string StateFolder)
 {
-    /// <summary>Token that the server issued for this client; null if the server asks for none.</summary>
+    /// <summary>The token that the server issued for this client, or null if the server does not require authentication.</summary>
     public string? Token { get; init; }
 
-    /// <summary>What the experiment may name. The default is what comes with Starling.</summary>
+    /// <summary>The algorithms, models and other components that the experiment can use. The default is the built-in catalogue.</summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 
     /// <summary>
-    /// The file of the experiment's model, where it is in one, such as a module of TorchScript: servers send no files. The default is null:
-    /// it is in none.
+    /// The local model file, if the experiment's model is defined in one, such as a TorchScript module. The server does not send files. The
+    /// default is null, for models that need no file.
     /// </summary>
     public string? ModelFile { get; init; }
 
     /// <summary>
-    /// How long to retry while the server is unavailable or, where <see cref="Experiment"/> is empty, has none that waits for clients. The
-    /// default is 300 seconds.
+    /// How long to retry while the server is unavailable or, if <see cref="Experiment"/> is empty, while no experiment is waiting for
+    /// clients. The default is 300 seconds.
     /// </summary>
     public TimeSpan Retry { get; init; } = TimeSpan.FromSeconds(300);
 
     /// <summary>
-    /// Takes part in secure sums of at least so many clients, 3 to 151, and in nothing else. The default is null: it does what the
-    /// experiment says, and sends its update in the clear where that has no section <c>secure_aggregation</c>.
+    /// If set, the client takes part only in secure aggregation over at least this many clients (3 to 151). With the default, null, it
+    /// follows the experiment, and sends unmasked updates if the experiment has no <c>secure_aggregation</c> section.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">It is not from 3 to 151.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not in the range 3 to 151.</exception>
     public int? Secure
     {
         get;
         init => field = value is null or (>= SumTerms.LeastClients and <= SumTerms.MostHolders)
             ? value
-            : throw new ArgumentOutOfRangeException(nameof(Secure), value, "Ask for secure sums of at least 3 to 151 clients.");
+            : throw new ArgumentOutOfRangeException(
+                nameof(Secure), value, "The minimum number of clients for secure aggregation must be from 3 to 151.");
     }
 
-    /// <summary>Draws the secrets of secure sums. Tests that search for them put known ones here.</summary>
+    /// <summary>Generates the secrets for secure aggregation. Tests that search for leaked secrets substitute known values.</summary>
     internal DrawSecret Draw { get; init; } = SystemSecrets.Draw;
 
     /// <summary>Receives progress messages, one line each, from any thread. The default ignores them.</summary>
     public Action<string> Report { get; init; } = _ => { };
 }
 
-/// <summary>How joining ended.</summary>
-/// <param name="Reason">Why.</param>
+/// <summary>The outcome of taking part in an experiment.</summary>
+/// <param name="Reason">The reason why the client stopped.</param>
 /// <param name="Message">The final hash of a complete experiment, 64 hexadecimal digits; otherwise an explanation.</param>
 public sealed record JoinEnd(JoinEndReason Reason, string Message);
 
-/// <summary>Why joining ended.</summary>
+/// <summary>The reason why a client stopped taking part in an experiment.</summary>
 public enum JoinEndReason
 {
     /// <summary>The experiment is complete.</summary>
@@ -61,8 +64,8 @@ public enum JoinEndReason
     Diverged,
 
     /// <summary>
-    /// The experiment was cancelled or failed, the server rejected the client, or it was unavailable or without an experiment for
-    /// <see cref="JoinRequest.Retry"/>.
+    /// The experiment was cancelled or failed, the server rejected the client, or the server was unavailable or had no experiment to join
+    /// for longer than <see cref="JoinRequest.Retry"/>.
     /// </summary>
     Refused,
 }

@@ -1,8 +1,8 @@
 namespace Starling.Joining;
 
-/// <summary>Takes part in a server's experiment as one client: connects, trains when ordered to, and reconnects.</summary>
-/// <param name="request">Which experiment, as whom and with what.</param>
-/// <param name="time">The clock; null is the system's.</param>
+/// <summary>Runs an external client: it connects to a server, trains when the server requests it, and reconnects if necessary.</summary>
+/// <param name="request">The experiment to join, the client's ID and its data.</param>
+/// <param name="time">The clock, or null for the system clock.</param>
 /// <example>
 /// <code>
 /// var samples = DataLoader.LoadOwn(NpzSource.Kind, ("path", "mine.npz"));
@@ -23,10 +23,12 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
-    /// <summary>Takes part until the experiment is over.</summary>
-    /// <param name="cancellation">Disconnects; the state is kept, and the client can join again.</param>
-    /// <exception cref="InputException">The samples do not fit the experiment, or it has no secure sums as asked for.</exception>
-    /// <exception cref="StarlingException">Another process works as this client with the same state folder.</exception>
+    /// <summary>Takes part in the experiment until it ends.</summary>
+    /// <param name="cancellation">Disconnects the client. Its state is kept, so it can join again.</param>
+    /// <exception cref="InputException">
+    /// The samples do not fit the experiment, or the client requires secure aggregation and the experiment does not provide it.
+    /// </exception>
+    /// <exception cref="StarlingException">Another process is running as this client with the same state directory.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was cancelled.</exception>
     public async Task<JoinEnd> Run(CancellationToken cancellation)
     {
@@ -35,7 +37,7 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
         while (true)
         {
             using var connection = new Connection(request, work, _time);
-            var why = "the server has ended the stream";
+            var why = "the server closed the stream";
             var isEarly = false;
             try
             {
@@ -47,16 +49,16 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
                 cancellation.ThrowIfCancellationRequested();
                 isEarly = e.StatusCode == StatusCode.NotFound && work.Experiment == "" && _time.GetElapsedTime(lost) < request.Retry;
                 if (_final.Contains(e.StatusCode) && !isEarly && !(work.HasJoined && IsOfProxy(e)))
-                    return new(JoinEndReason.Refused, $"{request.Server} refuses client {request.Client}: {e.Status.Detail}");
+                    return new(JoinEndReason.Refused, $"{request.Server} rejected client {request.Client}: {e.Status.Detail}");
                 why = ServerChannel.Explain(e, request.Server, "");
             }
 
             (lost, told) = connection.HasJoined ? (_time.GetTimestamp(), "") : (lost, told);
             if (_time.GetElapsedTime(lost) > request.Retry)
-                return new(JoinEndReason.Refused, $"{request.Server} cannot be reached for {request.Retry.TotalSeconds} seconds: {why}");
+                return new(JoinEndReason.Refused, $"{request.Server} has been unreachable for {request.Retry.TotalSeconds} seconds: {why}");
             var news = isEarly
-                ? $"{request.Server}: {why.TrimEnd('.')}; asking again"
-                : $"the connection to {request.Server} is broken ({why.TrimEnd('.')}); joining again";
+                ? $"{request.Server}: {why.TrimEnd('.')}; retrying"
+                : $"the connection to {request.Server} was lost ({why.TrimEnd('.')}); reconnecting";
             if (news != told)
                 request.Report(told = news);
             pause = connection.HasSucceeded ? _firstPause : pause;

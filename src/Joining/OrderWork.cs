@@ -31,7 +31,7 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
         ? BlobLimits.MessageBytes(problem.Parts?.Layout.Dim ?? problem.Layout.Dim)
         : MaxInitialBytes;
 
-    private StateFolder Folder => _folder ?? throw new InvalidOperationException("The server has not named the experiment.");
+    private StateFolder Folder => _folder ?? throw new InvalidOperationException("The server has not sent the experiment ID yet.");
 
     private ClientAlgorithm Algorithm => _algorithm ?? throw new InvalidOperationException("The client is not ready.");
 
@@ -98,7 +98,8 @@ internal sealed class OrderWork(JoinRequest request) : IDisposable
     private KeptStep? StateBefore(Order order) => StartsRound(order)
         ? StartsAnew(order) ? null : Committed(order)
         : StepBefore(order)
-            ?? throw new StarlingException($"The work before phase {order.Phase} of round {order.Round} is not in this client's folder.");
+            ?? throw new StarlingException(
+                $"The state saved before phase {order.Phase} of round {order.Round} is not in this client's state directory.");
 
     private KeptStep? Committed(Order order) => Folder.Find(order.StateRound, Algorithm.LastPhase, Algorithm.LastKind);
 

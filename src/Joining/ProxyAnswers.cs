@@ -22,7 +22,7 @@ internal sealed class ProxyAnswers(HttpMessageHandler next) : DelegatingHandler(
             return response;
         var what = status == HttpStatusCode.OK ? $"content of type {type ?? "none"}" : $"{(int)status} {response.ReasonPhrase}".TrimEnd();
         response.Dispose();
-        var why = $"it answers with {what}, which no Starling server does: this comes from a proxy on the way, or from another program";
+        var why = $"the response was {what}, which a Starling server never sends; it comes from a proxy or from another program";
         var code = _lasting.Contains(status) ? StatusCode.Unimplemented : StatusCode.Unavailable;
         throw new RpcException(new(code, why, new ProxyException(why)));
     }

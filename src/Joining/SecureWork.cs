@@ -15,8 +15,8 @@ internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, str
         setup.Runtime is SecureRuntime secure ? new(secure, request, experiment, folder)
         : request.Secure is null ? null
         : throw new InputException(
-            $"Experiment {experiment} has no section secure_aggregation, so its server would see this client's updates. "
-                + "Ask for an experiment with it, or join without --secure.");
+            $"Experiment {experiment} has no secure_aggregation section, so the server would see this client's updates. Ask for an "
+            + "experiment with secure aggregation, or join without --secure.");
 
     /// <summary>The reply to the local work: fresh keys, unless the attempt has some.</summary>
     public byte[] Keys(Order order, KeptStep step)
@@ -34,7 +34,7 @@ internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, str
     /// <exception cref="SumRefusedException">The client has no keys of this attempt, or refuses the order.</exception>
     public byte[] Answer(Order order, Func<Blob, WireBuffer> read)
     {
-        var sum = SumOf(order) ?? throw new SumRefusedException("it has no keys of this attempt, as after a restart");
+        var sum = SumOf(order) ?? throw new SumRefusedException("it has no keys for this attempt, for example because it was restarted");
         var buffer = order.Message is { } blob ? read(blob) : null;
         var message = buffer?.Bytes.ToArray() ?? [];
         buffer?.Recycle();
@@ -43,7 +43,7 @@ internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, str
             Order.Types.Kind.Share => sum.Share(message),
             Order.Types.Kind.Mask => sum.Mask(message, () => Update(order.Round)),
             Order.Types.Kind.Unmask => sum.Unmask(message),
-            _ => throw new SumRefusedException($"the server ordered {order.Kind}, which is no phase of it"),
+            _ => throw new SumRefusedException($"the server requested {order.Kind}, which is not a phase of secure aggregation"),
         };
     }
 
@@ -58,6 +58,7 @@ internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, str
         (var update, _update) = (_update, []);
         return folder.TryNoteMasked(round)
             ? update
-            : throw new SumRefusedException($"it has given a masked update of round {round} or a later one, and gives no second");
+            : throw new SumRefusedException(
+                $"it has already sent a masked update for round {round} or a later round, and will not send another");
     }
 }

@@ -39,15 +39,15 @@ internal static class ServerChannel
     /// <param name="remedy">Used where the exception suggests no other.</param>
     public static string Explain(RpcException failure, Uri server, string remedy) =>
         Causes(failure).OfType<AuthenticationException>().FirstOrDefault() is { } untrusted
-            ? $"its certificate is not trusted here ({untrusted.Message.TrimEnd('.')}). {Authority()}"
+            ? $"its certificate is not trusted on this machine ({untrusted.Message.TrimEnd('.')}). {Authority()}"
             : $"{failure.Status.Detail.TrimEnd('.')}.{Proxy.Hint(server)}{(remedy == "" ? "" : " ")}{remedy}";
 
     // .NET passes over a file that is not there, such as a relative path in another folder.
     private static string Authority() =>
         Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file && !File.Exists(file)
-            ? $"SSL_CERT_FILE names {file}, and there is no such file"
-                + $"{(Path.IsPathRooted(file) ? "" : $" in {Environment.CurrentDirectory}")}; give its full path."
-            : "Name the certificate of its authority, a PEM file, in SSL_CERT_FILE.";
+            ? $"SSL_CERT_FILE is set to {file}, but there is no such "
+                + $"file{(Path.IsPathRooted(file) ? "" : $" in {Environment.CurrentDirectory}")}; use the full path."
+            : "Set SSL_CERT_FILE to a PEM file with the certificate of its certificate authority.";
 
     private static IEnumerable<Exception> Causes(RpcException failure)
     {

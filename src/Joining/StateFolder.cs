@@ -22,7 +22,7 @@ internal sealed partial class StateFolder : IDisposable
     public StateFolder(string folder, string experiment, int client)
     {
         if (!Id().IsMatch(experiment) || experiment.Contains("..", StringComparison.Ordinal))
-            throw new StarlingException("The server's name for the experiment cannot be the name of a folder.");
+            throw new StarlingException("The experiment ID sent by the server is not a valid directory name.");
         _home = Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{experiment}-{client}"));
         Directory.CreateDirectory(_home);
         try
@@ -32,7 +32,8 @@ internal sealed partial class StateFolder : IDisposable
         catch (IOException e)
         {
             throw new StarlingException(
-                $"{_home}: another process works as client {client} of {experiment}; stop it, or give each client a folder of its own.", e);
+                $"{_home}: another process is running as client {client} of {experiment}; stop it, or give each client its own "
+                + "state directory.", e);
         }
 
         Downloads = new Downloads(Path.Combine(_home, "parts"));
@@ -50,7 +51,7 @@ internal sealed partial class StateFolder : IDisposable
         var bytes = File.ReadAllBytes(path);
         return KeptStep.IsNewer(bytes)
             ? throw new StarlingException(
-                $"{path}: a newer version of Starling keeps this client's state; join with that one, or a later one.")
+                $"{path}: this client state was written by a newer version of Starling; join with that version or a later one.")
             : KeptStep.Decode(bytes);
     }
 
