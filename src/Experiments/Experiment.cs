@@ -1,28 +1,30 @@
 namespace Starling.Experiments;
 
-/// <summary>One experiment as its file describes it, every default filled in and every path a full path. Equal by value.</summary>
-/// <param name="Name">Name of the run's folder: lower-case letters, digits, hyphens and single dots.</param>
-/// <param name="Seed">Everything random follows from it.</param>
-/// <param name="Rounds">Rounds of communication T, at least 1.</param>
+/// <summary>
+/// The configuration of one experiment, with all defaults filled in and all paths absolute. Instances are compared by value.
+/// </summary>
+/// <param name="Name">Used in the path of the run directory. Lower-case letters, digits, hyphens and single dots.</param>
+/// <param name="Seed">The random seed, from which all random choices are derived.</param>
+/// <param name="Rounds">Number of communication rounds T, at least 1.</param>
 /// <param name="Device"><c>auto</c>, <c>cpu</c>, <c>cuda</c> or <c>cuda:N</c>.</param>
-/// <param name="Parallelism">Clients trained side by side, or null: one per core.</param>
-/// <param name="Data">The data and how it is cut over clients.</param>
-/// <param name="Model">The model, its loss and where it starts.</param>
-/// <param name="Local">The client's solver.</param>
+/// <param name="Parallelism">Number of clients trained in parallel, or null for one per core.</param>
+/// <param name="Data">The dataset and its partition across the clients.</param>
+/// <param name="Model">The model, its loss and its initial parameters.</param>
+/// <param name="Local">The hyperparameters of local training.</param>
 /// <param name="Algorithm">The algorithm and its options.</param>
-/// <param name="Compression">What is done to messages.</param>
+/// <param name="Compression">How messages are compressed.</param>
 /// <param name="Participation">Which clients take part in a round.</param>
-/// <param name="Aggregation">What stands in place of the mean of updates, or null: nothing.</param>
-/// <param name="Attack">Who sends wrong updates, or null: nobody.</param>
-/// <param name="Federation">What a server asks of external clients.</param>
-/// <param name="Topology">Who talks to whom, or null where there is a server and no model walks.</param>
-/// <param name="Devices">How long clients compute, or null: no time is simulated.</param>
-/// <param name="Network">How long messages take, or null: no time.</param>
-/// <param name="Availability">When clients are there, or null: always.</param>
-/// <param name="Schedule">When updates are added up, or null: in rounds, once all have arrived.</param>
-/// <param name="Evaluation">What is measured and when.</param>
-/// <param name="Output">What is written and where.</param>
-/// <param name="MaxMemory">Bytes that client states may take, or null: half of the machine's memory.</param>
+/// <param name="Aggregation">The robust aggregation rule, or null for the mean.</param>
+/// <param name="Attack">The Byzantine clients and their attack, or null if there are none.</param>
+/// <param name="Federation">Deadlines and limits for external clients.</param>
+/// <param name="Topology">The communication graph of a decentralised algorithm or a random walk; otherwise null.</param>
+/// <param name="Devices">The clients' computation times, or null if time is not simulated.</param>
+/// <param name="Network">Bandwidth and latency, or null if messages take no time.</param>
+/// <param name="Availability">When clients are online, or null if they always are.</param>
+/// <param name="Schedule">When updates are aggregated, or null for synchronous rounds that wait for all participants.</param>
+/// <param name="Evaluation">Which metrics are computed, and how often.</param>
+/// <param name="Output">Output files and checkpoints.</param>
+/// <param name="MaxMemory">Memory limit for client states in bytes, or null for half of the machine's memory.</param>
 public sealed record Experiment(
     string Name,
     ulong Seed,
@@ -47,71 +49,73 @@ public sealed record Experiment(
     OutputSection Output,
     long? MaxMemory)
 {
-    /// <summary>The two levels of the problem, or null: it has one.</summary>
+    /// <summary>The bilevel configuration, or null for a single-level problem.</summary>
     public BilevelSection? Bilevel { get; init; }
 
-    /// <summary>How updates are hidden in their sum, or null: the server sees each.</summary>
+    /// <summary>The secure aggregation settings, or null if the server sees each update.</summary>
     public SecureAggregationSection? SecureAggregation { get; init; }
 
-    /// <summary>The catalogue in which the words of the file stand.</summary>
+    /// <summary>The catalogue in which the names in the file are looked up.</summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 
-    /// <summary>Whether refusals that came later hold for this experiment.</summary>
+    /// <summary>Decides whether validation rules that were added later apply to this experiment.</summary>
     internal LaterRules LaterRules { get; init; } = LaterRules.OfNew;
 
-    /// <summary>What the experiment before this one has read, where one process runs several; else null.</summary>
+    /// <summary>The data that the previous experiment loaded, if one process runs several; otherwise null.</summary>
     internal RecentSource? Recent { get; init; }
 
-    /// <summary>
-    /// Whether there is no server: nodes have a topology, as a model that walks has, too, or clients add up among themselves.
-    /// </summary>
+    /// <summary>Whether there is no server: nodes use a topology (other than for a random walk) or all-reduce.</summary>
     internal bool IsDecentralised => (Topology is not null && Participation.Kind != "walk") || Network?.AllReduce is not null;
 
-    /// <summary>Whether a model can be right about a sample: its labels are classes, and the model has no loss of its own.</summary>
+    /// <summary>Whether accuracy is defined: the labels are classes and the model has no built-in loss.</summary>
     internal bool HasAccuracy => Model.HasClasses && !Catalogue.Models.Named(Model.Kind).HasOwnLoss;
 
-    /// <summary>What <c>evaluation.metrics</c> names, in the order of the catalogue.</summary>
+    /// <summary>The metrics listed in <c>evaluation.metrics</c>, in catalogue order.</summary>
     public IEnumerable<Metric> Metrics => Catalogue.Metrics.Where(metric => Evaluation.Metrics?.Contains(metric.Name) == true);
 }
 
-/// <summary><c>evaluation:</c>, what is measured and when.</summary>
-/// <param name="Every">Rounds between evaluations; 0: only at the end.</param>
-/// <param name="Split"><c>test</c>, or <c>validation</c>: a tenth of the training samples, on which nobody trains then.</param>
-/// <param name="Objective">What train_loss averages over clients: <c>uniform</c> or <c>samples</c>.</param>
-/// <param name="Clients">With more clients than this, train_loss is estimated on as many, drawn once.</param>
-/// <param name="StopAtAccuracy">Test accuracy at which the run ends, or null: it runs all rounds.</param>
-/// <param name="StopAtSeconds">Simulated time at which the run ends, or null: it runs all rounds.</param>
-/// <param name="Metrics">Names of <see cref="Catalogue.Metrics"/> that are measured, or null: none.</param>
-/// <param name="PerClient">Whether loss and accuracy are measured on each client's training data, too.</param>
-/// <param name="Personalised">Whether each client's own model and the common one are measured on the client's test samples, too.</param>
-/// <param name="ClientTestFraction">Share of each client's samples that is set aside for these tests.</param>
-/// <param name="FineTune">How the common model becomes each client's own, where the algorithm has no such models; null: not at all.</param>
+/// <summary>The <c>evaluation</c> section: which metrics are computed, and how often.</summary>
+/// <param name="Every">Rounds between evaluations, or 0 to evaluate only after the last round.</param>
+/// <param name="Split"><c>test</c>, or <c>validation</c> to evaluate on a held-out 10% of the training samples.</param>
+/// <param name="Objective">How train_loss weights the clients: <c>uniform</c> or <c>samples</c>.</param>
+/// <param name="Clients">With more clients, train_loss is estimated on a fixed random subset of this size.</param>
+/// <param name="StopAtAccuracy">Test accuracy at which the run stops early, or null to run all rounds.</param>
+/// <param name="StopAtSeconds">Simulated time at which the run stops early, or null to run all rounds.</param>
+/// <param name="Metrics">Names of the additional <see cref="Catalogue.Metrics"/> to compute, or null for none.</param>
+/// <param name="PerClient">Whether loss and accuracy are also measured on each client's training data.</param>
+/// <param name="Personalised">Whether the personalised and global models are also evaluated on each client's test samples.</param>
+/// <param name="ClientTestFraction">Fraction of each client's samples that is held out as its test set.</param>
+/// <param name="FineTune">
+/// How clients fine-tune the global model if the algorithm has no personalised models, or null for no fine-tuning.
+/// </param>
 public sealed record EvaluationSection(
     int Every, string Split, string Objective, int Clients, double? StopAtAccuracy, Duration? StopAtSeconds, ValueList<string>? Metrics,
     bool PerClient, bool Personalised, double ClientTestFraction, OptionValues? FineTune)
 {
     internal const string Validation = "validation";
 
-    /// <summary>How test inputs are moved against the model for the columns <c>robust_…</c>; null: there are none.</summary>
+    /// <summary>How adversarial examples are generated for the <c>robust_…</c> columns, or null to omit these columns.</summary>
     public OptionValues? Adversarial { get; init; }
 }
 
-/// <summary><c>federation:</c>, what a server asks of external clients; without effect where all clients are simulated.</summary>
-/// <param name="MinClients">A round with fewer replies is not committed and is retried. At least 1.</param>
-/// <param name="RoundDeadlineSeconds">A client that has not answered by then is dropped from the round. Seconds, above 0.</param>
-/// <param name="MaxUpdateNorm">An update with a larger 2-norm is refused; above 0, or null: none is.</param>
+/// <summary>
+/// The <c>federation</c> section: deadlines and limits for external clients. It has no effect if all clients are simulated.
+/// </summary>
+/// <param name="MinClients">Minimum number of replies, at least 1. A round with fewer is not committed and is retried.</param>
+/// <param name="RoundDeadlineSeconds">Seconds after which a straggler is dropped from the round, greater than 0.</param>
+/// <param name="MaxUpdateNorm">Updates with a larger L2 norm are rejected. Greater than 0, or null for no limit.</param>
 public sealed record FederationSection(int MinClients, double RoundDeadlineSeconds, double? MaxUpdateNorm);
 
-/// <summary><c>output:</c>, what is written and where.</summary>
-/// <param name="Directory">Full path of the folder that gets <c>name/time-hash/</c>.</param>
-/// <param name="Trajectory">Whether the parameters after every round are kept.</param>
-/// <param name="State">Whether what the algorithm keeps beside its parameters is written as state.npz, too.</param>
-/// <param name="Tensorboard">Whether metrics are written as a TensorBoard event file, too.</param>
-/// <param name="Mlflow">Whether the run is written to MLflow's file store <c>mlruns</c> in <paramref name="Directory"/>, too.</param>
-/// <param name="CheckpointSeconds">Shortest time between checkpoints, seconds.</param>
+/// <summary>The <c>output</c> section: output files and checkpoints.</summary>
+/// <param name="Directory">Absolute path of the directory in which <c>name/time-hash/</c> is created.</param>
+/// <param name="Trajectory">Whether the parameters are saved after every round.</param>
+/// <param name="State">Whether the algorithm's state other than the parameters is saved in state.npz.</param>
+/// <param name="Tensorboard">Whether metrics are also written as a TensorBoard event file.</param>
+/// <param name="Mlflow">Whether the run is also written to the MLflow file store <c>mlruns</c> in <paramref name="Directory"/>.</param>
+/// <param name="CheckpointSeconds">Minimum time between checkpoints, in seconds.</param>
 public sealed record OutputSection(string Directory, bool Trajectory, bool State, bool Tensorboard, bool Mlflow, double CheckpointSeconds);
 
-/// <summary><c>compression:</c>, what is done to messages.</summary>
+/// <summary>The <c>compression</c> section: one compressor for each direction.</summary>
 /// <param name="Up">From clients to the server, or between nodes.</param>
 /// <param name="Down">From the server to clients.</param>
 public sealed record CompressionSection(CompressorSection Up, CompressorSection Down);

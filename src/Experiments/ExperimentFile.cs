@@ -1,60 +1,66 @@
 namespace Starling.Experiments;
 
-/// <summary>Reads experiment files.</summary>
+/// <summary>Parses and validates YAML experiment files.</summary>
 public static class ExperimentFile
 {
-    /// <summary>Largest length of a file, in bytes.</summary>
+    /// <summary>Maximum size of an experiment file, in bytes.</summary>
     public const int MaxBytes = 1 << 20;
 
-    /// <summary>Reads, completes and checks an experiment.</summary>
-    /// <param name="path">The file, as messages shall name it.</param>
-    /// <param name="overrides">Assignments <c>key=value</c> with dotted keys and YAML values, in order.</param>
-    /// <param name="catalogue">What the file may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The file is missing, unreadable or wrong; all faults at once, in the order of the file, each as
-    /// <c>file:line: key: what is wrong; what is allowed</c>.</exception>
+    /// <summary>Reads an experiment file, fills in the defaults and validates it.</summary>
+    /// <param name="path">Path of the file. Error messages show it as given.</param>
+    /// <param name="overrides">Overrides of the form <c>key=value</c>, with dotted keys and YAML values, applied in order.</param>
+    /// <param name="catalogue">The algorithms and other components that the file can use, or null for the built-in ones.</param>
+    /// <exception cref="InputException">
+    /// The file is missing, unreadable or invalid. All errors are reported together, in file order, each as <c>file:line: key: problem;
+    /// allowed values</c>.
+    /// </exception>
     public static Experiment Load(string path, IReadOnlyList<string>? overrides = null, Catalogue? catalogue = null) =>
         Parse(ReadText(path), path, overrides, catalogue);
 
-    /// <summary>As <see cref="Load"/>, for a text that is already read.</summary>
+    /// <summary>Like <see cref="Load"/>, but takes the YAML as a string.</summary>
     /// <param name="text">The YAML text.</param>
-    /// <param name="path">Where it stands; names it in messages, and relative paths are relative to its folder.</param>
-    /// <param name="overrides">Assignments <c>key=value</c>.</param>
-    /// <param name="catalogue">What the text may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The text is wrong; all faults at once.</exception>
+    /// <param name="path">The path to show in error messages. Relative paths in the text are resolved against its directory.</param>
+    /// <param name="overrides">Overrides of the form <c>key=value</c>.</param>
+    /// <param name="catalogue">The components that the text can use, or null for the built-in ones.</param>
+    /// <exception cref="InputException">The text is invalid. All errors are reported together.</exception>
     public static Experiment Parse(string text, string path, IReadOnlyList<string>? overrides = null, Catalogue? catalogue = null) =>
         Parse(text, path, LaterRules.OfNew, overrides ?? [], catalogue ?? Catalogue.BuiltIn);
 
-    /// <summary>The values that a study is to try for a file, of its section <c>tune</c>.</summary>
+    /// <summary>Reads the hyperparameter grid from the file's <c>tune</c> section.</summary>
     /// <exception cref="InputException">The file cannot be read, or the section is wrong.</exception>
     internal static IReadOnlyList<SearchedKey> LoadSearch(string path) => SearchedKey.Read(ReadText(path), path);
 
-    /// <summary>Reads the experiment of a run directory: what became a fault after it was written does not keep it from going on.</summary>
+    /// <summary>
+    /// Reads the experiment of a run directory. Validation rules that were added after the run started do not prevent it from resuming.
+    /// </summary>
     /// <param name="path">The file <c>experiment.yaml</c> there.</param>
-    /// <param name="catalogue">What the file may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The file is missing, unreadable or wrong; all faults at once.</exception>
+    /// <param name="catalogue">The algorithms and other components that the file can use, or null for the built-in ones.</param>
+    /// <exception cref="InputException">The file is missing, unreadable or invalid. All errors are reported together.</exception>
     internal static Experiment LoadStored(string path, Catalogue? catalogue) =>
         Parse(ReadText(path), path, LaterRules.OfStored(), [], catalogue ?? Catalogue.BuiltIn);
 
-    /// <summary>Reads an experiment that somebody sent: it may name no file but inputs/NAME.</summary>
+    /// <summary>Parses an experiment that was submitted to a server. It can refer only to files named inputs/NAME.</summary>
     /// <param name="text">The YAML text.</param>
-    /// <param name="folder">Folder of the experiment; what it names lies in its folder <c>inputs</c>.</param>
-    /// <param name="catalogue">What the text may name.</param>
-    /// <exception cref="InputException">The text is wrong, or names another file; all faults at once.</exception>
+    /// <param name="folder">The experiment's directory. The files that it refers to are in the subdirectory <c>inputs</c>.</param>
+    /// <param name="catalogue">The components that the text can use.</param>
+    /// <exception cref="InputException">The text is invalid or refers to another file. All errors are reported together.</exception>
     public static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue) =>
         ParseSubmitted(text, folder, catalogue, LaterRules.OfNew);
 
-    /// <summary>As <see cref="ParseSubmitted(string, string, Catalogue)"/>, for an experiment that a server has stored: what became a fault
-    /// since then does not keep it from going on.</summary>
+    /// <summary>
+    /// Like <see cref="ParseSubmitted(string, string, Catalogue)"/>, but for an experiment that a server has already stored. Validation
+    /// rules that were added since then do not prevent it from resuming.
+    /// </summary>
     /// <param name="text">The YAML text.</param>
-    /// <param name="folder">Folder of the experiment.</param>
-    /// <param name="catalogue">What the text may name.</param>
-    /// <exception cref="InputException">The text is wrong, or names another file; all faults at once.</exception>
+    /// <param name="folder">The experiment's directory.</param>
+    /// <param name="catalogue">The components that the text can use.</param>
+    /// <exception cref="InputException">The text is invalid or refers to another file. All errors are reported together.</exception>
     public static Experiment ParseStored(string text, string folder, Catalogue catalogue) =>
         ParseSubmitted(text, folder, catalogue, LaterRules.OfStored());
 
-    /// <summary>Refuses an experiment that was made by a program for what a file would be refused for.</summary>
+    /// <summary>Validates an experiment that was built in code, with the same rules as for a file.</summary>
     /// <param name="experiment">The experiment.</param>
-    /// <exception cref="InputException">A value is not allowed; all faults at once.</exception>
+    /// <exception cref="InputException">A value is not allowed. All errors are reported together.</exception>
     internal static void Check(Experiment experiment)
     {
         var (faults, place) = (new FaultList(experiment.LaterRules), new Place("experiment", 0));
@@ -64,11 +70,11 @@ public static class ExperimentFile
         Read((MapNode)file!, new(Directory.GetCurrentDirectory(), faults), faults, experiment.Catalogue);
     }
 
-    /// <summary>Reads section <c>topology</c> from the command line instead of a file.</summary>
+    /// <summary>Parses a <c>topology</c> section from command-line arguments.</summary>
     /// <param name="kind">The kind, <c>ring</c> for example.</param>
     /// <param name="assignments">Its options, such as <c>degree=4</c>; relative paths are relative to the working directory.</param>
-    /// <param name="catalogue">Has the kinds.</param>
-    /// <exception cref="InputException">There is no such kind, or an option does not fit it.</exception>
+    /// <param name="catalogue">The catalogue that lists the topologies.</param>
+    /// <exception cref="InputException">The kind is unknown, or an option is invalid for it.</exception>
     public static KindSection ParseTopology(string kind, IReadOnlyList<string> assignments, Catalogue catalogue)
     {
         var (faults, place) = (new FaultList(), new Place("topology", 0));
@@ -101,7 +107,7 @@ public static class ExperimentFile
         if (root is ScalarNode { IsNull: true } || (root is null && faults.IsEmpty))
             root = new MapNode(new Place(path, 1), []);
         if (root is ScalarNode or ListNode)
-            faults.Add(root.Place, "", "an experiment is a mapping of keys such as rounds, data and model");
+            faults.Add(root.Place, "", "an experiment must be a mapping with keys such as rounds, data and model");
         if (root is not MapNode map)
             throw new InputException(faults.Messages);
         map = SearchedKey.Without(overrides.Aggregate(map, (node, set) => Overrides.Apply(node, set, faults)), faults);
@@ -143,7 +149,7 @@ public static class ExperimentFile
         {
             var (line, text) = TextFile.FindForeign(new MemoryStream(bytes));
             throw new InputException(
-                $"{path}:{line}: this is not UTF-8, but perhaps '{text.Trim()}' in Windows-1252; save the file as UTF-8");
+                $"{path}:{line}: this is not valid UTF-8 (it may be '{text.Trim()}' in Windows-1252); save the file as UTF-8");
         }
     }
 
@@ -155,13 +161,17 @@ public static class ExperimentFile
             var buffer = new byte[(stream.CanSeek && stream.Length > 0 ? Math.Min(stream.Length, MaxBytes) : MaxBytes) + 1];
             var length = stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
             if (length > MaxBytes)
-                throw new InputException($"{path}: larger than 1 MiB; an experiment file is a page of YAML");
+            {
+                throw new InputException(
+                    $"{path}: larger than 1 MiB, the limit for an experiment file; check that this is the right YAML file");
+            }
+
             return Decode(path, buffer.AsSpan(0, length).ToArray());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
             var why = e is FileNotFoundException or DirectoryNotFoundException ? "there is no such file; check the path"
-                : Directory.Exists(path) ? "it is a folder; name the .yaml file in it"
+                : Directory.Exists(path) ? "it is a directory; specify the .yaml file in it"
                 : e.Message;
             throw new InputException($"{path}: cannot be read: {why}");
         }

@@ -1,12 +1,12 @@
 namespace Starling.Experiments;
 
-/// <summary>Says in which experiment file, and on which line, a fault stands that only the data or the model could tell.</summary>
+/// <summary>Adds the file and line to configuration errors that are found only after the data or the model is loaded.</summary>
 public static partial class ExperimentPlaces
 {
-    /// <summary>The same faults, each with the file before it, and with the line where it begins with a key.</summary>
-    /// <param name="failure">What came of the experiment after its file was read.</param>
-    /// <param name="path">The experiment file, as messages shall name it.</param>
-    /// <param name="overrides">Assignments <c>key=value</c>, as the experiment was read with.</param>
+    /// <summary>Prefixes each error with the file, and also with the line if the error starts with a key.</summary>
+    /// <param name="failure">The errors found after the file was parsed.</param>
+    /// <param name="path">Path of the experiment file. Error messages show it as given.</param>
+    /// <param name="overrides">The <c>key=value</c> overrides with which the experiment was read.</param>
     public static InputException Name(InputException failure, string path, IReadOnlyList<string> overrides) =>
         new([.. failure.Faults.Select(fault => $"{PlaceOf(path, overrides, fault)}: {fault}")]);
 

@@ -12,18 +12,18 @@ internal sealed class AdversarialRules(SectionValues file, AlgorithmEntry algori
         if (!file.HasValue(Training))
             return;
         if (algorithm.Kind == AlgorithmKind.Gossip)
-            Fault(Training, $"it belongs to clients of a server, not to {algorithm.Name}; remove it");
+            Fault(Training, $"applies only to algorithms with a server, but {algorithm.Name} is decentralised; remove it");
         if (algorithm.AsksForLosses)
-            Fault(Training, $"{algorithm.Name} asks for losses alone, and inputs are moved by gradients; remove it");
+            Fault(Training, $"adversarial examples need gradients, but {algorithm.Name} uses only loss values; remove this key");
     }
 
     private void CheckBounds(string section)
     {
         var (lower, upper) = (file.Get<double?>($"{section}.lower"), file.Get<double?>($"{section}.upper"));
         if (lower is null != upper is null)
-            Fault(section, "lower and upper go together; give both, or none");
+            Fault(section, "set both lower and upper, or neither");
         else if (lower >= upper)
-            Fault($"{section}.lower", $"{lower} is not below upper, {upper}; give a smaller one");
+            Fault($"{section}.lower", $"{lower} is not less than upper ({upper}); use a smaller value");
     }
 
     private void Fault(string key, string problem) => faults.Add(file.PlaceOf(key), key, problem);

@@ -19,7 +19,7 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
         foreach (var key in algorithm.HasOwnSteps ? (string[])["local.momentum", "local.weight_decay"] : [])
         {
             if (file.Get<double>(key) > 0)
-                Fault(key, $"the steps of {algorithm.Name} are its own; remove it");
+                Fault(key, $"{algorithm.Name} has its own update rule, which does not use this key; remove it");
         }
 
         if (algorithm.NeedsModel is { } model && file.Get<string>("model.kind") != model)
@@ -37,26 +37,43 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
         {
             Fault(
                 $"algorithm.{needing.Name}",
-                $"a client that misses a round would keep an old fragment; use {needing.Name}: {needing.Default}");
+                $"a client that misses a round would keep a stale model fragment; use {needing.Name}: {needing.Default}");
         }
 
         if (algorithm.LateStepsOption is { } late && file.Get<long>($"algorithm.{late}") > 0
             && file.HasValue("devices") && !file.HasValue("network.all_reduce"))
         {
-            faults.Add(file.PlaceOf($"algorithm.{late}"), "", $"algorithm.{late} needs network.all_reduce, to know when the answer comes");
+            faults.Add(
+                file.PlaceOf($"algorithm.{late}"), "",
+                $"algorithm.{late} needs network.all_reduce, which determines when the aggregate arrives");
         }
     }
 
     private void CheckDifficulty()
     {
         if (algorithm.Kind == AlgorithmKind.Gossip)
-            Fault("participation.kind", $"difficulty needs a server that admits clients, and {algorithm.Name} has none; use another");
+        {
+            Fault(
+                "participation.kind",
+                $"difficulty needs a server to select clients, but {algorithm.Name} is decentralised; use another kind");
+        }
+
         if (file.Get<string>("compression.down.kind") is not (null or "none"))
-            Fault("compression.down", "participation.kind: difficulty sends the model to everybody; remove it");
+            Fault("compression.down", "not supported with participation.kind: difficulty, which sends the model to all clients; remove it");
         if (file.HasValue("devices"))
-            Fault("devices", "simulated time does not count what participation.kind: difficulty asks of all clients; remove it");
+        {
+            Fault(
+                "devices",
+                "simulated time does not cover the loss reports that participation.kind: difficulty needs from all clients; "
+                + "remove this section");
+        }
+
         if (file.External() > 0)
-            Fault("participation.kind", "difficulty looks at the data of all clients, and external ones keep theirs; use another");
+        {
+            Fault(
+                "participation.kind",
+                "difficulty needs the data of all clients, but external clients keep theirs private; use another kind");
+        }
     }
 
     private void CheckSolver()
@@ -65,52 +82,63 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
         if (!algorithm.TakesOptimizer && hasOptimizer)
             Fault(
                 "local.optimizer",
-                $"the rule of {algorithm.Name} is made for plain SGD; remove it, or use fedavg or another that takes any");
+                $"{algorithm.Name} supports only plain SGD; "
+                + "remove this key, or use an algorithm that accepts any optimiser, such as fedavg");
         if (!algorithm.TakesOptimizer && countsSteps)
-            Fault("local.schedule.clock", $"the rule of {algorithm.Name} has one learning rate per round; use round");
+            Fault("local.schedule.clock", $"{algorithm.Name} needs a constant learning rate within a round; use round");
         if (file.Get<string>("local.optimizer.kind") == OptimizerRules.ServerOnly)
-            Fault("local.optimizer.kind", $"{OptimizerRules.ServerOnly} is for servers; use nesterov or another");
+            Fault("local.optimizer.kind", $"{OptimizerRules.ServerOnly} is a server optimiser; use a client optimiser such as nesterov");
         foreach (var key in hasOptimizer ? (string[])["local.momentum", "local.weight_decay"] : [])
         {
             if (file.Get<double>(key) > 0)
-                Fault(key, "local.optimizer takes its place; remove it, or set it there");
+                Fault(key, "cannot be combined with local.optimizer; remove it, or set it inside local.optimizer");
         }
 
         if (file.HasValue("local.optimizer.sam") && file.HasValue("local.optimizer.extragradient"))
-            Fault("local.optimizer.extragradient", "it excludes sam; use one of the two");
+            Fault("local.optimizer.extragradient", "cannot be combined with sam; remove one of them");
         if (file.HasValue("local.schedule") && file.Get<double>("local.learning_rate_decay") is not (0 or 1))
-            Fault("local.learning_rate_decay", "local.schedule takes its place; remove it");
+            Fault("local.learning_rate_decay", "cannot be combined with local.schedule; remove it");
         if (file.HasValue("local.curriculum") && algorithm.Kind != AlgorithmKind.Federated)
-            Fault("local.curriculum", $"it belongs to clients with several local steps and a server, not to {algorithm.Name}; remove it");
+        {
+            Fault(
+                "local.curriculum",
+                $"not supported by {algorithm.Name}: it needs an algorithm with a server and several local steps; remove it");
+        }
+
         if (file.HasValue("local.curriculum") && file.HasValue("devices"))
-            Fault("local.curriculum", "simulated time counts all samples of a client; remove it, or devices");
+        {
+            Fault(
+                "local.curriculum",
+                "not supported with simulated time, which counts all samples of a client; remove it, or remove devices");
+        }
+
         if (file.HasValue("local.curriculum") && file.External() > 0)
-            Fault("local.curriculum", "external clients choose their samples themselves; remove it");
+            Fault("local.curriculum", "not supported with external clients, which choose their own samples; remove it");
         if (countsSteps && !file.Has("local.steps"))
-            Fault("local.schedule.clock", "step needs a fixed number of local steps; give local.steps, or use round");
+            Fault("local.schedule.clock", "step needs a fixed number of local steps; set local.steps, or use round");
         if (algorithm.Kind == AlgorithmKind.Gossip && !algorithm.KeepsOptimizer && file.Get<bool>("local.optimizer.keep_state"))
-            Fault("local.optimizer.keep_state", $"the nodes of {algorithm.Name} keep none; use false");
+            Fault("local.optimizer.keep_state", $"the nodes of {algorithm.Name} do not keep optimiser state; use false");
     }
 
     private void CheckOwnRate()
     {
         if (file.Get<double>("local.learning_rate_decay") is not (0 or 1))
-            Fault("local.learning_rate_decay", $"{algorithm.Name} finds its rate itself; remove it");
+            Fault("local.learning_rate_decay", $"{algorithm.Name} adapts its own learning rate; remove this key");
         if (file.HasValue("local.schedule"))
-            Fault("local.schedule", $"{algorithm.Name} finds its rate itself; remove it");
+            Fault("local.schedule", $"{algorithm.Name} adapts its own learning rate; remove this key");
         if (file.Get<string>("schedule.staleness.kind") is not (null or "none"))
-            Fault("schedule.staleness", $"{algorithm.Name} makes up for delays itself; remove it");
+            Fault("schedule.staleness", $"{algorithm.Name} compensates for staleness itself; remove this key");
     }
 
     private void CheckBatches()
     {
-        var why = $"{algorithm.Name} compares values of different steps";
+        var why = $"{algorithm.Name} compares values across steps, so every step must use the same samples";
         if (file.Get<long?>("local.batch_size") is not null)
             Fault("local.batch_size", $"{why}; use full");
         foreach (var key in (string[])["local.curriculum", "data.augment"])
         {
             if (file.HasValue(key))
-                Fault(key, $"{why}; remove it");
+                Fault(key, $"{why}; remove this key");
         }
     }
 
@@ -118,29 +146,31 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
     {
         var (gossip, walks) = (algorithm.Kind == AlgorithmKind.Gossip, file.Get<string>("participation.kind") == "walk");
         if (gossip && !file.Has("topology"))
-            Fault("topology", $"missing; {algorithm.Name} is decentralised and needs one, such as {{ kind: ring }}");
+            Fault("topology", $"missing; {algorithm.Name} is decentralised and needs a topology, such as {{ kind: ring }}");
         if (algorithm.NeedsPairs && file.Get<string>("topology.kind") is { } kind and not "pairs")
-            Fault("topology.kind", $"{algorithm.Name} works in pairs, not in a {kind}; use pairs");
+            Fault("topology.kind", $"{algorithm.Name} communicates in pairs and does not support {kind}; use pairs");
         if (gossip && algorithm.NeedsFixedTopology)
             CheckFixedTopology(algorithm.Name);
         if (walks)
             CheckWalk(gossip);
         else if (!gossip && file.Has("topology"))
-            Fault("topology", $"{algorithm.Name} has a server and no topology; remove it, or use a decentralised algorithm");
+            Fault("topology", $"{algorithm.Name} uses a server, not a topology; remove this section, or use a decentralised algorithm");
     }
 
     private void CheckWalk(bool gossip)
     {
         if (gossip)
         {
-            Fault("participation.kind", $"walk takes one model from client to client, and {algorithm.Name} has one for each; use full");
+            Fault(
+                "participation.kind",
+                $"walk passes one model from client to client, but {algorithm.Name} has a model on every node; use full");
             return;
         }
 
         if (!file.Has("topology"))
-            Fault("topology", "missing; participation.kind: walk needs one, such as { kind: ring }");
+            Fault("topology", "missing; participation.kind: walk needs a topology, such as { kind: ring }");
         if (file.HasValue("network"))
-            Fault("network", "the model goes from node to node, and network times messages to a server; remove it");
+            Fault("network", "this section simulates links to a server, but in a walk the model moves between nodes; remove it");
         CheckFixedTopology("walk");
     }
 
@@ -155,9 +185,9 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
     private void CheckOneStep()
     {
         if (file.Has("local.epochs"))
-            Fault("local.epochs", $"one step of {algorithm.Name} is one round; use steps: 1");
+            Fault("local.epochs", $"{algorithm.Name} takes exactly one step per round; use steps: 1");
         else if (file.Get<long?>("local.steps") is { } steps and not 1)
-            Fault("local.steps", $"{steps} is not allowed, one step of {algorithm.Name} is one round; use steps: 1");
+            Fault("local.steps", $"{steps} is not allowed, because {algorithm.Name} takes exactly one step per round; use steps: 1");
         if (file.Get<double>("local.momentum") > 0 && !algorithm.HasOwnSteps)
             Fault("local.momentum", $"{algorithm.Name} has no local momentum; remove it");
     }
@@ -167,11 +197,11 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
         var up = file.Get<string>("compression.up.kind") is { } kind and not "none" ? kind : null;
         var down = file.Get<string>("compression.down.kind") is { } other and not "none" ? other : null;
         if (algorithm.Compression == CompressionUse.None && up is not null)
-            Fault("compression.up", $"the messages of {algorithm.Name} are not compressed, or in its own way; remove it");
+            Fault("compression.up", $"{algorithm.Name} sends uncompressed messages or has built-in compression; remove this key");
         if (algorithm.Compression != CompressionUse.Optional && down is not null)
-            Fault("compression.down", $"{algorithm.Name} has no compression of this direction; remove it");
+            Fault("compression.down", $"{algorithm.Name} does not support a compressor in this direction; remove this key");
         if (algorithm.Compression == CompressionUse.Own && file.Get<bool>("compression.up.error_feedback"))
-            Fault("compression.up.error_feedback", $"{algorithm.Name} has its own feedback of errors; use false");
+            Fault("compression.up.error_feedback", $"{algorithm.Name} has built-in error feedback; use false");
         CheckUnbiased();
     }
 
@@ -183,11 +213,15 @@ internal sealed class AlgorithmRules(SectionValues file, AlgorithmEntry algorith
             if (!file.Get<bool>($"{direction}.unbiased"))
                 continue;
             if (algorithm.Compression == CompressionUse.Own)
-                Fault($"{direction}.unbiased", $"{algorithm.Name} feeds back what compression loses, which d/k lets grow; use false");
+                Fault($"{direction}.unbiased", $"{algorithm.Name} uses error feedback, and scaling by d/k makes the error grow; use false");
             else if (file.Get<bool>($"{direction}.error_feedback"))
-                Fault($"{direction}.unbiased", "error_feedback feeds back what compression loses, which d/k lets grow; use one of the two");
+                Fault(
+                    $"{direction}.unbiased",
+                    "cannot be combined with error_feedback, because scaling by d/k makes the error grow; use only one of them");
             else if (direction == "compression.down")
-                Fault($"{direction}.unbiased", "broadcasts make up for what the last ones lost, which d/k lets grow; use false");
+                Fault(
+                    $"{direction}.unbiased",
+                    "each broadcast corrects the compression error of earlier ones, and scaling by d/k makes that error grow; use false");
         }
     }
 

@@ -3,7 +3,7 @@ namespace Starling.Experiments.Reading;
 /// <summary>What must hold where the data are text or the model is a GPT.</summary>
 internal sealed class LanguageRules(SectionValues file, ModelKind? model, FaultList faults)
 {
-    private const string NoClasses = "and a window of text has none";
+    private const string NoClasses = "but text samples have none";
 
     private bool IsGpt => model?.Name == GptModel.Kind.Name;
 
@@ -15,15 +15,20 @@ internal sealed class LanguageRules(SectionValues file, ModelKind? model, FaultL
         if (source != TextSource.Name)
             return;
         if (model is { ReadsText: false })
-            Fault("model.kind", $"gpt reads data: {{ source: text }}, and {model.Name} does not; use gpt, or a module of PyTorch");
+            Fault("model.kind", $"{model.Name} does not support data: {{ source: text }}; use gpt or a PyTorch module");
         if (file.Get<string>("model.loss") is not (null or "cross_entropy"))
-            Fault("model.loss", "the next token is one of many; use cross_entropy");
+            Fault("model.loss", "next-token prediction is multi-class classification; use cross_entropy");
         if (file.External() > 0)
-            Fault("data.external_clients", "clients from outside cannot join with text; use 0, and a folder with a file for each client");
+        {
+            Fault(
+                "data.external_clients",
+                "external clients are not supported with text data; use 0, and a data directory with one file per client");
+        }
+
         if (file.HasValue("bilevel"))
-            Fault("bilevel", "it is not for text; remove it");
+            Fault("bilevel", "not supported with text data; remove it");
         foreach (var key in ((string[])["data.augment", "local.adversarial", "evaluation.adversarial"]).Where(file.HasValue))
-            Fault(key, "tokens are no measurements that could be moved; remove it");
+            Fault(key, "tokens are discrete and cannot be perturbed or augmented; remove this key");
         CheckClasses();
         if (Whole("data.stride") < Whole("data.context"))
             CheckOverlap();
@@ -32,36 +37,41 @@ internal sealed class LanguageRules(SectionValues file, ModelKind? model, FaultL
     private void CheckGpt(string? source)
     {
         if (source is not (null or TextSource.Name))
-            Fault("model.kind", "gpt reads data: { source: text }");
+            Fault("model.kind", "gpt needs data: { source: text }");
         if (Whole("model.width") is { } width && Whole("model.heads") is { } heads && GptModel.WidthFault(width, heads) is { } fault)
             Fault("model.width", fault);
         if (file.HasValue("local.privacy"))
-            Fault("local.privacy", "gpt has no closed form for clipping each sample; remove it, or hide whole clients with dp_fedavg");
+        {
+            Fault(
+                "local.privacy",
+                "gpt has no native kernel for per-sample clipping; remove this key, or use dp_fedavg for client-level privacy");
+        }
+
         if (file.Get<string>("device") is not (null or "auto" or "cpu"))
-            Fault("device", "gpt is computed by the processor; use cpu or auto, or a module of kind torchscript");
+            Fault("device", "gpt runs only on the CPU; use cpu or auto, or a model of kind torchscript");
     }
 
     private void CheckClasses()
     {
         var partition = file.Get<string>("data.partition.kind");
         if (partition is "dirichlet" or "dirichlet-per-client" or "pathological" or "shards")
-            Fault("data.partition.kind", $"{partition} goes by classes, {NoClasses}; use iid or contiguous");
+            Fault("data.partition.kind", $"{partition} needs class labels, {NoClasses}; use iid or contiguous");
         if (partition == "feature-noise")
-            Fault("data.partition.kind", "tokens are no measurements that could be noisy; use iid or contiguous");
+            Fault("data.partition.kind", "tokens are discrete, so feature noise cannot be added; use iid or contiguous");
         if (file.Get<string>("attack.kind") == "label_flip")
-            Fault("attack.kind", $"label_flip changes classes, {NoClasses}; use sign_flip or another");
+            Fault("attack.kind", $"label_flip needs class labels, {NoClasses}; use another attack, such as sign_flip");
         if (file.HasValue("participation.label_alpha"))
-            Fault("participation.label_alpha", $"it goes by classes, {NoClasses}; use probability or probabilities");
+            Fault("participation.label_alpha", $"needs class labels, {NoClasses}; use probability or probabilities");
         if (file.Get<ValueList<string>>("evaluation.metrics")?.FirstOrDefault(name => name != TestMetrics.Perplexity.Name) is { } metric)
-            Fault("evaluation.metrics", $"{metric} is not for text; allowed: perplexity");
+            Fault("evaluation.metrics", $"{metric} is not supported with text data; allowed: perplexity");
     }
 
     private void CheckOverlap()
     {
         if (file.Get<double>("evaluation.client_test_fraction") > 0)
-            Fault("evaluation.client_test_fraction", "such windows would overlap those trained on; use 0, or leave data.stride out");
+            Fault("evaluation.client_test_fraction", "the test windows would overlap the training windows; use 0, or remove data.stride");
         if (file.HasValue("local.privacy") && !IsGpt)
-            Fault("local.privacy", "it hides one window, whose text is in its neighbours too; leave data.stride out");
+            Fault("local.privacy", "the guarantee covers a single window, but overlapping windows share their text; remove data.stride");
     }
 
     // Defaults are int, and what is given is long.

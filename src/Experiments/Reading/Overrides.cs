@@ -11,7 +11,7 @@ internal static class Overrides
         var keys = equals < 0 ? [] : assignment[..equals].Trim().Split('.');
         if (keys.Length is 0 or > 8 || keys.Contains(""))
         {
-            faults.Add(place, "", "this is not of the form key=value, such as local.learning_rate=0.1");
+            faults.Add(place, "", "expected key=value, such as local.learning_rate=0.1");
             return root;
         }
 

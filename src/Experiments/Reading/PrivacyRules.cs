@@ -11,14 +11,15 @@ internal sealed class PrivacyRules(
         foreach (var key in algorithm.HidesClients ? (string[])["algorithm.noise", $"{Section}.noise"] : [$"{Section}.noise"])
         {
             if (file.HasValue(key) && file.External() > 0)
-                Fault(key, "external clients get no files; remove it");
+                Fault(key, "files are not sent to external clients; remove this key");
         }
 
         if (file.NormalisesByData() && (algorithm.HidesClients || file.HasValue(Section)))
         {
             Fault(
                 "data.normalise",
-                "true asks the samples that are to be hidden; give numbers known without them: { mean: [0.5], deviation: [0.25] }");
+                "true computes statistics from the private samples; "
+                + "give values that do not depend on them: { mean: [0.5], deviation: [0.25] }");
         }
 
         if (algorithm.HidesClients)
@@ -36,8 +37,8 @@ internal sealed class PrivacyRules(
         {
             Fault(
                 "participation.kind",
-                "the accountant needs every client to take part with the same probability; use full or "
-                + "{ kind: bernoulli, probability: 0.1 }, or algorithm.accounting: none");
+                "the privacy accountant needs the same participation probability for every client; "
+                + "use full or { kind: bernoulli, probability: 0.1 }, or set algorithm.accounting: none");
         }
     }
 
@@ -46,32 +47,46 @@ internal sealed class PrivacyRules(
         if (!algorithm.TakesPrivacy)
         {
             var fitting = string.Join(", ", algorithms.Where(entry => entry.TakesPrivacy).Select(entry => entry.Name));
-            Fault(Section, $"{algorithm.Name} does more with the data than {Section} makes private; use {fitting}");
+            Fault(Section, $"{algorithm.Name} uses the data in ways that {Section} does not protect; use one of {fitting}");
         }
 
         if (file.Get<double?>("local.clip_norm") is not null)
-            Fault("local.clip_norm", $"{Section}.clip takes its place; remove it");
+            Fault("local.clip_norm", $"cannot be combined with {Section}.clip; remove it");
         foreach (var key in ((string[])["local.optimizer.sam", "local.optimizer.extragradient"]).Where(file.HasValue))
-            Fault(key, $"it uses the samples twice, which {Section} does not count; remove it");
+            Fault(key, $"uses each batch twice, which {Section} does not account for; remove it");
         if (file.HasValue("local.curriculum"))
-            Fault("local.curriculum", $"it looks at the losses that {Section} is to hide; remove it");
+            Fault("local.curriculum", $"depends on losses that {Section} must keep private; remove it");
         if (file.Get<string>("participation.kind") == "difficulty")
-            Fault("participation.kind", $"difficulty looks at the losses that {Section} is to hide; use another");
+            Fault("participation.kind", $"difficulty depends on losses that {Section} must keep private; use another kind");
         if (algorithm.HidesClients && file.Get<double?>($"{Section}.target_epsilon") is not null)
-            Later($"{Section}.target_epsilon", $"the epsilon of {algorithm.Name} is that of its clients; give noise_multiplier");
+        {
+            Later(
+                $"{Section}.target_epsilon",
+                $"{algorithm.Name} reports a client-level epsilon, not a sample-level one; set noise_multiplier instead");
+        }
+
         var isDice = file.Get<string>($"{Section}.kind") == "dicesgd";
         if (isDice && file.HasValue("local.optimizer"))
-            Fault("local.optimizer", "the feedback of dicesgd is made for plain SGD; remove it");
+            Fault("local.optimizer", "the error feedback of dicesgd supports only plain SGD; remove this key");
         if (!CheckAccount(Section))
             return;
         if (isDice)
-            Fault($"{Section}.accounting", "no guarantee is known for dicesgd; use none");
+            Fault($"{Section}.accounting", "no privacy guarantee is known for dicesgd; use none");
         if (file.Get<string>($"{Section}.sampling") == "shuffled")
-            Fault($"{Section}.sampling", "the accountant does not cover shuffled batches; use poisson, or accounting: none");
+            Fault($"{Section}.sampling", "the privacy accountant does not cover shuffled batches; use poisson, or accounting: none");
         if (file.HasValue("participation.label_alpha"))
-            Later("participation.label_alpha", $"who takes part would depend on the data; use probability, or {Section}.accounting: none");
+        {
+            Later(
+                "participation.label_alpha",
+                $"participation would depend on the private data; use probability, or {Section}.accounting: none");
+        }
+
         if (file.Get<string>("schedule.kind") is not (null or "rounds"))
-            Fault("schedule.kind", $"how often a client works must be known beforehand; use rounds, or {Section}.accounting: none");
+        {
+            Fault(
+                "schedule.kind",
+                $"the privacy accountant must know in advance how often a client trains; use rounds, or {Section}.accounting: none");
+        }
     }
 
     // Whether ε is to be computed.
@@ -80,15 +95,24 @@ internal sealed class PrivacyRules(
         if (file.Get<string>($"{section}.accounting") == "none")
         {
             if (file.Get<double?>($"{section}.target_epsilon") is not null)
-                Fault($"{section}.target_epsilon", "it needs accounting: rdp; give noise_multiplier");
+                Fault($"{section}.target_epsilon", "needs accounting: rdp; set that, or set noise_multiplier instead");
             return false;
         }
 
         if (file.Get<double?>($"{section}.delta") is null)
-            Fault($"{section}.delta", "missing; allowed: a number > 0 and < 1, below one over the number of those who are hidden");
+        {
+            Fault(
+                $"{section}.delta",
+                "missing; allowed: a number > 0 and < 1; choose less than 1/n, where n is the number of protected samples or clients");
+        }
+
         // Through them the speed of clients, and so the number of their samples, would decide.
         foreach (var key in SharedQuestions.Incomplete.Where(file.IsSet))
-            Fault(key, $"whose updates count would depend on the data; remove it, or use {section}.accounting: none");
+        {
+            Fault(
+                key, $"which updates are aggregated would depend on the private data; remove this key, or use {section}.accounting: none");
+        }
+
         return true;
     }
 

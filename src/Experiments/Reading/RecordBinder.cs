@@ -29,8 +29,8 @@ internal static class RecordBinder
             if (options?.All(option => Has(record, option.Name)) != true)
             {
                 throw new InputException(
-                    $"experiment: {selector.Name}: {word}: a kind and its options go together; change both where the experiment is loaded, "
-                    + "as in \"algorithm={ name: fedprox, mu: 0.1 }\".");
+                    $"experiment: {selector.Name}: {word}: a kind and its options must be changed together; "
+                    + $"override both when you load the experiment, as in \"algorithm={{ name: fedprox, mu: 0.1 }}\".");
             }
 
             keys = [selector, .. options, .. spec.Keys];

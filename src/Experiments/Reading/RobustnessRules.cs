@@ -12,13 +12,13 @@ internal sealed class RobustnessRules(
         foreach (var section in new[] { keepsApart ? "aggregation" : null, attack is null ? null : "attack" }.OfType<string>())
         {
             if (!algorithm.TakesAggregation)
-                Fault(section, $"{algorithm.Name} does more with updates than to average them; use {Fitting()}");
+                Fault(section, $"not supported by {algorithm.Name}, which does more than average the updates; use one of {Fitting()}");
         }
 
         if ((keepsApart || attack is "alie" or "ipm") && file.Get<string>("algorithm.weighting") is { } weighting and not "uniform")
         {
             var rule = keepsApart ? aggregator : attack;
-            Fault("algorithm.weighting", $"updates count equally under {rule}, not by {weighting}; use uniform");
+            Fault("algorithm.weighting", $"{rule} weights all updates equally and does not support {weighting}; use uniform");
         }
 
         if (aggregator is "krum" or "multi_krum")
@@ -44,12 +44,14 @@ internal sealed class RobustnessRules(
         {
             Fault(
                 "aggregation.attackers",
-                $"{attackers} attackers need at least {(2 * attackers) + 3} updates, and a round has {buckets}; use at most "
-                + $"{Math.Max(0, (buckets - 3) / 2)}, or let more clients take part");
+                $"{attackers} attackers need at least {(2 * attackers) + 3} updates, but a round has {buckets}; "
+                + $"use at most {Math.Max(0, (buckets - 3) / 2)}, or sample more clients");
         }
         else if (select > buckets - attackers)
         {
-            Fault("aggregation.select", $"{select} of {buckets} updates are not all honest; use at most {buckets - attackers}");
+            Fault(
+                "aggregation.select",
+                $"selecting {select} of {buckets} updates would include Byzantine ones; use at most {buckets - attackers}");
         }
     }
 
@@ -59,9 +61,18 @@ internal sealed class RobustnessRules(
         if (file.Simulated() is { } clients && AttackSection.FaultOf(named, count, clients) is var (key, problem))
             Fault(key, problem);
         if (attack == "label_flip" && file.Get<string>("model.loss") == "half_squared_error")
-            Fault("attack.kind", "label_flip needs classes, and half_squared_error has none; use sign_flip or another");
+        {
+            Fault(
+                "attack.kind",
+                "label_flip needs class labels, but half_squared_error is a regression loss; use another attack, such as sign_flip");
+        }
+
         if (attack is "alie" or "ipm" && algorithm.Kind == AlgorithmKind.Gossip)
-            Fault("attack.kind", $"{attack} looks at all updates of a round, which no node receives; use sign_flip or another");
+        {
+            Fault(
+                "attack.kind",
+                $"{attack} needs all updates of a round, but a node receives only its neighbours'; use another attack, such as sign_flip");
+        }
     }
 
     private long Bucketing => file.Get<long?>("aggregation.bucketing") ?? 1;

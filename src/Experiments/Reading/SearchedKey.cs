@@ -45,7 +45,11 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
         if (section is null or { Value: ScalarNode { IsNull: true } })
             return [];
         if (section.Value is not MapNode map)
-            throw new InputException($"{section.Place}: {Section}: this is a mapping of keys to lists: {{ algorithm.mu: [0.01, 0.1] }}");
+        {
+            throw new InputException(
+                $"{section.Place}: {Section}: this must be a mapping of keys to lists, such as {{ algorithm.mu: [0.01, 0.1] }}");
+        }
+
         var keys = new List<SearchedKey>();
         foreach (var entry in map.Entries)
         {
@@ -67,7 +71,7 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
         if (keys.GroupBy(key => key.Key).FirstOrDefault(same => same.Count() > 1) is { Key: var twice })
             throw new InputException($"{Section}: {twice} is given twice; put all its values into one list.");
         if (keys.Aggregate(1.0, (product, key) => product * key.Values.Count) > MostCombinations)
-            throw new InputException($"{Section}: these are more than {MostCombinations} combinations; try fewer values.");
+            throw new InputException($"{Section}: the grid has more than {MostCombinations} combinations; try fewer values.");
         IEnumerable<IReadOnlyList<(string Key, string Value)>> all = [[]];
         foreach (var key in keys)
             all = [.. from some in all from value in key.Values select (IReadOnlyList<(string, string)>)[.. some, (key.Key, value)]];
@@ -80,7 +84,12 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
         if (root.Entries.FirstOrDefault(entry => entry.Key == Section) is not { } section)
             return root;
         if (section.Value is not ScalarNode { IsNull: true })
-            faults.Add(section.Place, Section, "values are tried in a study: use `starling run FILE --seeds 5`, or remove it");
+        {
+            faults.Add(
+                section.Place, Section,
+                "hyperparameter search runs only in a study; use `starling run FILE --seeds 5`, or remove this section");
+        }
+
         return root with { Entries = [.. root.Entries.Where(entry => entry != section)] };
     }
 }

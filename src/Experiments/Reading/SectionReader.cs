@@ -73,9 +73,9 @@ internal sealed class SectionReader(ValueReader values, FaultList faults)
         {
             var owners = section.Spec.Kinds.Where(kind => kind.Options.Any(option => option.Name == entry.Key));
             var others = string.Join(", ", owners.Select(kind => kind.Name));
-            var keys = $"{(section.Kind is null ? "keys here" : $"keys of {section.Kind.Name}")}: {string.Join(", ", names)}";
+            var keys = $"{(section.Kind is null ? "allowed keys" : $"keys of {section.Kind.Name}")}: {string.Join(", ", names)}";
             faults.Add(entry.Place, Join(path, entry.Key), others != ""
-                ? $"not a key of {section.Kind!.Name}, but of {others}; {keys}"
+                ? $"not a key of {section.Kind!.Name} (it belongs to {others}); {keys}"
                 : $"unknown key; {keys}{Spelling.Suggest(entry.Key, names)}");
         }
     }
@@ -95,7 +95,10 @@ internal sealed class SectionReader(ValueReader values, FaultList faults)
         }
 
         if (given is [var group] && group.FirstOrDefault(k => !section.Has(k)) is { } absent)
-            faults.Add(section.Place, Join(path, absent), $"missing beside {group.First(section.Has)}; give exactly one of {choice}");
+        {
+            faults.Add(
+                section.Place, Join(path, absent), $"missing, but required with {group.First(section.Has)}; give exactly one of {choice}");
+        }
     }
 
     private static object? DefaultOf(Option key) => (key.Kind, key.Default) switch

@@ -6,7 +6,8 @@ namespace Starling.Experiments.Reading;
 /// <param name="folder">Relative paths are relative to it.</param>
 internal sealed partial class ValueReader(string folder, FaultList faults)
 {
-    private const string Travels = "a submitted experiment names files as inputs/NAME, and they travel with it: use `starling submit`";
+    private const string Travels =
+        "a submitted experiment can refer only to attached files, as inputs/NAME; use `starling submit`, which attaches them";
 
     /// <summary>Whether files must be inputs/NAME below the folder: others are refused before anything is asked about them.</summary>
     public bool TakesInputsOnly { get; init; }
@@ -43,7 +44,14 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
     private string? Word(Option key, ScalarNode scalar, string path) => key.Words.Count == 0 || key.Words.Contains(scalar.Text)
         ? scalar.Text
         : (string?)Fault(
-            scalar, path, $"'{Clip(scalar.Text)}' is unknown; allowed: {Allowed.Values(key)}{Spelling.Suggest(scalar.Text, key.Words)}");
+            scalar, path, $"'{Clip(scalar.Text)}' is unknown; allowed: {Allowed.Values(key)}{Hint(key, scalar.Text, path)}");
+
+    // FedBuff is published as an algorithm, but here it is a schedule.
+    private static string Hint(Option key, string word, string path) =>
+        path == "algorithm.name" && word.Equals("fedbuff", StringComparison.OrdinalIgnoreCase)
+            ? "; FedBuff is a schedule: use algorithm: { name: fedavg, weighting: uniform } with schedule: { kind: buffered, size: 5 } "
+                + "and a devices section, as in examples/asynchrony/fedbuff.yaml"
+            : Spelling.Suggest(word, key.Words);
 
     private object? FullPath(Option key, ScalarNode scalar, string path)
     {
@@ -56,7 +64,7 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
             ? full
             : Fault(scalar, path, TakesInputsOnly
                 ? $"there is no attachment {Path.GetFileName(full)}; send it with the experiment"
-                : $"there is no file {(key.TakesFolder ? "or folder " : "")}{full}; paths are relative to the experiment file");
+                : $"there is no file {(key.TakesFolder ? "or directory " : "")}{full}; paths are relative to the experiment file");
     }
 
     private object? FileOfMapping(Option key, MapNode map, string path)
@@ -84,7 +92,7 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
             var hash = Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes<float>(npz.Read<float>("params").Data)));
             return hash == manifest.Hashes.Final
                 ? new WordOrFile(null, place.Model)
-                : Fault(run, path, $"{place.Model} is not what the run ended with; write it anew with `starling resume {place.Path}`");
+                : Fault(run, path, $"{place.Model} is not the final model of that run; regenerate it with `starling resume {place.Path}`");
         }
         catch (InputException e)
         {
@@ -117,7 +125,7 @@ internal sealed partial class ValueReader(string folder, FaultList faults)
     private object? WrongType(Option key, Node node, string path) => Fault(node, path, node switch
     {
         ScalarNode { Plain: false } scalar when ScalarReader.Read(key.Kind, scalar.Text, plain: true) is not null =>
-            $"\"{Clip(scalar.Text)}\" stands in quotation marks, which make it text; remove them; allowed: {Allowed.Values(key)}",
+            $"\"{Clip(scalar.Text)}\" is quoted, so it is read as a string; remove the quotes; allowed: {Allowed.Values(key)}",
         ScalarNode scalar => $"'{Clip(scalar.Text)}' is not allowed; allowed: {Allowed.Values(key)}",
         ListNode => $"a list is not allowed; allowed: {Allowed.Values(key)}",
         _ => $"this mapping is not allowed; allowed: {Allowed.Values(key)}",

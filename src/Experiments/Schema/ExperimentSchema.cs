@@ -10,114 +10,120 @@ internal static class ExperimentSchema
 
     private static readonly SectionSpec Federation = new(
     [
-        Option.Count("min_clients", 1, "A round with fewer replies is not committed and is retried."),
-        Option.Positive("round_deadline_seconds", 600, "A client that has not answered by then is dropped from the round, seconds."),
-        OrNull(Option.Positive("max_update_norm", null, "An update with a larger 2-norm is refused; null: none is.")),
+        Option.Count("min_clients", 1, "Minimum number of replies. A round with fewer is not committed and is retried."),
+        Option.Positive("round_deadline_seconds", 600, "Seconds after which a straggler is dropped from the round."),
+        OrNull(Option.Positive("max_update_norm", null, "Updates with a larger L2 norm are rejected; null: no limit.")),
     ]);
 
     private static SectionSpec Evaluation(Catalogue catalogue) => new(
     [
-        Option.Count("every", 1, "Rounds between evaluations; 0: only at the end.", min: 0),
+        Option.Count("every", 1, "Rounds between evaluations; 0: evaluate only after the last round.", min: 0),
         Option.Choice(
             "split", "test",
-            "What accuracy is measured on: test samples, or a tenth of the training samples, on which nobody trains then.",
+            "The samples to evaluate on: the test set, or a validation set of 10% of the training samples, held out from training.",
             "test", EvaluationSection.Validation),
-        Option.Choice("objective", "uniform", "What train_loss averages over clients.", "uniform", "samples"),
-        Option.Count("clients", 10_000, "With more clients than this, train_loss is estimated on as many, drawn once."),
-        OrNull(Option.Positive("stop_at_accuracy", null, "Test accuracy at which the run ends; null: it runs all rounds.")) with
+        Option.Choice(
+            "objective", "uniform", "How train_loss weights the clients: equally, or by their sample counts.", "uniform", "samples"),
+        Option.Count("clients", 10_000, "With more clients, train_loss is estimated on a fixed random subset of this size."),
+        OrNull(Option.Positive("stop_at_accuracy", null, "Stop early at this test accuracy; null: run all rounds.")) with
         {
             Max = 1,
         },
-        Option.Time("stop_at_seconds", null, "Simulated time at which the run ends.") with
+        Option.Time("stop_at_seconds", null, "Stop early at this simulated time.") with
         {
-            Required = false, MinExclusive = true, DefaultText = "it runs all rounds",
+            Required = false, MinExclusive = true, DefaultText = "no limit",
         },
-        new("metrics", OptionKind.Words, "Further metrics of the test samples, as columns of metrics.csv.")
+        new("metrics", OptionKind.Words, "Additional test metrics, written as columns of metrics.csv.")
         {
             Words = [.. catalogue.Metrics.Select(metric => metric.Name)],
             DefaultText = "none",
         },
-        Option.Flag("per_client", false, "Whether loss and accuracy are measured on each client's training samples, too.") with
+        Option.Flag("per_client", false, "Also measure loss and accuracy on each client's training samples.") with
         {
             IsLater = true,
         },
-        Option.Flag("personalised", false, "Whether clients' own models are measured on test samples of their own, too.") with
+        Option.Flag("personalised", false, "Also evaluate each client's personalised model on that client's test samples.") with
         {
             IsLater = true,
         },
-        Option.Decay("client_test_fraction", 0, "Share of each client's samples that is set aside for its own tests.") with
+        Option.Decay("client_test_fraction", 0, "Fraction of each client's samples that is held out as its test set.") with
         {
             IsLater = true,
         },
-        new("fine_tune", OptionKind.Section, "Steps on all its data by which each client makes the common model its own before its tests.")
+        new("fine_tune", OptionKind.Section, "Full-batch steps with which each client fine-tunes the global model before it is tested.")
         {
             Nullable = true,
-            Section = new([Option.Count("steps", null, "Steps."), Option.Positive("learning_rate", null, "Their learning rate.")]),
+            Section = new([Option.Count("steps", null, "Number of steps."), Option.Positive("learning_rate", null, "Step size.")]),
         },
         Perturbation.EvaluationKey,
     ]);
 
     private static readonly Option[] Attackers =
     [
-        new("clients", OptionKind.Integers, "The attackers.") { Min = 0, DefaultText = "this or `count`" },
-        Option.Count("count", null, "How many attack: the first ones.") with { Required = false, DefaultText = "this or `clients`" },
+        new("clients", OptionKind.Integers, "IDs of the Byzantine clients.") { Min = 0, DefaultText = "this or `count`" },
+        Option.Count("count", null, "Number of Byzantine clients; the first clients are chosen.") with
+        {
+            Required = false, DefaultText = "this or `clients`",
+        },
     ];
 
     private static readonly SectionSpec Bilevel = new(
     [
-        new("upper", OptionKind.Section, "What the upper level learns.") { Required = true, Section = Kinds(UpperLevels.Kinds) },
-        new("direction", OptionKind.Section, "How the upper level knows what the lower one will do.")
+        new("upper", OptionKind.Section, "What the upper level optimises.") { Required = true, Section = Kinds(UpperLevels.Kinds) },
+        new("direction", OptionKind.Section, "How the hypergradient (the gradient of the upper level) is estimated.")
         {
             Section = Kinds(UpperLevels.Directions) with { DefaultKind = "implicit" },
         },
-        Option.Positive("upper_rate", 0.1, "How much faster the upper level moves than the lower one."),
-        Option.Positive("samples", null, "Share of each client's samples from which the upper level learns, and not the lower one.") with
+        Option.Positive("upper_rate", 0.1, "Learning rate of the upper level, as a multiple of that of the lower level."),
+        Option.Positive("samples", null, "Fraction of each client's samples that is held out for the upper level.") with
         {
-            Required = false, Max = 1, MaxExclusive = true, DefaultText = "0.2, or what the data bring",
+            Required = false, Max = 1, MaxExclusive = true, DefaultText = "0.2, unless the dataset provides upper-level samples",
         },
     ]);
 
     private static readonly SectionSpec Output = new(
     [
-        new("directory", OptionKind.NewFolder, "Folder of run directories, relative to this file; the default is in the working directory.")
+        new(
+            "directory", OptionKind.NewFolder,
+            "Where run directories are created, relative to this file. The default is in the working directory.")
         {
             Default = "runs",
         },
-        Option.Flag("trajectory", false, "Whether trajectory.npz keeps the parameters after every round."),
-        Option.Flag("state", false, "Whether state.npz keeps what the algorithm has beside its parameters after every round.") with
+        Option.Flag("trajectory", false, "Save the parameters after every round in trajectory.npz."),
+        Option.Flag("state", false, "Save the algorithm's state other than the parameters after every round in state.npz.") with
         {
             IsLater = true,
         },
-        Option.Flag("tensorboard", false, "Whether metrics are written as a TensorBoard event file, too.") with { IsLater = true },
-        Option.Flag("mlflow", false, "Whether the run is written to MLflow's file store mlruns in the output directory, too.") with
+        Option.Flag("tensorboard", false, "Also write the metrics as a TensorBoard event file.") with { IsLater = true },
+        Option.Flag("mlflow", false, "Also write the run to the MLflow file store mlruns in the output directory.") with
         {
             IsLater = true,
         },
-        Option.NonNegative("checkpoint_seconds", 2, "Shortest time between checkpoints, seconds."),
+        Option.NonNegative("checkpoint_seconds", 2, "Minimum time between checkpoints, in seconds."),
     ]);
 
     private static readonly SectionSpec Local = new(
     [
         Option.Count("steps", null, "Local steps per round.") with { Required = false },
-        Option.Count("epochs", null, "Passes over the local samples per round.") with { Required = false },
-        Option.Count("batch_size", null, "Samples per step; full: the whole local set, in file order.") with { NullWord = "full" },
-        Option.Positive("learning_rate", null, "Step size of the first round."),
-        Option.Positive("learning_rate_decay", 1, "Multiplied in after every round."),
-        Option.Decay("momentum", 0, "Heavy-ball momentum; its buffer starts at zero every round."),
-        Option.NonNegative("weight_decay", 0, "Times the parameters, added to the gradient."),
-        OrNull(Option.Positive("clip_norm", null, "Largest L2 norm of the loss gradient; null: no clipping.")),
+        Option.Count("epochs", null, "Local epochs (passes over the client's samples) per round.") with { Required = false },
+        Option.Count("batch_size", null, "Samples per step; full: all of the client's samples, in file order.") with { NullWord = "full" },
+        Option.Positive("learning_rate", null, "Learning rate in the first round."),
+        Option.Positive("learning_rate_decay", 1, "Factor by which the learning rate is multiplied after every round."),
+        Option.Decay("momentum", 0, "Heavy-ball momentum. The buffer is reset to zero in every round."),
+        Option.NonNegative("weight_decay", 0, "Weight decay: this multiple of the parameters is added to the gradient."),
+        OrNull(Option.Positive("clip_norm", null, "Clip the loss gradient to this L2 norm; null: no clipping.")),
         Optimizer.Key with
         {
             Required = false,
             Nullable = true,
             IsLater = true,
-            Summary = "Which rule makes the steps, in place of momentum and weight_decay; null: SGD.",
+            Summary = "The local optimiser. It replaces momentum and weight_decay; null: SGD.",
             Section = Optimizer.Key.Section! with
             {
                 Keys =
                 [
                     .. Optimizer.Key.Section!.Keys, Sharpness.Sam, Sharpness.Extragradient,
-                    Option.Flag("keep_state", false, "Whether clients keep what the rule has gathered between their rounds."),
+                    Option.Flag("keep_state", false, "Whether each client keeps its optimiser state from one round to the next."),
                 ],
             },
         },
@@ -128,7 +134,7 @@ internal static class ExperimentSchema
             DefaultText = null,
             Section = RateSchedule.Key.Section! with
             {
-                Keys = [Option.Choice("clock", "round", "Whether rounds are counted, or local steps over all rounds.", "round", "step")],
+                Keys = [Option.Choice("clock", "round", "Whether the schedule counts rounds or cumulative local steps.", "round", "step")],
             },
         },
         Curriculum.Key with { IsLater = true },
@@ -144,59 +150,63 @@ internal static class ExperimentSchema
 
     private static SectionSpec Build(Catalogue catalogue) => new(
     [
-        new("name", OptionKind.Text, "Names the run's folder.")
+        new("name", OptionKind.Text, "Name of the experiment, used in the path of its run directories.")
         {
             Pattern = @"^[a-z0-9-]+(\.[a-z0-9-]+)*$",
             PatternText = "lower-case letters, digits, hyphens and single dots",
-            DefaultText = "the file's name",
+            DefaultText = "the file name",
         },
-        new("seed", OptionKind.Seed, "Everything random follows from it.") { Default = 0UL },
-        new("rounds", OptionKind.Integer, "Rounds of communication.") { Required = true, Min = 1 },
-        new("device", OptionKind.Text, "Where training runs.")
+        new("seed", OptionKind.Seed, "The random seed, from which all random choices are derived.") { Default = 0UL },
+        new("rounds", OptionKind.Integer, "Number of communication rounds.") { Required = true, Min = 1 },
+        new("device", OptionKind.Text, "The device for training: the CPU or a CUDA GPU.")
         {
             Pattern = "^(auto|cpu|cuda|cuda:[0-9]{1,3})$", PatternText = "auto, cpu, cuda or cuda:N", Default = "auto",
         },
-        new("parallelism", OptionKind.Integer, "Clients trained side by side in this process; auto: one per core.")
+        new("parallelism", OptionKind.Integer, "Number of clients trained in parallel in this process; auto: one per core.")
         {
             Min = 1, Max = 4096, NullWord = "auto",
         },
-        new("data", OptionKind.Section, "Where samples come from and how clients get them.") { Required = true, Section = Data(catalogue) },
-        new("model", OptionKind.Section, "What is trained.") { Required = true, Section = Model(catalogue) },
-        Optional("bilevel", "A problem with two levels: clients also learn how to train.", Bilevel),
-        new("local", OptionKind.Section, "The client's solver.") { Required = true, Section = Local },
-        new("algorithm", OptionKind.Section, "Which algorithm runs.") { Required = true, Section = Kinds(catalogue.Algorithms, "name") },
-        new("compression", OptionKind.Section, "What is done to messages.") { Section = Compression(catalogue) },
-        new("participation", OptionKind.Section, "Which clients take part in a round.")
+        new("data", OptionKind.Section, "The dataset and its IID or non-IID partition.") { Required = true, Section = Data(catalogue) },
+        new("model", OptionKind.Section, "The model and its loss.") { Required = true, Section = Model(catalogue) },
+        Optional("bilevel", "Bilevel optimisation, such as learning hyperparameters during training.", Bilevel),
+        new("local", OptionKind.Section, "The hyperparameters of local training.") { Required = true, Section = Local },
+        new("algorithm", OptionKind.Section, "The algorithm.") { Required = true, Section = Kinds(catalogue.Algorithms, "name") },
+        new("compression", OptionKind.Section, "Sparsification or quantization of messages.") { Section = Compression(catalogue) },
+        new("participation", OptionKind.Section, "Client sampling: which clients participate in a round.")
         {
             Section = Kinds(catalogue.Participation) with { DefaultKind = "full" },
         },
         Optional(
-            "aggregation", "What stands in place of the mean of updates.",
-            Kinds(catalogue.Aggregators, "kind", Option.Count("bucketing", 1, "Updates that are averaged before they are compared.")) with
+            "aggregation", "A Byzantine-robust rule that replaces the mean of the updates.",
+            Kinds(catalogue.Aggregators, "kind", Option.Count("bucketing", 1, "Updates are first averaged in buckets of this size.")) with
             {
                 DefaultKind = "mean",
             }),
-        Optional("attack", "Who sends wrong updates, and which.", Kinds(catalogue.Attacks, "kind", Attackers) with
+        Optional("attack", "Byzantine clients and their attack.", Kinds(catalogue.Attacks, "kind", Attackers) with
         {
             ExactlyOne = [["clients"], ["count"]],
         }),
-        Optional("secure_aggregation", "The server learns the sum of a round's updates, and no single one.", SecureAggregationSection.Keys),
-        new("federation", OptionKind.Section, "What a server asks of external clients.") { Section = Federation },
-        new("topology", OptionKind.Section, "Who talks to whom, for decentralised algorithms and a model that walks.")
+        Optional(
+            "secure_aggregation",
+            "Secure aggregation: the server learns only the sum of a round's updates.", SecureAggregationSection.Keys),
+        new("federation", OptionKind.Section, "Deadlines and limits for external clients.") { Section = Federation },
+        new("topology", OptionKind.Section, "The communication graph, for decentralised algorithms and random walks.")
         {
             Section = Topology(catalogue), Nullable = true,
         },
-        Optional("devices", "How long clients compute, in simulated time.", Kinds(catalogue.Devices, "kind", TimeSchema.DeviceKeys)),
-        Optional("network", "How long messages take, in simulated time.", Kinds(catalogue.Networks, "kind", TimeSchema.NetworkKeys)),
         Optional(
-            "availability", "When clients are there.",
+            "devices",
+            "Computation speed of the clients (stragglers), in simulated time.", Kinds(catalogue.Devices, "kind", TimeSchema.DeviceKeys)),
+        Optional("network", "Bandwidth and latency, in simulated time.", Kinds(catalogue.Networks, "kind", TimeSchema.NetworkKeys)),
+        Optional(
+            "availability", "When clients are online, in simulated time.",
             Kinds(catalogue.Availabilities, "kind", TimeSchema.OnLeave) with { DefaultKind = "always" }),
-        Optional("schedule", "When updates are added up.", TimeSchema.Schedule(catalogue)),
-        new("evaluation", OptionKind.Section, "What is measured and when.") { Section = Evaluation(catalogue) },
-        new("output", OptionKind.Section, "What is written and where.") { Section = Output },
-        new("max_memory", OptionKind.Size, "Memory for the states of clients or nodes; beyond it they go to a file.")
+        Optional("schedule", "When updates are aggregated: in rounds, or asynchronously (FedBuff).", TimeSchema.Schedule(catalogue)),
+        new("evaluation", OptionKind.Section, "Which metrics are computed, and how often.") { Section = Evaluation(catalogue) },
+        new("output", OptionKind.Section, "Output files and checkpoints.") { Section = Output },
+        new("max_memory", OptionKind.Size, "Memory limit for client or node states. States that do not fit go to a file.")
         {
-            Min = 1_000_000, DefaultText = "half of the machine's",
+            Min = 1_000_000, DefaultText = "half of the machine's memory",
         },
     ]);
 
@@ -214,12 +224,12 @@ internal static class ExperimentSchema
 
     private static SectionSpec Compression(Catalogue catalogue)
     {
-        var feedback = Option.Flag("error_feedback", false, "Whether what compression loses is added to the next message.");
+        var feedback = Option.Flag("error_feedback", false, "Whether the compression error is added to the next message.");
         var compressor = Kinds(catalogue.Compressors, "kind", feedback) with { DefaultKind = "none" };
         return new(
         [
-            new("up", OptionKind.Section, "Messages from clients to the server, or between nodes.") { Section = compressor },
-            new("down", OptionKind.Section, "Messages from the server to clients.") { Section = compressor },
+            new("up", OptionKind.Section, "Compressor for messages from clients to the server, or between nodes.") { Section = compressor },
+            new("down", OptionKind.Section, "Compressor for messages from the server to clients.") { Section = compressor },
         ]);
     }
 
@@ -227,18 +237,18 @@ internal static class ExperimentSchema
         catalogue.Models,
         "kind",
         Option.Flag("bias", true, "Whether layers have a bias."),
-        Option.Choice("loss", "cross_entropy", "What is minimised.", "cross_entropy", "logistic", "half_squared_error"),
+        Option.Choice("loss", "cross_entropy", "The loss function.", "cross_entropy", "logistic", "half_squared_error"),
         new(
             "init", OptionKind.WordOrFile,
-            "Where training starts: drawn from the seed, zeros, an NPZ file, a state dict of PyTorch, or where a run ended.")
+            "The initial parameters: random (from the seed), zeros, an NPZ file, a PyTorch state dict, or the final model of a run.")
         {
             Words = ["kaiming_uniform", "zeros", ModelSection.Stored],
             Default = "kaiming_uniform",
-            DefaultText = "kaiming_uniform; stored, that is as in its file, for torchscript",
+            DefaultText = "kaiming_uniform; for torchscript, stored (the parameters in its file)",
             Format = FileFormat.Parameters,
             TakesRun = true,
         },
-        Optional("regulariser", "A term of the training loss that depends on the parameters alone.", Kinds(catalogue.Regularisers)),
+        Optional("regulariser", "A penalty on the parameters that is added to the training loss.", Kinds(catalogue.Regularisers)),
         PartLayout.Key);
 
     private static SectionSpec Data(Catalogue catalogue)
@@ -249,13 +259,13 @@ internal static class ExperimentSchema
             "source",
             new(
                 "external_clients", OptionKind.Integer,
-                "Clients that join a server with data of their own, numbered after the simulated ones.")
+                "Number of external clients, which join a server with their own data. Their IDs follow those of the simulated clients.")
             {
                 Default = 0,
                 Min = 0,
                 Max = 1_000_000,
             },
-            new("sha256", OptionKind.Text, "What the data must hash to; another file is refused.")
+            new("sha256", OptionKind.Text, "Expected SHA-256 of the dataset. Data with a different hash is rejected.")
             {
                 Pattern = "^[0-9a-f]{64}$",
                 PatternText = "64 lower-case hexadecimal digits",

@@ -5,43 +5,52 @@ internal static class TimeSchema
 {
     public static Option[] DeviceKeys { get; } =
     [
-        Option.Time("overhead", new Duration(0), "Added to the work of every dispatch."),
-        Jitter("the work of each dispatch"),
+        Option.Time("overhead", new Duration(0), "Fixed time added to the computation of every dispatch (one task given to one client)."),
+        Jitter("the computation time of each dispatch"),
     ];
 
     public static Option[] NetworkKeys { get; } =
     [
         Jitter("the latency of each message"),
-        new("all_reduce", OptionKind.Word, "How clients add up their updates among themselves, without a server.")
+        new(
+            "all_reduce", OptionKind.Word,
+            "The all-reduce pattern with which clients aggregate their updates among themselves, without a server.")
         {
-            Words = AllReduce.Words, IsLater = true, DefaultText = "through the server",
+            Words = AllReduce.Words, IsLater = true, DefaultText = "updates go through the server",
         },
-        Option.Count("root", 0, "The client that adds up in a star.", min: 0) with { IsLater = true },
+        Option.Count("root", 0, "The client that aggregates the updates with `all_reduce: star`.", min: 0) with { IsLater = true },
         Site.Key,
-        new("server", OptionKind.Section, "The server's own link; up is from clients to the server.")
+        new(
+            "server", OptionKind.Section,
+            "The server's network link, which all clients share. `up` is the direction from the clients to the server.")
         {
             Section = new(
             [
-                Option.Speed("up", "Speed from the clients, per second.") with { Required = false, DefaultText = "any" },
-                Option.Speed("down", "Speed to the clients, per second.") with { Required = false, DefaultText = "any" },
-                Option.Choice("sharing", "fifo", "One message after another, or all at once with fair parts.", "fifo", "max_min"),
+                Option.Speed("up", "Bandwidth from the clients to the server.") with { Required = false, DefaultText = "unlimited" },
+                Option.Speed("down", "Bandwidth from the server to the clients.") with { Required = false, DefaultText = "unlimited" },
+                Option.Choice(
+                    "sharing", "fifo",
+                    "How messages share the link: one at a time, or all at once with max-min fairness.",
+                    "fifo", "max_min"),
             ]),
         },
     ];
 
     public static Option OnLeave { get; } =
-        Option.Choice("on_leave", "drop", "What becomes of the work of a client that goes away.", "drop", "pause");
+        Option.Choice("on_leave", "drop", "Whether the work of a client that goes offline is dropped or paused.", "drop", "pause");
 
     public static SectionSpec Schedule(Catalogue catalogue) => ExperimentSchema.Kinds(
         catalogue.Schedules,
         "kind",
-        new("staleness", OptionKind.Section, "How much less updates count that are s aggregations late.")
+        new(
+            "staleness", OptionKind.Section,
+            "How stale updates are down-weighted. The staleness s is the number of aggregations since the dispatch.")
         {
             Section = ExperimentSchema.Kinds(catalogue.Staleness) with { DefaultKind = "none" },
         },
-        Option.Decay("drop_out", 0, "Probability that a dispatch is lost while the client works.")) with
+        Option.Decay("drop_out", 0, "Probability that a client drops out while it works, so that its update is lost.")) with
     { DefaultKind = "rounds" };
 
     private static Option Jitter(string what) =>
-        Option.NonNegative("jitter", 0, $"Standard deviation of the logarithm of a random factor on {what}.") with { Max = 3 };
+        Option.NonNegative("jitter", 0, $"Standard deviation of the logarithm of a random factor that multiplies {what}.") with { Max = 3 };
 }

@@ -69,7 +69,7 @@ internal static class AlgorithmSetup
                 : experiment.Evaluation.ClientTestFraction > 0 ? "evaluation.client_test_fraction" : null;
             throw new InputException(key is null
                 ? $"data.partition: {needs}; use {{ kind: pool, samples: {data.Train.Count} }}."
-                : $"{key}: it sets other samples aside at each client, and {needs}; remove it.");
+                : $"{key}: this holds out different samples on each client, but {needs}; remove it.");
         }
     }
 

@@ -13,14 +13,14 @@ internal static class BilevelSetup
         {
             return data.Upper is null ? data : data with
             {
-                Notes = [.. data.Notes, "data: samples of the upper level, such as client0_upper_X, are for section bilevel and not used."],
+                Notes = [.. data.Notes, "data: upper-level samples such as client0_upper_X are ignored without a bilevel section."],
             };
         }
 
         if (data.Upper is not null && section.Samples is not null)
         {
             throw new InputException(
-                "bilevel.samples: the data bring samples of the upper level, such as client0_upper_X; remove the key.");
+                "bilevel.samples: the dataset already has upper-level samples, such as client0_upper_X; remove this key.");
         }
 
         if (data.Upper is null)
@@ -35,8 +35,8 @@ internal static class BilevelSetup
             if (lower == 0 || upper == 0)
             {
                 throw new InputException(
-                    $"bilevel: client {client} has {lower} training samples and {upper} for the upper level, and needs one of each; "
-                    + "deal the samples to fewer clients, or more evenly.");
+                    $"bilevel: client {client} has {lower} training samples and {upper} upper-level samples, but needs at least one of "
+                    + "each; use fewer clients or a more even partition.");
             }
         }
 

@@ -18,6 +18,6 @@ internal static class ClientCatalogue
         Create = (options, task) => file is not null
             ? kind.Create(new([.. options, (key.Name, file)]), task)
             : throw new InputException(
-                $"model.kind: {kind.Name} is in a file, and a server sends none; give this client its own with --model FILE."),
+                $"model.kind: {kind.Name} needs a model file, which the server does not send; pass your copy with --model FILE."),
     };
 }

@@ -28,7 +28,7 @@ internal static class ExperimentData
         var data = Read(experiment, experiment.LaterRules);
         var hash = wanted is null ? null : ExperimentSetup.DataHash(data);
         return hash == wanted ? data : throw new InputException(
-            $"data.sha256: the data hash to {hash}, not {wanted}; they are other data than the experiment was made with.");
+            $"data.sha256: the dataset's hash is {hash}, not {wanted}; this is not the dataset that the experiment was created with.");
     }
 
     private static FederatedData Read(Experiment experiment, LaterRules laterRules)

@@ -1,18 +1,18 @@
 namespace Starling.Experiments.Setup;
 
-/// <summary>Loads what an experiment names and checks what only the data can tell.</summary>
+/// <summary>Loads the data, model and algorithm of an experiment, and runs the checks that depend on them.</summary>
 public static class ExperimentSetup
 {
-    /// <summary>Makes an experiment ready for round 1. Writes nothing.</summary>
+    /// <summary>Prepares an experiment for its first round. Writes no files.</summary>
     /// <param name="experiment">The experiment.</param>
-    /// <param name="target">Where models are computed and vectors live; null: what key <c>device</c> says.</param>
-    /// <exception cref="InputException">A file, a value or a pair of values cannot be used, or the user's program fails.</exception>
+    /// <param name="target">The device for models and vectors, or null to use the experiment's <c>device</c> key.</param>
+    /// <exception cref="InputException">A file, a value or a combination of values is invalid, or a plug-in fails.</exception>
     public static RunSetup Load(Experiment experiment, ComputeTarget? target = null) =>
         Naming(experiment, () => Make(experiment, target));
 
-    /// <summary>Loads the data of an experiment alone, dealt out to its clients. Writes nothing.</summary>
+    /// <summary>Loads only the data of an experiment and partitions it across the clients. Writes no files.</summary>
     /// <param name="experiment">The experiment.</param>
-    /// <exception cref="InputException">A file or a value cannot be used, or the user's program fails.</exception>
+    /// <exception cref="InputException">A file or a value is invalid, or a plug-in fails.</exception>
     internal static FederatedData LoadData(Experiment experiment) =>
         Naming(experiment, () => Prepared(experiment, ExperimentData.Read(experiment)));
 
@@ -109,7 +109,7 @@ public static class ExperimentSetup
         if (versions * bytes > setup.MaxMemory)
         {
             throw new InputException(
-                $"schedule: clients may work with up to {versions} versions of the model of {bytes / 1e6:0.#} MB each, and max_memory is "
+                $"schedule: up to {versions} model versions of {bytes / 1e6:0.#} MB each can be in use at once, but max_memory is "
                 + $"{setup.MaxMemory / 1e6:0.#} MB; lower schedule.concurrency or raise max_memory.");
         }
     }
@@ -129,25 +129,25 @@ public static class ExperimentSetup
         if (bytes > most)
         {
             throw new InputException(
-                $"{key}: the updates of a round take {bytes / 1e6:0.#} MB together, and max_memory is "
-                + $"{setup.MaxMemory / 1e6:0.#} MB; let fewer clients take part, or raise max_memory.");
+                $"{key}: the updates of a round need {bytes / 1e6:0.#} MB in total, but max_memory is {setup.MaxMemory / 1e6:0.#} MB; "
+                + "sample fewer clients, or raise max_memory.");
         }
     }
 
-    /// <summary>SHA-256 of training and test samples, lower-case hexadecimal.</summary>
+    /// <summary>Returns the SHA-256 of the training and test samples, in lower-case hexadecimal.</summary>
     public static string DataHash(FederatedData data) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(
             $"{data.Train.Sha256} {data.Test?.Sha256}{(data.JoinsClients ? " joined clients" : "")}"
             + (data.Upper is { } upper ? $" upper {upper.Samples.Sha256}" : ""))));
 
-    /// <summary>Where an experiment is computed: where the caller says, else where its file does.</summary>
+    /// <summary>Chooses the device: the caller's target if there is one, otherwise the experiment's.</summary>
     /// <exception cref="InputException">There is no such device.</exception>
     internal static ComputeTarget TargetOf(Experiment experiment, ComputeTarget? target) =>
         experiment.Catalogue.Models.Named(experiment.Model.Kind).StaysOnHost ? ComputeTarget.Host
         : target ?? ComputeTarget.Of(experiment.Device);
 
-    /// <summary>The model for samples of a shape.</summary>
-    /// <exception cref="InputException">It does not fit them.</exception>
+    /// <summary>Builds the model for samples of the given shape.</summary>
+    /// <exception cref="InputException">The model does not support that shape.</exception>
     internal static Architecture ModelOf(Experiment experiment, InputShape input, ComputeTarget target)
     {
         var model = experiment.Model;
@@ -206,7 +206,7 @@ public static class ExperimentSetup
         if (share > 0 && data.ClientTests is not null)
         {
             throw new InputException(
-                "evaluation.client_test_fraction: the data bring test samples of each client, such as client0_test_X; use 0.");
+                "evaluation.client_test_fraction: the dataset already has per-client test samples, such as client0_test_X; use 0.");
         }
 
         if (share > 0)
@@ -218,8 +218,8 @@ public static class ExperimentSetup
         if (experiment.Evaluation.Personalised && data.ClientTests is null)
         {
             throw new InputException(
-                "evaluation.personalised: clients have no test samples of their own; set some aside with "
-                + "evaluation.client_test_fraction: 0.2, or give data that have them, such as client0_test_X.");
+                "evaluation.personalised: clients have no test samples of their own; "
+                + "hold some out with evaluation.client_test_fraction: 0.2, or use a dataset that has them, such as client0_test_X.");
         }
 
         return experiment.Evaluation.Split == EvaluationSection.Validation && !data.Train.IsText ? WithValidation(experiment, data) : data;
@@ -236,24 +236,28 @@ public static class ExperimentSetup
         }
 
         if (data.Partition.IsShared)
-            throw new InputException("evaluation.split: others train on a client's samples of a pool; use test, or another partition.");
+        {
+            throw new InputException(
+                "evaluation.split: clients share a pool, so others would train on held-out samples; use test, or another partition.");
+        }
+
         var (own, tests) = data.Partition.Split(share, new(experiment.Seed), Purpose.Validation);
         return WithTest(data with { Partition = own, ClientTests = new(data.Train, tests) }, tests.AllSamples());
     }
 
     private static FederatedData WithTest(FederatedData data, int[] samples) => samples.Length > 0
         ? data with { Test = data.Train.Subset(samples) }
-        : throw new InputException("evaluation.split: there are too few training samples to leave a tenth out; use test.");
+        : throw new InputException("evaluation.split: there are too few training samples to hold out 10%; use test.");
 
     private static void CheckMetrics(Experiment experiment, FederatedData data)
     {
         var classes = data.Train.Classes;
-        const string noTest = "they are measured on test samples, and there are none; set some aside with data.test_fraction.";
+        const string noTest = "these metrics need test samples, but there are none; hold some out with data.test_fraction.";
         string[] faults = data.Test is null && experiment.Metrics.Any()
             ? [noTest]
             : [.. from metric in experiment.Metrics
                   where metric.Classes is { } wanted && wanted != classes
-                  select $"{metric.Name} is for {metric.Classes} classes, and the data have {classes}; remove it."];
+                  select $"{metric.Name} needs {metric.Classes} classes, but the dataset has {classes}; remove it."];
         if (faults.Length > 0)
             throw new InputException([.. faults.Select(fault => $"evaluation.metrics: {fault}")]);
     }

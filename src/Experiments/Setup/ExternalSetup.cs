@@ -67,7 +67,7 @@ public sealed record ExternalSetup(
         return experiment.Data.Source == "external" && ExperimentFiles.Of(experiment).Count == 0
             ? experiment
             : throw new InputException(
-                $"{Origin}: it is not meant for external clients, or names files of this machine; update the server.");
+                $"{Origin}: it is not configured for external clients, or it refers to files on this machine; update the server.");
     }
 
     private static Experiment Parse(string configuration, Catalogue catalogue)
@@ -79,7 +79,7 @@ public sealed record ExternalSetup(
         catch (InputException e)
         {
             const string remedy =
-                "The experiment is not one that this client knows: update this client, or join by the program that the experiment is of.";
+                "This client does not support the experiment. Update the client, or join with the plug-in that the experiment uses.";
             throw new InputException([.. e.Faults, remedy]);
         }
     }
@@ -89,8 +89,8 @@ public sealed record ExternalSetup(
         if (data.Features != input.Features)
         {
             throw new InputException(
-                $"data: the samples have {data.Features} features, but the model takes {input.Features}; give them in the form of the "
-                    + "experiment.");
+                $"data: the samples have {data.Features} features, but the model expects {input.Features}; "
+                + "provide them in the shape that the experiment uses.");
         }
 
         if (!hasClasses)
@@ -98,8 +98,8 @@ public sealed record ExternalSetup(
         return data.Classes > 0 && data.Classes <= input.Classes
             ? data.WithClasses(input.Classes)
             : throw new InputException(data.Classes == 0
-                ? "data: the samples have numbers as labels, but the model needs classes; store labels as whole numbers from 0."
-                : $"data: the samples have a label {data.Classes - 1}, but the model has the classes 0 to {input.Classes - 1}.");
+                ? "data: the samples have regression targets, but the model needs class labels; store the labels as integers from 0."
+                : $"data: a sample has the label {data.Classes - 1}, but the model's classes are 0 to {input.Classes - 1}.");
     }
 
     private static void RequireParameters(float[] x0, int dim)
@@ -107,7 +107,7 @@ public sealed record ExternalSetup(
         if (x0.Length != dim || !Array.TrueForAll(x0, float.IsFinite))
         {
             throw new InputException(x0.Length == dim
-                ? "The server's initial parameters hold a number that is infinite or NaN."
+                ? "The server's initial parameters contain an infinite or NaN value."
                 : $"The server sent {x0.Length} initial parameters, but the model of its experiment has {dim}.");
         }
     }

@@ -5,14 +5,14 @@ internal static class GraphFiles
 {
     public static Kind<MixingSchedule, Nodes> Edges { get; } = new(
         "edges",
-        "As a file of edges says.",
-        [Option.File("path", "The file of edges.", FileFormat.Edges)],
+        "A graph read from an edge list.",
+        [Option.File("path", "The edge list file.", FileFormat.Edges)],
         (o, nodes) => Naming(o.Text("path"), path => nodes.Joined(ReadEdges(path, nodes))));
 
     public static Kind<MixingSchedule, Nodes> Matrix { get; } = new(
         "matrix",
-        "As a mixing matrix says.",
-        [Option.File("path", "NPZ with the array W [N][N].", FileFormat.Weights)],
+        "A mixing matrix read from a file.",
+        [Option.File("path", "An NPZ file with the array W of shape (N, N).", FileFormat.Weights)],
         (o, nodes) => Naming(o.Text("path"), path => nodes.Weighted(ReadMatrix(path, nodes.Count))));
 
     private static MixingSchedule Naming(string path, Func<string, MixingSchedule> make)
@@ -49,11 +49,11 @@ internal static class GraphFiles
             edges.Add(isEdge && Node(values[0]) is { } a && Node(values[1]) is { } b
                 ? (a, b)
                 : throw new InputException(
-                    $"{path}:{line}: an edge is two node numbers, such as '0,3'; this line is '{string.Join(' ', cells)}'."));
+                    $"{path}:{line}: an edge must be two node IDs, such as '0,3', but this line is '{string.Join(' ', cells)}'."));
         }
 
         if (edges.Count == 0 && nodes.Count > 1)
-            throw new InputException($"{path}: there are no edges in the file; write two node numbers a line, such as '0,3'.");
+            throw new InputException($"{path}: the file contains no edges; write two node IDs per line, such as '0,3'.");
         nodes.Require(edges.Count);
         return edges;
     }

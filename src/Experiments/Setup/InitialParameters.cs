@@ -36,7 +36,10 @@ internal static class InitialParameters
         foreach (var (_, a, b, _) in parts.Adapters)
         {
             if (parts.Frozen.Find(a) is null && parts.Frozen.Find(b) is not null && !start.AsSpan(b.Offset, b.Length).ContainsAnyExcept(0))
-                throw new InputException($"model.parts.frozen: {b.Name} stays 0, so that {a.Name} has no gradient; freeze A instead.");
+            {
+                throw new InputException(
+                    $"model.parts.frozen: {b.Name} is frozen at 0, so {a.Name} gets no gradient; freeze the LoRA matrix A instead.");
+            }
         }
 
         return start;

@@ -11,48 +11,52 @@ internal static class KeyNotes
         if (schedule is { Kind: "rounds" } && schedule.Options.IntegerOrNull("wait_for") is { } wanted
             && MostUpdates(setup) is var updates && wanted > updates)
         {
-            yield return $"schedule.wait_for: {updates} clients never send {wanted} updates, so that it has no effect";
+            yield return $"schedule.wait_for: has no effect, because {updates} clients cannot send {wanted} updates";
         }
 
         if (schedule is { Kind: "rounds", Staleness.Kind: not "none" } && schedule.Options["late"] is not "use")
-            yield return "schedule.staleness: no update is late unless schedule.late is use, so that it has no effect";
+            yield return "schedule.staleness: has no effect, because no update is stale unless schedule.late is set to use";
         var least = setup.Secure?.Least ?? 1;
         if (experiment.Data.ExternalClients == 0 && experiment.Federation != new FederationSection(least, 600, null))
         {
-            yield return $"federation{(setup.Secure is null ? "" : ".round_deadline_seconds")}: it is for external clients, and there are "
-                + "none, so that it has no effect";
+            yield return $"federation{(setup.Secure is null ? "" : ".round_deadline_seconds")}: has no effect, because there are no "
+                + "external clients";
         }
 
         if (experiment.Data.ExternalClients > 0 && experiment.Federation.MinClients is var replies
             && MostUpdates(setup) is var most && replies > most)
         {
-            yield return $"federation.min_clients: {most} clients never send {replies} replies, so that all are needed";
+            yield return $"federation.min_clients: {most} clients cannot send {replies} replies, so a round needs replies from all of them";
         }
 
         if (AlgorithmSetup.WarmUp(experiment) >= experiment.Rounds)
         {
-            yield return $"algorithm.{AlgorithmSetup.EntryOf(experiment).WarmUpOption}: the run ends with the warm-up, so that "
+            yield return $"algorithm.{AlgorithmSetup.EntryOf(experiment).WarmUpOption}: the warm-up lasts for the whole run, so "
                 + $"{experiment.Algorithm.Name} never compresses";
         }
 
         if (AlgorithmSetup.EntryOf(experiment) is { NeedsLevels: true, HasPersonalModels: true } && !experiment.Evaluation.Personalised)
         {
-            yield return $"evaluation: train_loss and the test columns of {experiment.Algorithm.Name} are of a lower level on which nobody "
-                + "trains; personalised: true measures those of the clients";
+            yield return $"evaluation: with {experiment.Algorithm.Name}, train_loss and the test columns use a lower-level model that no "
+                + "client trains; set personalised: true to evaluate the clients' models";
         }
 
         if (AlgorithmSetup.LateSteps(experiment) is > 0 and var late && experiment.Algorithm.Options.NumberOrNull("alpha") == 0)
-            yield return $"algorithm.alpha: with 0, what the last {late} steps of a round do to the exchanged fragment is lost";
+        {
+            yield return $"algorithm.alpha: with 0, the changes that the last {late} steps of a round make to the exchanged "
+                + "fragment are lost";
+        }
+
         if (setup.HasPersonalPart && !experiment.Evaluation.Personalised)
         {
-            yield return "model.parts: train_loss and the test columns are of a model whose personal part nobody has trained; "
-                + "evaluation.personalised: true measures those of the clients";
+            yield return "model.parts: train_loss and the test columns use a model whose personal part is untrained; "
+                + "set evaluation.personalised: true to evaluate the clients' models";
         }
 
         if (setup is { HasPersonalPart: true, IsGossip: true, HasExternalClients: true })
-            yield return "model.parts: no neighbour gets a node's personal part, but the server does, to evaluate it";
+            yield return "model.parts: a node's personal part is not sent to its neighbours, but it is sent to the server for evaluation";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
-            yield return "algorithm.weighting: inverse_probability takes every external client to answer in time";
+            yield return "algorithm.weighting: inverse_probability assumes that every external client replies before the deadline";
         foreach (var note in OfSteps(experiment, AlgorithmSetup.EntryOf(experiment), setup.Clients).Concat(OfSecureSums(setup)))
             yield return note;
     }
@@ -70,30 +74,33 @@ internal static class KeyNotes
             yield break;
         var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
         if (SecureCourse.Threshold(masking) == masking)
-            yield return $"secure_aggregation: all {masking} clients must stay, so that a round is void where one falls silent";
+            yield return $"secure_aggregation: all {masking} clients must complete the protocol, so a round is discarded if one drops out";
         if (grid.ClientBits < 8)
         {
-            yield return $"secure_aggregation.bits: {grid.Participants} participants leave each only {grid.Most} steps either way, so that "
-                + "rounding may drown the updates; use 32, or a range close to them";
+            yield return $"secure_aggregation.bits: with {grid.Participants} participants, each has only ±{grid.Most} quantization levels, "
+                + "so rounding errors may exceed the updates; use 32, or a range close to the size of the updates";
         }
 
         if (grid.MaxSamples is null && setup.Experiment.SecureAggregation!.MaxSamples is not null)
-            yield return "secure_aggregation.max_samples: updates are not weighted by samples, so that it has no effect";
+            yield return "secure_aggregation.max_samples: has no effect, because updates are not weighted by samples";
         if (setup is { HasExternalClients: true, SimulatedClients: > 0 })
-            yield return "secure_aggregation: the server makes the updates of simulated clients itself, so that they hide nobody";
+        {
+            yield return "secure_aggregation: the server computes the updates of simulated clients itself, so they do not help to hide "
+                + "those of external clients";
+        }
     }
 
     private static IEnumerable<string> OfSteps(Experiment experiment, AlgorithmEntry entry, int clients)
     {
         if (entry.NeedsSharedData && experiment.Data.Augment is not null)
-            yield return $"data.augment: the workers of {entry.Name} must all see the same samples, so that it has no effect";
+            yield return $"data.augment: has no effect, because all workers of {entry.Name} must see the same samples";
         if (experiment.Model is { Kind: "subspace", Init.Word: "zeros" })
-            yield return "model.init: the gradient of a subspace of zeros is 0, so that it never moves";
+            yield return "model.init: a subspace model initialised with zeros has a zero gradient, so it will not train";
         if (entry.IsAsynchronous && experiment.Local.Schedule?.Any(option => option is ("total", null)) == true
             && experiment.Algorithm.Options.IntegerOrNull("events_per_round") is { } events && events != clients)
         {
-            yield return $"local.schedule: it counts the steps of a node, so that it ends after {experiment.Rounds} of about "
-                + $"{(long)experiment.Rounds * events / clients}; total says how many there are";
+            yield return $"local.schedule: the schedule counts a node's steps and ends after {experiment.Rounds} of about "
+                + $"{(long)experiment.Rounds * events / clients}; set total to the number of steps";
         }
     }
 }

@@ -9,22 +9,34 @@ internal static class LayerCheck
         if (AlgorithmSetup.EntryOf(experiment) is not { NeedsLayer: { } layer, Name: var name })
             return;
         if (experiment.Bilevel is not null)
-            throw new InputException($"bilevel: {name} adds a term to the loss, and bilevel has terms of its own; use another algorithm.");
+        {
+            throw new InputException(
+                $"bilevel: {name} adds a term to the loss, but bilevel has its own loss terms; use another algorithm.");
+        }
+
         if (experiment.Local.Adversarial is not null)
-            throw new InputException($"local.adversarial: {name} compares what several models make of the same inputs; remove it.");
+        {
+            throw new InputException(
+                $"local.adversarial: {name} compares the outputs of several models on the same inputs; remove this key.");
+        }
+
         if (experiment.Data.Source == "text")
-            throw new InputException($"data.source: {name} is for samples with one label each, and a text has many; use another.");
+        {
+            throw new InputException(
+                $"data.source: {name} needs one label per sample, but a text sample has many; use another dataset or algorithm.");
+        }
+
         // Of an external model only its clients know, who come here, too.
         if (!model.Layers.Contains(layer) && experiment.Model.Kind != "external")
         {
             throw new InputException(layer == Layer.Outputs
-                ? $"model.kind: {name} needs an output for each class of a sample, which {experiment.Model.Kind} does not show; "
+                ? $"model.kind: {name} needs the per-class outputs of each sample, which {experiment.Model.Kind} does not expose; "
                     + "use another model."
-                : $"model.kind: {name} needs a representation of each sample, which {experiment.Model.Kind} does not show; use mlp, cnn, "
-                    + "or a module of your own that returns (outputs, representation), both of shape (samples, numbers).");
+                : $"model.kind: {name} needs a representation of each sample, which {experiment.Model.Kind} does not expose; "
+                    + "use mlp, cnn, or your own module that returns (outputs, representation), both of shape (samples, features).");
         }
 
         if (layer == Layer.Outputs && experiment.Model.Loss != "cross_entropy")
-            throw new InputException($"model.loss: {name} needs an output for each class; use cross_entropy.");
+            throw new InputException($"model.loss: {name} needs one output per class; use cross_entropy.");
     }
 }

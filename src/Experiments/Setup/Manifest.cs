@@ -106,7 +106,7 @@ public sealed record Manifest
     public static Manifest Parse(ReadOnlySpan<byte> content, string path)
     {
         if (DocumentVersion.IsNewer(content))
-            throw new InputException($"{path}: a newer version of Starling wrote this run; update this one to read it.");
+            throw new InputException($"{path}: this run was written by a newer version of Starling; upgrade Starling to read it.");
         try
         {
             return JsonSerializer.Deserialize<Manifest>(content, _reading) ?? throw new JsonException("It is null.");
@@ -118,7 +118,7 @@ public sealed record Manifest
     }
 
     private static InputException NoManifest(string path, Exception e) =>
-        new($"{path}: this is not the manifest of a run: {e.Message} Name a run directory, such as runs/NAME/ID.");
+        new($"{path}: this is not a valid run manifest: {e.Message} Specify a run directory, such as runs/NAME/ID.");
 }
 
 /// <summary>The hashes of a run.</summary>

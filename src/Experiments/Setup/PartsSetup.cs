@@ -11,7 +11,7 @@ internal static class PartsSetup
             experiment = experiment with { Model = experiment.Model with { Parts = WithMarks(experiment.Model.Parts, model) } };
         var algorithm = AlgorithmSetup.EntryOf(experiment);
         if (algorithm.NeedsAdapters && experiment.Model.Parts?["adapters"] is null)
-            throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs them, such as {{ rank: 4 }}.");
+            throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs LoRA adapters, such as {{ rank: 4 }}.");
         if (experiment.Model.Parts is { } section)
             Refuse(FaultsOfAny(experiment, algorithm, section));
         return experiment;
@@ -25,7 +25,7 @@ internal static class PartsSetup
             return null;
         var layout = PartLayout.Of(section, model.Layout);
         if (4L * layout.Dim > WireBuffer.MostBytes && layout.Adapters.Count > 0)
-            throw new InputException($"model.parts.adapters.rank: {layout.Dim} parameters are more than can be stored; lower it.");
+            throw new InputException($"model.parts.adapters.rank: {layout.Dim} parameters are too many to store; lower the rank.");
         var algorithm = AlgorithmSetup.EntryOf(experiment);
         Refuse(FaultsOfPersonal(experiment, algorithm, layout).Concat(FaultsOfShared(experiment, algorithm, layout)));
         return layout;
@@ -57,15 +57,15 @@ internal static class PartsSetup
 
     private static IEnumerable<string> FaultsOfAny(Experiment experiment, AlgorithmEntry algorithm, OptionValues section)
     {
-        const string remedy = "remove parts, and let every parameter take a gradient";
+        const string remedy = "remove parts, and make all parameters trainable";
         if (section.All(key => key.Value is null))
-            yield return "model.parts: it names nothing; give shared, personal, frozen or adapters, or remove it";
+            yield return "model.parts: the section is empty; set shared, personal, frozen or adapters, or remove it";
         if (experiment.Bilevel is not null)
-            yield return $"model.parts: bilevel divides the parameters in its own way; {remedy}";
+            yield return $"model.parts: bilevel splits the parameters itself; {remedy}";
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).HasOwnLoss)
-            yield return $"model.parts: a {experiment.Model.Kind} brings its loss, and is trained as a whole; remove parts";
+            yield return $"model.parts: a {experiment.Model.Kind} model has a built-in loss and is trained as a whole; remove parts";
         if (algorithm.HasWholeModel)
-            yield return $"model.parts: the clients of {algorithm.Name} have the whole module; {remedy}";
+            yield return $"model.parts: the clients of {algorithm.Name} work on the whole module; {remedy}";
     }
 
     private static IEnumerable<string> FaultsOfPersonal(Experiment experiment, AlgorithmEntry algorithm, PartLayout layout)
@@ -73,21 +73,21 @@ internal static class PartsSetup
         if (layout.Personal.Dim == 0)
         {
             if (PersonalSteps(experiment) > 0)
-                yield return "model.parts.personal_steps: nothing is personal; give parts.personal, or remove it";
+                yield return "model.parts.personal_steps: no parameters are personal; set parts.personal, or remove this key";
             yield break;
         }
 
         var (key, remedy) = experiment.Model.Parts!["personal"] is null
-            ? ("model.parts.shared", "what is not shared is personal, so name it in parts.frozen")
+            ? ("model.parts.shared", "parameters that are not shared are personal, so list them in parts.frozen")
             : ("model.parts.personal", "remove parts.personal");
         if (algorithm.HasPersonalModels || algorithm.AdaptationOption is not null)
-            yield return $"{key}: {algorithm.Name} has personal models of its own; {remedy}";
+            yield return $"{key}: {algorithm.Name} already has personalised models; {remedy}";
         if (algorithm.AsksForLosses || algorithm.NeedsSharedData)
-            yield return $"{key}: the steps of {algorithm.Name} have no last gradient that could move a personal part; {remedy}";
+            yield return $"{key}: the steps of {algorithm.Name} provide no gradient with which to train a personal part; {remedy}";
         if (experiment.Local.Privacy is not null)
-            yield return $"{key}: local.privacy does not hide samples from a personal part, on which updates depend; {remedy}";
+            yield return $"{key}: local.privacy does not cover the personal part, on which the updates depend; {remedy}";
         if (experiment.Local.Optimizer is not null)
-            yield return $"{key}: a personal part moves by SGD, and not by local.optimizer; {remedy}";
+            yield return $"{key}: a personal part is trained with SGD and does not support local.optimizer; {remedy}";
     }
 
     private static IEnumerable<string> FaultsOfShared(Experiment experiment, AlgorithmEntry algorithm, PartLayout layout)
@@ -101,7 +101,7 @@ internal static class PartsSetup
 
         if (layout.Shared.Dim > 0)
             yield break;
-        const string alone = "model.parts shares nothing, so that every client trains alone";
+        const string alone = "model.parts shares no parameters, so every client trains on its own";
         if (algorithm.Name != "fedavg")
             yield return $"algorithm.name: {alone}; use fedavg";
         (string Key, bool IsSet)[] ofMessages =

@@ -17,7 +17,7 @@ internal static class PerturbationSetup
     public static Perturbation? OfTests(Experiment experiment, Architecture architecture, FederatedData data) =>
         experiment.Evaluation.Adversarial is not null && data.Test is null
             ? throw new InputException(
-                "evaluation.adversarial: it moves test samples, and there are none; set some aside with data.test_fraction.")
+                "evaluation.adversarial: needs test samples, but there are none; hold some out with data.test_fraction.")
             : Of("evaluation.adversarial", experiment.Evaluation.Adversarial, experiment, architecture, data.Normalisation?.Section);
 
     private static Perturbation? Of(
@@ -27,6 +27,6 @@ internal static class PerturbationSetup
             return null;
         return architecture is { HasInputGradients: true, Vocabulary: 0 }
             ? new(key, section, normalisation)
-            : throw new InputException($"{key}: {experiment.Model.Kind} has no gradients by its inputs; use another model.");
+            : throw new InputException($"{key}: {experiment.Model.Kind} has no gradients with respect to its inputs; use another model.");
     }
 }

@@ -62,8 +62,8 @@ public sealed class PrivacyAccount
         if (data.Partition.IsShared && privacy.Text("accounting") != "none")
         {
             experiment.LaterRules.Refuse(
-                "data.partition: several clients may hold the same sample, and epsilon counts what one of them sends; use a partition that "
-                + "gives each sample to one client, such as iid, or local.privacy.accounting: none.");
+                "data.partition: several clients may hold the same sample, but epsilon accounts for only one client's messages; "
+                + "use a disjoint partition such as iid, or local.privacy.accounting: none.");
         }
 
         var steps = new SampleSteps(experiment.Local, participation, data.Partition);
@@ -117,21 +117,25 @@ public sealed class PrivacyAccount
     private static IEnumerable<string> NotesOf(Experiment experiment, OptionValues options, int population)
     {
         if (options["error_clip"] is not null)
-            yield return "no guarantee is claimed for dicesgd: what it feeds back is not private";
+            yield return "no privacy guarantee is claimed for dicesgd, because its error feedback is not private";
         else if (options.Text("accounting") == "none")
             yield return "no privacy guarantee is computed (accounting: none)";
         else
-            yield return "the guarantee covers the server's models, not what the run reports of the training data, such as losses";
+            yield return "the privacy guarantee covers the server's models, not metrics of the training data such as losses";
         if (options["noise"] is not null)
-            yield return "the noise is read from a file and hides nobody: epsilon is what drawn noise would give";
+            yield return "the noise is read from a file and gives no privacy; the reported epsilon is what random noise would give";
         if (options.NumberOrNull("delta") >= 1.0 / population)
-            yield return $"delta is not below 1/{population}, so that a few may be seen entirely; use a smaller one";
+            yield return $"delta is not less than 1/{population}, so a few samples or clients could be fully exposed; use a smaller delta";
         if (experiment.Model.Init.Path is not null || experiment.Model.Init.Word == ModelSection.Stored)
-            yield return "what the model that it starts from knows of these data is not covered";
+            yield return "the privacy guarantee does not cover what the initial model has already learned from this data";
         if (experiment.Evaluation.StopAtAccuracy is not null)
-            yield return "when evaluation.stop_at_accuracy ends the run depends on the data, which the guarantee does not cover";
+        {
+            yield return "evaluation.stop_at_accuracy makes the stopping round depend on the data, which the privacy guarantee does "
+                + "not cover";
+        }
+
         if (experiment.Data.ExternalClients > 0 && experiment.Local.Privacy is not null)
-            yield return "external clients add their noise themselves, and no guarantee is computed for them";
+            yield return "external clients add their own noise, and no privacy guarantee is computed for them";
     }
 
     private PrivacyLoss LossOf(double rate, long steps, double delta)

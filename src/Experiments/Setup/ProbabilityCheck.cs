@@ -9,17 +9,17 @@ internal static class ProbabilityCheck
         // With other schedules, the clients' times say how often each takes part.
         if (!setup.NeedsProbabilities || setup.Time is { IsInRounds: false })
             return;
-        const string key = "algorithm.weighting: inverse_probability divides by the probability with which a client takes part";
+        const string key = "algorithm.weighting: inverse_probability divides by each client's participation probability";
         if (Enumerable.Range(0, setup.Clients).Any(client => !(setup.Participation.Probability(client) > 0)))
         {
             setup.Experiment.LaterRules.Refuse(
-                $"{key}, and participation: {setup.Experiment.Participation.Kind} declares none; use samples or uniform.");
+                $"{key}, but participation: {setup.Experiment.Participation.Kind} does not define one; use samples or uniform.");
         }
         else if (setup.Time is { TakesAll: false } && !WaitsForAll(setup))
         {
             setup.Experiment.LaterRules.Refuse(
-                $"{key}, and section schedule or availability lets rounds end without some who take part, which that does not count; use "
-                + "samples or uniform, or a schedule that is not rounds, where the share of each client is known.");
+                $"{key}, which does not account for updates that a round misses because of schedule or availability; "
+                + "use samples or uniform, or a schedule other than rounds, for which each client's participation rate is known.");
         }
     }
 

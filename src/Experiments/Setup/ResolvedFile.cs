@@ -55,7 +55,7 @@ public sealed partial class ResolvedFile
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                throw new StarlingException($"{input.Path}: it cannot be copied to {folder}: {e.Message}", e);
+                throw new StarlingException($"{input.Path}: cannot be copied to {folder}: {e.Message}", e);
             }
         }
     }

@@ -84,8 +84,8 @@ public sealed class RunFolder(string path)
     {
         var folder = System.IO.Path.GetDirectoryName(path)!;
         return new(File.Exists(new RunFolder(folder).Experiment)
-            ? $"{path}: this file of the run is missing or empty; `starling resume {folder}` makes it anew, or says what it takes."
-            : $"{folder}: this is not a run directory; name one that holds experiment.yaml and manifest.json, such as runs/NAME/ID.");
+            ? $"{path}: this file is missing or empty; `starling resume {folder}` regenerates it or tells you what is needed."
+            : $"{folder}: this is not a run directory; specify one that contains experiment.yaml and manifest.json, such as runs/NAME/ID.");
     }
 
     // Of two runs that begin within one second, one alone makes the lock's file.

@@ -32,6 +32,6 @@ internal static class SamplePreparation
     private static void RequireMeasurements(bool areCharacters)
     {
         if (areCharacters)
-            throw new InputException("data.normalise: features are numbers of characters, which are no measurements; remove the key.");
+            throw new InputException("data.normalise: the features are character indices, which cannot be normalised; remove this key.");
     }
 }

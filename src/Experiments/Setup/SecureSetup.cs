@@ -14,8 +14,8 @@ internal static class SecureSetup
             return runtime;
         var (entry, inner) = (AlgorithmSetup.EntryOf(experiment), (FederatedRuntime)runtime);
         var shape = PartShape.Of(inner.PartType, entry.SummedVectors) ?? throw new InputException(
-            $"algorithm.name: secure_aggregation adds up Vector and double, and {inner.PartType.Name} of {entry.Name} holds something "
-            + "else, or what may be null; change that record, or use another algorithm.");
+            $"algorithm.name: secure_aggregation can sum only non-nullable Vector and double fields, but {inner.PartType.Name} of "
+            + $"{entry.Name} has other fields; change that record, or use another algorithm.");
         var participants = MostParticipants(experiment, runtime.Settings.Problem.Clients);
         return new SecureRuntime(inner, shape, new(section.Bits, participants, section.Range, MaxSamples(experiment, simulated)));
     }
@@ -36,7 +36,7 @@ internal static class SecureSetup
 
     /// <summary>What is said of a number of clients below <c>federation.min_clients</c>.</summary>
     public static string TooFew(long clients, long least) =>
-        $"{clients} clients are fewer than the {least} that a secure sum needs (federation.min_clients); use at least {least}";
+        $"secure aggregation needs at least {least} clients (federation.min_clients), but there are {clients}; use at least {least}";
 
     /// <summary>Whether updates are multiplied by the samples of their clients.</summary>
     public static bool WeighsBySamples(Experiment experiment) =>
@@ -51,8 +51,8 @@ internal static class SecureSetup
         if (drawn < experiment.Federation.MinClients)
             throw new InputException($"{(isCounted ? "participation" : "data")}: {TooFew(drawn, experiment.Federation.MinClients)}.");
         return most <= SecureGrid.MostParticipants ? most : throw new InputException(
-            $"participation: a round may have {most} participants, and what secure_aggregation promises holds up to "
-            + $"{SecureGrid.MostParticipants}; draw fewer, with {{ kind: uniform, count: 1000 }} for example.");
+            $"participation: a round can have {most} participants, but the guarantees of secure_aggregation hold only up to "
+            + $"{SecureGrid.MostParticipants}; sample fewer, for example with {{ kind: uniform, count: 1000 }}.");
     }
 
     private static int? MaxSamples(Experiment experiment, ClientPartition? simulated)
@@ -66,7 +66,8 @@ internal static class SecureSetup
         var samples = simulated.Count(largest);
         return samples > given ? throw SecureRuntime.TooManySamples(largest, samples, given.Value)
             : samples > 1 << 24 ? throw new InputException(
-                $"algorithm.weighting: client {largest} has {samples} samples, and a secure sum has room for {1 << 24}; use uniform.")
+                $"algorithm.weighting: client {largest} has {samples} samples, but secure aggregation supports at most {1 << 24}; "
+                + "use uniform.")
             : given ?? Math.Max(1, samples);
     }
 }

@@ -20,11 +20,10 @@ internal static class SizeLimit
             (what, bytes) = sizes[i].Bytes > bytes ? (sizes[i].What, sizes[i].Bytes) : (what, bytes);
         if (bytes <= WireBuffer.MostBytes)
             return;
-        var remedy = what == "the model" ? "" : ", or choose an algorithm that keeps less";
+        var remedy = what == "the model" ? "" : ", or choose an algorithm with less state";
         experiment.LaterRules.Refuse(string.Create(
             CultureInfo.InvariantCulture,
-            $"model: it has {architecture.Layout.Dim:N0} parameters, with which {what} of {experiment.Algorithm.Name} takes "
-            + $"{bytes / 1e9:0.0} GB; at most {WireBuffer.MostBytes / 1e9:0.0} GB can be stored and sent. "
-            + $"Make its layers narrower{remedy}."));
+            $"model: with {architecture.Layout.Dim:N0} parameters, {what} of {experiment.Algorithm.Name} needs {bytes / 1e9:0.0} GB, but "
+            + $"at most {WireBuffer.MostBytes / 1e9:0.0} GB can be stored or sent. Make the layers narrower{remedy}."));
     }
 }

@@ -35,8 +35,8 @@ internal static class StoredParameters
         return values is null || values.Length == count
             ? values
             : throw new InputException(
-                $"model.init: {path} has {values.Length} numbers in 'adapters', but model.parts.adapters has {count}; use the same rank "
-                + "and weights, or remove the array.");
+                $"model.init: {path} has {values.Length} values in 'adapters', but model.parts.adapters needs {count}; "
+                + "use the same LoRA rank and weights, or remove the array.");
     }
 
     private static float[] Arrange(string path, IReadOnlyList<SafeTensor> tensors, ParameterLayout layout, Architecture model) => Arrange(
@@ -55,7 +55,8 @@ internal static class StoredParameters
         [
             .. surplus.Select(name => $"the model has no '{name}'{Spelling.Suggest(name, missing)}"),
             .. missing.Select(name => $"'{name}' is missing{Spelling.Suggest(name, surplus)}"),
-            .. given.CountBy(name => name).Where(name => name.Value > 1).Select(name => $"there are {name.Value} tensors '{name.Key}'"),
+            .. given.CountBy(name => name).Where(name => name.Value > 1).Select(
+                name => $"there are {name.Value} tensors named '{name.Key}'"),
         ];
         if (faults.Length > 0)
             throw new InputException([.. faults.Select(fault => $"model.init: {path}: {fault}; give all parameters of the same model.")]);
@@ -73,7 +74,7 @@ internal static class StoredParameters
             if (tensor.IsInteger)
             {
                 throw new InputException(
-                    $"model.init: {path}: '{slot.Name}' holds whole numbers, as quantised models do; save it as float32.");
+                    $"model.init: {path}: '{slot.Name}' contains integers, as in a quantized model; save it as float32.");
             }
 
             tensor.Data.CopyTo(parameters.AsMemory(slot.Offset));

@@ -98,7 +98,8 @@ public sealed class TimeSetup
         }
         catch (OverflowException)
         {
-            throw new InputException("devices: a time of this experiment, or in one of its files, is beyond 292 years; use shorter ones.");
+            throw new InputException(
+                "devices: a duration in this experiment or one of its files exceeds the limit of 292 years; use shorter durations.");
         }
     }
 

@@ -9,8 +9,8 @@ internal static class TraceFile
 
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "trace",
-        "As a file says, row by row.",
-        [Option.File("path", "NPZ with trace [T][N] of 0/1 and optional prob [N], or CSV of the same.", FileFormat.Trace)],
+        "Participants are read from a file with one row per round.",
+        [Option.File("path", "An NPZ file with the 0/1 array trace (T, N) and optionally prob (N), or a CSV trace.", FileFormat.Trace)],
         (o, population) => Read(o.Text("path"), population));
 
     private static TraceParticipation Read(string path, Population population)
@@ -22,7 +22,7 @@ internal static class TraceFile
                 $"{path}: the trace has {rows.Length} rounds, but the experiment has {rounds}; lengthen it or lower rounds.");
         if (Array.FindIndex(rows, row => row.Length != clients) is >= 0 and var wrong)
             throw new InputException(
-                $"{path}: round {wrong + 1} of the trace is about {rows[wrong].Length} clients, but there are {clients}.");
+                $"{path}: round {wrong + 1} of the trace lists {rows[wrong].Length} clients, but the experiment has {clients}.");
         if (probabilities is not null && (probabilities.Length != clients || !Array.TrueForAll(probabilities, p => p is > 0 and <= 1)))
         {
             var at = Array.FindIndex(probabilities, p => p is not (> 0 and <= 1));
@@ -74,8 +74,11 @@ internal static class TraceFile
         foreach (var (line, cells, values) in rows)
         {
             if (Array.FindIndex(values, value => value is not (0 or 1)) is >= 0 and var wrong)
-                faults.Add($"{path}, line {line}, column {wrong + 1}: '{cells[wrong]}' is not 0 or 1; a row is a round and a column a "
-                    + "client, without a header.");
+            {
+                faults.Add(
+                    $"{path}, line {line}, column {wrong + 1}: '{cells[wrong]}' is not 0 or 1; "
+                    + "use one row per round and one column per client, without a header.");
+            }
         }
 
         return faults.Count == 0

@@ -19,21 +19,22 @@ internal static class TrainedClasses
             return null;
         if (data.ClassNames is not { } found)
         {
-            return $"{path}: the model was trained for {List(trained)}, in this order, and labels of these data are numbers: see that they "
-                + "agree.";
+            return $"{path}: the model was trained on the classes {List(trained)}, in this order, but this dataset has numeric labels; "
+                + "check that they match.";
         }
 
         if (trained.SequenceEqual(found))
             return null;
         string[] lacking = [.. trained.Except(found)], added = [.. found.Except(trained)];
         experiment.LaterRules.Refuse(
-            $"model.init: {path}: the model was trained for other classes: "
-            + (lacking.Length + added.Length == 0 ? "their order is another"
+            $"model.init: {path}: the model was trained on different classes: "
+            + (lacking.Length + added.Length == 0 ? "their order differs"
                 : string.Join(", and ", ((string[])[
-                    lacking.Length == 0 ? "" : $"the data have no {List(lacking)}",
-                    added.Length == 0 ? "" : $"it does not know {List(added)}"]).Where(part => part.Length > 0)))
-            + ". Its outputs would be taken for those of others; give data with the same classes. To train it for others all the same, "
-            + "save its parameters without their names: numpy.savez(\"start.npz\", params=numpy.load(\"model.npz\")[\"params\"]).");
+                    lacking.Length == 0 ? "" : $"the dataset lacks {List(lacking)}",
+                    added.Length == 0 ? "" : $"the model lacks {List(added)}"]).Where(part => part.Length > 0)))
+            + ". Its outputs would be assigned to the wrong classes; use a dataset with the same classes. To train it on different classes "
+            + "anyway, save its parameters without the class names: numpy.savez(\"start.npz\", "
+            + "params=numpy.load(\"model.npz\")[\"params\"]).");
         return null;
     }
 

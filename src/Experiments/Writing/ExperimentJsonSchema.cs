@@ -22,7 +22,7 @@ public static class ExperimentJsonSchema
         root.Insert(1, "title", "Starling experiment");
         root["properties"]![SearchedKey.Section] = new JsonObject
         {
-            ["description"] = "Values that a study tries first, by their keys: { algorithm.mu: [0.01, 0.1, 1] }.",
+            ["description"] = "Hyperparameter values that a study searches first, by key: { algorithm.mu: [0.01, 0.1, 1] }.",
             ["type"] = new JsonArray("object", "null"),
             ["additionalProperties"] = new JsonObject { ["type"] = "array", ["minItems"] = 1 },
         };

@@ -12,8 +12,8 @@ internal static partial class OddSpaces
     {
         ['\u00A0'] = "a no-break space",
         ['\u202F'] = "a narrow no-break space",
-        ['\u3000'] = "a space of Chinese and Japanese",
-        ['\u200B'] = "a space of no width",
+        ['\u3000'] = "an ideographic space",
+        ['\u200B'] = "a zero-width space",
         ['\uFEFF'] = "a byte-order mark",
     };
 
@@ -27,10 +27,10 @@ internal static partial class OddSpaces
             if (Odd().Match(content) is not { Success: true } match)
                 continue;
             var (before, space) = (match.Groups["before"].Value, match.Groups["space"].Value[0]);
-            var where = before == "" ? "in the indent" : $"after '{before}'";
+            var where = before == "" ? "in the indentation" : $"after '{before}'";
             yield return (
                 index + 1,
-                $"there is {NameOf(space)} (U+{(int)space:X4}) {where}, which looks like any other; type an ordinary one in its place");
+                $"there is {NameOf(space)} (U+{(int)space:X4}) {where}; replace it with an ordinary space");
         }
     }
 
@@ -42,10 +42,10 @@ internal static partial class OddSpaces
         foreach (var (index, line) in text.Split('\n').Index())
         {
             if (line.StartsWith("```", StringComparison.Ordinal))
-                return (index + 1, "this is a mark of Markdown around the text; remove the line");
+                return (index + 1, "this line is a Markdown code fence; remove it");
             var isNamed = index + 1 == failure.End.Line || failure.Message.Contains(" tab ", StringComparison.Ordinal);
             if (isNamed && TabbedIndent().IsMatch(line))
-                return (index + 1, "there is a tab in the indent; YAML takes spaces alone");
+                return (index + 1, "the indentation contains a tab; YAML allows only spaces");
         }
 
         return null;

@@ -40,7 +40,7 @@ internal sealed class YamlReader
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException)
         {
             // The scanner fails in these ways, without a place, on some texts that break off.
-            var problem = "not valid YAML: something that begins here or below is not finished; check brackets and quotes";
+            var problem = "not valid YAML: something on or after this line is not closed; check brackets and quotes";
             faults.Add(placeOfLine(reader._lastLine), "", problem);
         }
 
@@ -115,7 +115,7 @@ internal sealed class YamlReader
             var inner = path == "" ? name ?? "" : $"{path}.{name}";
             var value = Compose(depth + 1, inner);
             if (name is null)
-                _faults.Add(key.Place, path, "a key must be a word, not a list or a mapping");
+                _faults.Add(key.Place, path, "a key must be a string, not a list or a mapping");
             else if (seen.TryAdd(name, key.Place))
                 entries.Add(new MapEntry(name, key.Place, value));
             else
@@ -129,12 +129,12 @@ internal sealed class YamlReader
     {
         _nodes += nodes;
         if (_nodes > MaxNodes)
-            throw new YamlException(at.Start, at.End, $"more than {MaxNodes} values, aliases counted by what they stand for.");
+            throw new YamlException(at.Start, at.End, $"more than {MaxNodes} values after aliases are expanded.");
     }
 
     private static void RefuseTag(NodeEvent node)
     {
         if (!node.Tag.IsEmpty && !node.Tag.IsNonSpecific)
-            throw new YamlException(node.Start, node.End, $"the tag {node.Tag} is not used in experiment files; remove it.");
+            throw new YamlException(node.Start, node.End, $"the tag {node.Tag} is not supported in experiment files; remove it.");
     }
 }
