@@ -2,40 +2,40 @@ using System.Buffers.Binary;
 
 namespace Starling.Rounds;
 
-/// <summary>The rounds of an algorithm, in this process.</summary>
+/// <summary>Runs the rounds of an algorithm in this process.</summary>
 internal interface IRounds
 {
     /// <summary>The parameters after the last round.</summary>
     IModels Models { get; }
 
-    /// <summary>What is kept row by row, first of all the states of clients or nodes after the last round.</summary>
+    /// <summary>The checkpoint tables. The first holds the client or node states after the last round.</summary>
     IReadOnlyList<ICheckpointTable> Tables { get; }
 
-    /// <summary>What clients did in simulated time; null where there is none.</summary>
+    /// <summary>The clients' activity in simulated time, or null if time is not simulated.</summary>
     ClientSchedule? Schedule => null;
 
-    /// <summary>Who took part in each round, the first being round 1, where that followed from the run; else null.</summary>
+    /// <summary>The participants of each round from round 1, if they depended on the course of training; otherwise null.</summary>
     IReadOnlyList<int[]>? Chosen => null;
 
-    /// <summary>What the algorithm keeps beside its parameters after the last round, for state.npz.</summary>
+    /// <summary>Returns the algorithm's state other than the parameters after the last round, for state.npz.</summary>
     /// <param name="round">That round, 1-based.</param>
-    /// <param name="outcome">What it did.</param>
+    /// <param name="outcome">The outcome of that round.</param>
     IReadOnlyList<StateArray> Report(int round, RoundOutcome outcome) => [];
 
-    /// <summary>Runs one round and commits it in memory; after an exception nothing of it remains.</summary>
+    /// <summary>Runs one round and commits it in memory. A round that throws an exception leaves no trace.</summary>
     /// <param name="round">Round, 1-based.</param>
-    /// <param name="cancellation">Observed before each local step.</param>
+    /// <param name="cancellation">Checked before each local step.</param>
     RoundOutcome Run(int round, CancellationToken cancellation);
 
     /// <summary>Whether <see cref="Save"/> can still write the last round after an exception.</summary>
     bool CanSave => true;
 
-    /// <summary>Writes what the rounds have left beside <see cref="Tables"/>.</summary>
+    /// <summary>Writes the state that is not in <see cref="Tables"/> to a checkpoint.</summary>
     void Save(CheckpointWriter to);
 
     void Load(CheckpointReader from);
 
-    /// <summary>The rounds of an experiment before round 1.</summary>
+    /// <summary>Creates the implementation for an experiment, in its initial state.</summary>
     static IRounds Of(RunSetup setup, Workers workers) =>
         setup.NewExchanges is not null ? new ExchangeRounds(setup, workers)
         : setup.IsGossip ? new GossipRounds(setup, workers)
@@ -43,36 +43,37 @@ internal interface IRounds
         : new FederatedRounds(setup, workers);
 }
 
-/// <summary>What one participant did in a round.</summary>
+/// <summary>The traffic and state fingerprint of one participant in a round.</summary>
 /// <param name="Client">Client or node, 0-based.</param>
 /// <param name="BytesUp">Encoded bytes that it sent.</param>
 /// <param name="BytesDown">Encoded bytes that it received.</param>
 /// <param name="Digest">Fingerprint of its state after the round; empty where it keeps none.</param>
-/// <param name="Lengths">Of a node: encoded bytes of its message to each neighbour, by phase; else null.</param>
+/// <param name="Lengths">For a node, the encoded size of its message to each neighbour, by phase; otherwise null.</param>
 public readonly record struct RoundReply(int Client, long BytesUp, long BytesDown, byte[] Digest, int[]? Lengths = null);
 
-/// <summary>What a round did.</summary>
-/// <param name="Participants">Who took part, ascending.</param>
+/// <summary>The outcome of a round: participants, traffic and state hash.</summary>
+/// <param name="Participants">IDs of the participants, in ascending order.</param>
 /// <param name="BytesUp">Encoded bytes sent by each participant, in the order of <paramref name="Participants"/>.</param>
 /// <param name="BytesDown">Encoded bytes received by each of <see cref="Receivers"/>.</param>
 /// <param name="StateHash">SHA-256 over the fingerprints of the server's and the participants' states, lower-case hexadecimal.</param>
 public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] BytesDown, string StateHash)
 {
-    /// <summary>Bytes of a loss, a double.</summary>
+    /// <summary>Size of a reported loss (a double), in bytes.</summary>
     public const int BytesOfLoss = sizeof(double);
 
     private const int Server = -1;
 
     /// <summary>
-    /// Who received the <see cref="BytesDown"/>: the participants, unless clients work on while others are added up.
+    /// The clients that received the <see cref="BytesDown"/>. These are the participants, unless clients keep working while other updates
+    /// are aggregated.
     /// </summary>
     public int[] Receivers { get; init; } = Participants;
 
-    /// <summary>Clients that sent the loss of the model on their samples, <see cref="BytesOfLoss"/> each, to be chosen or not.</summary>
+    /// <summary>The clients that reported their local loss for client selection, <see cref="BytesOfLoss"/> bytes each.</summary>
     public int[] Scored { get; init; } = [];
 
     /// <summary>
-    /// Without a server: encoded bytes of the message of each participant to each of its neighbours, by phase; else null.
+    /// For decentralised algorithms, the encoded size of each participant's message to each neighbour, by phase; otherwise null.
     /// </summary>
     public int[][]? Lengths { get; init; }
 
@@ -88,13 +89,13 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     /// <summary>Bytes that each of <see cref="Receivers"/> received.</summary>
     internal long[] Received => Exchanged?.Received ?? BytesDown;
 
-    /// <summary>What the steps of each participant report for state.npz; null where nobody does.</summary>
+    /// <summary>Each participant's values for state.npz, or null if no participant reports any.</summary>
     public IReadOnlyDictionary<string, ClientReport>?[]? Reports { get; init; }
 
     /// <summary>What its secure sum did; null where updates were sent as they are.</summary>
     internal SecureOutcome? Secure { get; init; }
 
-    /// <summary>Simulated time; null where there is none.</summary>
+    /// <summary>The round's simulated timing, or null if time is not simulated.</summary>
     public RoundTiming? Timing { get; init; }
 
     /// <summary>A round that a schedule has closed, with what that says of it.</summary>
@@ -111,8 +112,8 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
         return aggregation.Course is { } course ? SecureOutcome.After(outcome, course) : outcome;
     }
 
-    /// <summary>The outcome of what the participants did.</summary>
-    /// <param name="replies">Of all participants, ascending by client.</param>
+    /// <summary>Builds the outcome from the participants' replies.</summary>
+    /// <param name="replies">The replies of all participants, in ascending order of client ID.</param>
     /// <param name="server">Fingerprint of the server's state after the round; null where there is no server.</param>
     public static RoundOutcome Of(RoundReply[] replies, byte[]? server = null)
     {
@@ -140,29 +141,30 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     }
 }
 
-/// <summary>The parameters that a run has reached.</summary>
+/// <summary>The current parameters of a run.</summary>
 public interface IModels
 {
     /// <summary>
-    /// Parameters after the last round; decentralised: the average over nodes, formed in double, valid until it is asked for again.
+    /// The parameters after the last round. For decentralised algorithms, this is the average over the nodes, computed in double precision
+    /// and valid until the property is read again.
     /// </summary>
     Vector Model { get; }
 
-    /// <summary>Parameters of every node; decentralised algorithms only, else empty.</summary>
+    /// <summary>The parameters of every node. Empty unless the algorithm is decentralised.</summary>
     IReadOnlyList<Vector> NodeModels => [];
 
-    /// <summary>A client's own parameters: a node's, or those that the algorithm keeps for the client; else null.</summary>
+    /// <summary>Returns a node's parameters or a client's personalised parameters, or null if there are none.</summary>
     /// <param name="client">Client, 0-based.</param>
     Vector? PersonalModel(int client) => NodeModels.Count > 0 ? NodeModels[client] : null;
 
-    /// <summary>A number that the algorithm keeps beside its parameters; null where there is no server.</summary>
+    /// <summary>Returns a scalar from the algorithm's state, or null if there is no server.</summary>
     /// <param name="name">Its name in state.npz.</param>
     /// <param name="round">The last round, 1-based.</param>
     double? StateNumber(string name, int round) => null;
 
-    /// <summary>(1/N) Σ ‖x_i − x̄‖² over nodes; null with a server.</summary>
+    /// <summary>The consensus distance (1/N) Σ ‖x_i − x̄‖² over the nodes, or null if there is a server.</summary>
     double? ConsensusDistance => null;
 
-    /// <summary>A sentence on parameters that are finite but not to be trusted; null where there is nothing to say.</summary>
+    /// <summary>A warning if the parameters are finite but unreliable; otherwise null.</summary>
     string? Remark => null;
 }

@@ -1,6 +1,6 @@
 namespace Starling.Rounds;
 
-/// <summary>One round after another: run, evaluate, checkpoint, record.</summary>
+/// <summary>The main loop of a run. For each round it trains, evaluates, writes a checkpoint if one is due, and records.</summary>
 internal sealed class RoundLoop
 {
     private readonly RoundEvaluation _evaluation;
@@ -17,12 +17,12 @@ internal sealed class RoundLoop
     /// <summary>The state after the last round.</summary>
     public IRounds Rounds { get; }
 
-    /// <summary>Whether no round is left.</summary>
+    /// <summary>Whether the run has finished.</summary>
     public bool IsOver(IRoundLedger ledger) => ledger.Records.Count > 0 && _evaluation.IsLast(ledger.Records[^1]);
 
-    /// <summary>Runs the rounds that are left.</summary>
-    /// <param name="ledger">What is kept of the rounds; on an interrupt or divergence it is saved before the exception passes on.</param>
-    /// <param name="cancellation">Observed before each local step.</param>
+    /// <summary>Runs the remaining rounds.</summary>
+    /// <param name="ledger">Stores the rounds. On cancellation or divergence, it is saved before the exception is rethrown.</param>
+    /// <param name="cancellation">Checked before each local step.</param>
     public void Run(IRoundLedger ledger, Action<RoundRecord> finished, CancellationToken cancellation)
     {
         _clock.Start();
@@ -34,7 +34,7 @@ internal sealed class RoundLoop
         }
     }
 
-    /// <summary>Does something between two rounds that their wall time leaves out.</summary>
+    /// <summary>Runs an action between two rounds without counting it in their wall time.</summary>
     public void Pause(Action work)
     {
         _clock.Stop();
@@ -67,15 +67,15 @@ internal sealed class RoundLoop
         record with { WallSeconds = (_clock.Elapsed - _lap).TotalSeconds - record.EvaluationSeconds };
 }
 
-/// <summary>What is kept of a run's rounds: on disk for a run, in memory for a verification.</summary>
+/// <summary>Stores the rounds of a run: on disk for a normal run, in memory for a verification.</summary>
 internal interface IRoundLedger
 {
     IReadOnlyList<RoundRecord> Records { get; }
 
-    /// <summary>A round has been committed in memory; saves it where that is due.</summary>
-    /// <param name="record">The round, its wall time still unknown.</param>
+    /// <summary>Called after a round is committed in memory. Saves a checkpoint if one is due.</summary>
+    /// <param name="record">The round's record. Its wall time is not final yet.</param>
     /// <param name="details">The round's row of <see cref="EvaluationFile"/>, or null.</param>
-    /// <param name="last">Whether no round follows.</param>
+    /// <param name="last">Whether this is the last round.</param>
     void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, IRounds rounds, bool last)
     {
     }
@@ -83,7 +83,7 @@ internal interface IRoundLedger
     /// <summary>Appends the round's final record.</summary>
     void Record(RoundRecord record);
 
-    /// <summary>The run stops early; saves the last committed round.</summary>
+    /// <summary>Called when the run stops early. Saves the last committed round.</summary>
     void Interrupted(IRounds rounds)
     {
     }

@@ -24,7 +24,7 @@ internal static class Nanoseconds
 
     /// <summary>What to say where a time is beyond 292 years.</summary>
     public static StarlingException Exhausted(OverflowException e) =>
-        new("Simulated time has passed 292 years; make clients or links faster, or use fewer rounds.", e);
+        new("Simulated time exceeds the limit of 292 years; make clients or links faster, or use fewer rounds.", e);
 
     private static ulong Ceiling(ulong work, ulong rate)
     {

@@ -22,11 +22,12 @@ internal sealed class CheckpointReader : IDisposable
         if (SealedFormat.IsNewer(magic, start))
         {
             throw new InputException(
-                $"{_path}: a newer version of Starling wrote this checkpoint; go on with that one, or a later one. Nothing was changed.");
+                $"{_path}: this checkpoint was written by a newer version of Starling; resume with that version or a later one. "
+                + "Nothing was changed.");
         }
 
         if (_end < magic.Length || !start.AsSpan().StartsWith(Encoding.ASCII.GetBytes(magic)))
-            throw Damaged("it is not a checkpoint of this version");
+            throw Damaged("it is not in this version's checkpoint format");
         _reader.BaseStream.Position = 0;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         while (Left > 0)
@@ -40,9 +41,9 @@ internal sealed class CheckpointReader : IDisposable
 
     private long Left => _end - _reader.BaseStream.Position;
 
-    public int ReadInt32() => Left >= 4 ? _reader.ReadInt32() : throw Damaged("it ends early");
+    public int ReadInt32() => Left >= 4 ? _reader.ReadInt32() : throw Damaged("it is truncated");
 
-    public long ReadInt64() => Left >= 8 ? _reader.ReadInt64() : throw Damaged("it ends early");
+    public long ReadInt64() => Left >= 8 ? _reader.ReadInt64() : throw Damaged("it is truncated");
 
     public string ReadString() => Encoding.UTF8.GetString(_reader.ReadBytes(ReadLength()));
 
@@ -66,9 +67,9 @@ internal sealed class CheckpointReader : IDisposable
     private int ReadLength()
     {
         var length = ReadInt32();
-        return length >= 0 && length <= Left ? length : throw Damaged("a length in it is wrong");
+        return length >= 0 && length <= Left ? length : throw Damaged("it contains an invalid length");
     }
 
     private InputException Damaged(string why) =>
-        new($"{_path}: this checkpoint cannot be used: {why}. Delete its folder to start the run again from its beginning.");
+        new($"{_path}: this checkpoint cannot be used: {why}. Delete its directory to restart the run from the beginning.");
 }

@@ -87,7 +87,7 @@ internal sealed class CheckpointStore(string path, IReadOnlyList<ICheckpointTabl
 
     private string Existing(RowFile file) => File.Exists(PathOf(file.Number)) ? PathOf(file.Number)
         : throw new InputException(
-            $"{PathOf(file.Number)}: this file of the checkpoint is missing. Delete {_folder} to start the run again from its beginning.");
+            $"{PathOf(file.Number)}: this checkpoint file is missing. Delete {_folder} to restart the run from the beginning.");
 
     private string PathOf(int number) => Path.Combine(_folder, $"rows-{number}.bin");
 }

@@ -4,27 +4,29 @@ namespace Starling.Rounds.Journal;
 internal static class ExtraColumns
 {
     /// <summary>Column <c>epsilon</c>, of runs with differential privacy.</summary>
-    public static RoundColumn Epsilon { get; } = new("Epsilon", Unit.Number, "ε of the guarantee (ε, δ) after the round");
+    public static RoundColumn Epsilon { get; } = new(
+        "Epsilon", Unit.Number, "ε of the (ε, δ) differential privacy guarantee after the round");
 
     /// <summary>Column <c>attackers</c>, of runs under attack.</summary>
-    public static RoundColumn Attackers { get; } = new("Attackers", Unit.Number, "Participants that sent wrong updates");
+    public static RoundColumn Attackers { get; } = new("Attackers", Unit.Number, "Number of Byzantine participants");
 
     /// <summary>Column <c>alpha</c>, of <c>fedhyper</c>.</summary>
-    public static RoundColumn Alpha { get; } = new("Alpha", Unit.Number, "Server learning rate that the algorithm has found");
+    public static RoundColumn Alpha { get; } = new("Alpha", Unit.Number, "Server learning rate chosen by the algorithm");
 
     /// <summary>Column <c>error_norm</c>, of DiceSGD.</summary>
     public static RoundColumn ErrorNorm { get; } =
-        new("ErrorNorm", Unit.Number, "Length of what a participant is yet to feed back, the mean over them");
+        new("ErrorNorm", Unit.Number, "Mean norm of the participants' error feedback buffers");
 
     /// <summary>Column <c>cut</c>, of runs with secure sums.</summary>
-    public static RoundColumn Cut { get; } = new("Cut", Unit.Share, "Share of the elements in the secure sum that were cut to its range");
+    public static RoundColumn Cut { get; } = new("Cut", Unit.Share, "Fraction of update elements clipped to the secure aggregation range");
 
     /// <summary>Column <c>silent</c>, of runs with secure sums.</summary>
-    public static RoundColumn Silent { get; } = new("Silent", Unit.Count, "Clients that fell silent in the secure sum, after their work");
+    public static RoundColumn Silent { get; } = new(
+        "Silent", Unit.Count, "Clients that dropped out of secure aggregation after local training");
 
     /// <summary>Column <c>gradients</c>, of runs whose clients compute as many as follow from their samples and steps.</summary>
     public static RoundColumn Gradients { get; } =
-        new(nameof(RoundRecord.Gradients), Unit.Count, "Gradients of single samples that the participants computed");
+        new(nameof(RoundRecord.Gradients), Unit.Count, "Per-sample gradients computed by the participants");
 
     /// <summary>Those that rounds have whether or not the models are evaluated after them.</summary>
     public static IReadOnlyList<RoundColumn> OfEveryRound { get; } =

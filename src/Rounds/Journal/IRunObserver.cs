@@ -1,32 +1,32 @@
 namespace Starling.Rounds.Journal;
 
-/// <summary>Is told what a run does, on the run's thread.</summary>
+/// <summary>Receives progress notifications from a run. All methods are called on the run's thread.</summary>
 public interface IRunObserver
 {
-    /// <summary>Everything is loaded and the run directory exists.</summary>
-    /// <param name="setup">The experiment as resolved.</param>
+    /// <summary>Called after everything is loaded and the run directory has been created.</summary>
+    /// <param name="setup">The resolved experiment.</param>
     /// <param name="directory">The run directory.</param>
-    /// <param name="roundsDone">Rounds that a checkpoint already holds.</param>
+    /// <param name="roundsDone">Number of rounds restored from a checkpoint.</param>
     void Started(RunSetup setup, string directory, int roundsDone);
 
-    /// <summary>A round is over.</summary>
+    /// <summary>Called after each round.</summary>
     void RoundFinished(RoundRecord record);
 
-    /// <summary>The rounds so far were looked at, as they are now and then.</summary>
-    /// <param name="observations">What a person should know of them, what matters most first; a sentence each.</param>
+    /// <summary>Called periodically with diagnostics of the rounds so far.</summary>
+    /// <param name="observations">Findings for the user, one sentence each, the most important first.</param>
     void Observed(IReadOnlyList<string> observations)
     {
     }
 }
 
-/// <summary>How a run ended.</summary>
+/// <summary>The result of a run.</summary>
 /// <param name="Directory">The run directory.</param>
 /// <param name="Last">The last round, or null if there was none.</param>
 /// <param name="FinalHash">SHA-256 of the final parameters, lower-case hexadecimal.</param>
-/// <param name="WallSeconds">Seconds from the first round's start to the last commit, over all parts of a resumed run.</param>
-/// <param name="Remark">A sentence on a result that is not to be trusted, or null.</param>
+/// <param name="WallSeconds">Seconds from the start of the first round to the last commit, summed over all parts of a resumed run.</param>
+/// <param name="Remark">A warning if the result is unreliable; otherwise null.</param>
 public sealed record RunResult(string Directory, RoundRecord? Last, string FinalHash, double WallSeconds, string? Remark = null)
 {
-    /// <summary>What a person should know of the result and could do next, what matters most first; a sentence each.</summary>
+    /// <summary>Findings and suggested next steps for the user, one sentence each, the most important first.</summary>
     public IReadOnlyList<string> Observations { get; init; } = [];
 }

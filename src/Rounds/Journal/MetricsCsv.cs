@@ -146,7 +146,7 @@ public sealed class MetricsCsv : IDisposable
     }
 
     private static InputException Unreadable(string place, int cells) =>
-        new($"{place}: this row cannot be read; it should have {cells} cells, all but state_hash numbers or empty.");
+        new($"{place}: this row cannot be read; it must have {cells} cells, each a number or empty, except for state_hash.");
 
     private static string? Text(object? value) =>
         value is double.PositiveInfinity ? Infinite : Convert.ToString(value, CultureInfo.InvariantCulture);

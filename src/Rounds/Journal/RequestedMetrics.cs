@@ -7,14 +7,14 @@ namespace Starling.Rounds.Journal;
 internal sealed class RequestedMetrics
 {
     private static readonly MetricColumn<PersonalResults> _accuracy = new(
-        "personal_accuracy", "Mean accuracy of the clients' own models, each on the client's test samples",
+        "personal_accuracy", "Mean accuracy of the personalised models, each on its client's test samples",
         r => r.Personal.Accuracies.Average());
 
     private static readonly MetricColumn<SampleResults> _robustAccuracy = new(
-        "robust_accuracy", "Accuracy on test samples whose inputs are moved against the model", r => r.Accuracy);
+        "robust_accuracy", "Accuracy on adversarial test examples", r => r.Accuracy);
 
     private static readonly MetricColumn<SampleResults> _robustLoss = new(
-        "robust_loss", "Mean loss of these samples", r => r.MeanLoss, IsShare: false);
+        "robust_loss", "Mean loss on adversarial test examples", r => r.MeanLoss, IsShare: false);
 
     private readonly MetricColumn<TestResults>[] _ofTest;
     private readonly IReadOnlyList<MetricColumn<ClientResults>> _ofClients;

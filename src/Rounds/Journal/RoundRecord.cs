@@ -5,25 +5,25 @@ using System.Text.Json.Serialization;
 
 namespace Starling.Rounds.Journal;
 
-/// <summary>A finished round: a row of metrics.csv. A value is null where it does not apply or was not evaluated.</summary>
+/// <summary>The metrics of a finished round: one row of metrics.csv. A value is null if it does not apply or was not evaluated.</summary>
 public record RoundRecord
 {
     /// <summary>
-    /// The columns, in the order of metrics.csv. To add one, add a property and a row at the end of this table: checkpoints hold rows
-    /// without a header.
+    /// The columns, in the order of metrics.csv. To add a column, add a property and append an entry to this list. It must go last, because
+    /// checkpoints store rows without a header.
     /// </summary>
     public static IReadOnlyList<RoundColumn> Columns { get; } =
     [
-        new(nameof(Round), Unit.Count, "Number of the round, from 1"),
+        new(nameof(Round), Unit.Count, "Round number, starting at 1"),
         new(nameof(TrainLoss), Unit.Number, "Training loss over the simulated clients after the round", IsEvaluated: true),
         new(nameof(TestLoss), Unit.Number, "Mean loss over the test samples", IsEvaluated: true),
-        new(nameof(TestAccuracy), Unit.Share, "Share of the test samples classified correctly, 0 to 1", IsEvaluated: true),
+        new(nameof(TestAccuracy), Unit.Share, "Fraction of the test samples classified correctly, 0 to 1", IsEvaluated: true),
         new(nameof(Participants), Unit.Count, "Clients or nodes that took part"),
-        new(nameof(BytesUp), Unit.Bytes, "Encoded bytes of all messages to the server; decentralised, to neighbours"),
-        new(nameof(BytesDown), Unit.Bytes, "Encoded bytes of all messages from the server; decentralised, from neighbours"),
+        new(nameof(BytesUp), Unit.Bytes, "Encoded bytes of all messages to the server (decentralised: to neighbours)"),
+        new(nameof(BytesDown), Unit.Bytes, "Encoded bytes of all messages from the server (decentralised: from neighbours)"),
         new(nameof(WallSeconds), Unit.Seconds, "Wall time of the round without evaluation"),
         new(nameof(EvaluationSeconds), Unit.Seconds, "Wall time of the evaluation after the round"),
-        new(nameof(SimulatedSeconds), Unit.Seconds, "Simulated time at the end of the round; empty without section devices"),
+        new(nameof(SimulatedSeconds), Unit.Seconds, "Simulated time at the end of the round; empty without a devices section"),
         new(nameof(ConsensusDistance), Unit.Number, "Decentralised: mean squared distance of the nodes from their mean", IsEvaluated: true),
         new(nameof(MeanNodeAccuracy), Unit.Share, "Decentralised: mean test accuracy of the nodes' own models, 0 to 1", IsEvaluated: true),
         new(nameof(StateHash), Unit.Text, "Hash of the server's and the participants' states after the round"),
@@ -38,7 +38,7 @@ public record RoundRecord
     /// <summary>Mean loss over the test samples.</summary>
     public double? TestLoss { get; init; }
 
-    /// <summary>Share of the test samples classified correctly, 0 to 1.</summary>
+    /// <summary>Fraction of the test samples classified correctly, 0 to 1.</summary>
     public double? TestAccuracy { get; init; }
 
     /// <summary>Number of clients or nodes that took part.</summary>
@@ -50,16 +50,16 @@ public record RoundRecord
     /// <summary>Encoded bytes received by all participants.</summary>
     public long BytesDown { get; init; }
 
-    /// <summary>Seconds of the round without evaluation, with everything since the round before.</summary>
+    /// <summary>Wall time in seconds since the previous round ended, excluding evaluation.</summary>
     public double WallSeconds { get; init; }
 
-    /// <summary>Seconds of the evaluation after the round.</summary>
+    /// <summary>Wall time of the evaluation after the round, in seconds.</summary>
     public double EvaluationSeconds { get; init; }
 
-    /// <summary>Simulated time at the end of the round, exactly; null without section <c>devices</c>.</summary>
+    /// <summary>Exact simulated time at the end of the round, or null without a <c>devices</c> section.</summary>
     public decimal? SimulatedSeconds { get; init; }
 
-    /// <summary>The same in nanoseconds.</summary>
+    /// <summary><see cref="SimulatedSeconds"/> in nanoseconds.</summary>
     [JsonIgnore]
     public long? SimulatedNanoseconds => (long?)(SimulatedSeconds * 1_000_000_000);
 
@@ -73,24 +73,24 @@ public record RoundRecord
     public string StateHash { get; init; } = "";
 
     /// <summary>
-    /// Values of columns that are not among <see cref="Columns"/>, by name, or null: those of <see cref="RequestedMetrics"/> and of
-    /// <see cref="ExtraColumns"/>, and those of a newer version.
+    /// The values of columns other than <see cref="Columns"/>, by name, or null. These are the columns of <see cref="RequestedMetrics"/>
+    /// and <see cref="ExtraColumns"/>, and any that a newer version wrote.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? Extra { get; init; }
 
     /// <summary>
-    /// Gradients of single samples that the participants computed; null where they do not follow from samples and steps. It is behind all
-    /// other columns, since not every run has it.
+    /// Number of per-sample gradients that the participants computed, or null if it cannot be derived from samples and steps. It is the
+    /// last column, because not every run has it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Gradients { get; init; }
 
-    /// <summary>Encoded bytes of all messages. What a node sends is what its neighbour receives, and counts once.</summary>
+    /// <summary>Total encoded bytes of all messages. A message from a node to its neighbour counts once.</summary>
     /// <param name="isDecentralised">Whether there is no server.</param>
     public long BytesOfAll(bool isDecentralised) => isDecentralised ? BytesUp : BytesUp + BytesDown;
 
-    /// <summary>The same round as if the models had not been evaluated after it.</summary>
+    /// <summary>Returns a copy without the evaluation results.</summary>
     public RoundRecord WithoutEvaluation() =>
         Of(column => column.IsEvaluated ? null : column.Of(this)) with
         {
@@ -104,9 +104,9 @@ public record RoundRecord
             ? some
             : null;
 
-    /// <summary>Makes a record column by column.</summary>
-    /// <param name="value">The value of a column, or its text; null where there is none.</param>
-    /// <exception cref="FormatException">A text is not a number where one is due.</exception>
+    /// <summary>Builds a record column by column.</summary>
+    /// <param name="value">Returns a column's value, as a number or a string, or null if it has none.</param>
+    /// <exception cref="FormatException">A numeric column contains a string that is not a number.</exception>
     /// <exception cref="OverflowException">A number is too large for its column.</exception>
     public static RoundRecord Of(Func<RoundColumn, object?> value)
     {
@@ -123,11 +123,11 @@ public record RoundRecord
         : null;
 }
 
-/// <summary>A column of metrics.csv, and of everything else that carries or shows whole records.</summary>
+/// <summary>Describes a column of metrics.csv. Everything else that transfers or displays whole records uses the same columns.</summary>
 /// <param name="Property">The property of <see cref="RoundRecord"/> that holds its values, or their name in its <c>Extra</c>.</param>
-/// <param name="Unit">What its values are.</param>
-/// <param name="Summary">What it is, for users; no full stop.</param>
-/// <param name="IsEvaluated">Whether it says how good the models are; then only evaluated rounds have a value.</param>
+/// <param name="Unit">The unit of its values.</param>
+/// <param name="Summary">A description for users, without a full stop.</param>
+/// <param name="IsEvaluated">Whether it measures model quality. If so, only evaluated rounds have a value.</param>
 public sealed record RoundColumn(string Property, Unit Unit, string Summary, bool IsEvaluated = false)
 {
     private readonly PropertyInfo? _property = typeof(RoundRecord).GetProperty(Property);
@@ -148,24 +148,24 @@ public sealed record RoundColumn(string Property, Unit Unit, string Summary, boo
     }
 }
 
-/// <summary>What numbers are.</summary>
+/// <summary>The unit of a column, which determines how its values are displayed.</summary>
 public enum Unit
 {
     /// <summary>Any number.</summary>
     Number,
 
-    /// <summary>A whole number.</summary>
+    /// <summary>An integer.</summary>
     Count,
 
-    /// <summary>A share, 0 to 1, shown in per cent.</summary>
+    /// <summary>A fraction from 0 to 1, shown as a percentage.</summary>
     Share,
 
     /// <summary>Bytes, shown in kB, MB, …</summary>
     Bytes,
 
-    /// <summary>Seconds, shown in minutes or hours where there are many.</summary>
+    /// <summary>Seconds. Large values are shown in minutes or hours.</summary>
     Seconds,
 
-    /// <summary>No number.</summary>
+    /// <summary>A string.</summary>
     Text,
 }

@@ -10,14 +10,14 @@ public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, 
     /// <summary>Columns of metrics.csv in a run with simulated time.</summary>
     public static IReadOnlyList<RoundColumn> Columns { get; } =
     [
-        new("Late", Unit.Count, "Dispatches of the round that were under way at its close"),
+        new("Late", Unit.Count, "Dispatches of the round that were still in progress when it ended (stragglers)"),
         new("Lost", Unit.Count, "Dispatches lost since the last round"),
         new("StalenessMean", Unit.Number, "Mean staleness of the updates: aggregations between a dispatch and its update"),
         new("StalenessMax", Unit.Count, "Largest staleness of an update"),
-        new("IdleShare", Unit.Share, "Share of the time in which clients in use were idle; decentralised: did not work"),
-        new("CriticalClient", Unit.Number, "Client whose update closed the round; decentralised: the latest node"),
-        new("WastedDown", Unit.Bytes, "Bytes of messages to clients whose work was in vain"),
-        new("WastedUp", Unit.Bytes, "Bytes of updates that were on their way in vain"),
+        new("IdleShare", Unit.Share, "Fraction of the time that clients in use were idle (decentralised: not computing)"),
+        new("CriticalClient", Unit.Number, "Client whose update ended the round (decentralised: the last node to finish)"),
+        new("WastedDown", Unit.Bytes, "Bytes sent to clients whose work was discarded"),
+        new("WastedUp", Unit.Bytes, "Bytes of updates that were sent but not used"),
     ];
 
     /// <summary>What was added up; empty without a server.</summary>

@@ -15,8 +15,8 @@ internal sealed class ClientTable
     /// <summary>The options that name a file.</summary>
     public static IReadOnlyList<Option> Options(FileFormat format) =>
     [
-        Option.File("path", "The file.", format),
-        Option.Choice("format", "csv", "How it is written.", "csv", "npz", "fedscale"),
+        Option.File("path", "The trace file.", format),
+        Option.Choice("format", "csv", "Format of the file.", "csv", "npz", "fedscale"),
     ];
 
     /// <summary>Reads a file with any number of rows.</summary>
@@ -50,7 +50,7 @@ internal sealed class ClientTable
     public double[] Column(string name, double min)
     {
         if (!_columns.TryGetValue(name, out var values))
-            throw new InputException($"{_path}: there is no column '{name}'; there are {string.Join(", ", _columns.Keys)}.");
+            throw new InputException($"{_path}: there is no column '{name}'; the columns are {string.Join(", ", _columns.Keys)}.");
         var wrong = Array.FindIndex(values, value => !(value >= min));
         return wrong < 0
             ? values
@@ -111,11 +111,11 @@ internal sealed class ClientTable
             if (array < 0)
             {
                 faults.Add(
-                    $"{path}, line {start.Line}: column '{name}' is not read; remove it, or rename it to one of "
-                    + $"{string.Join(", ", format.Arrays)}.");
+                    $"{path}, line {start.Line}: unknown column '{name}'; "
+                    + $"remove it, or rename it to one of {string.Join(", ", format.Arrays)}.");
             }
             else if (!columns.TryAdd(format.Arrays[array], (column, [])))
-                faults.Add($"{path}, line {start.Line}: a column stands there twice; remove one.");
+                faults.Add($"{path}, line {start.Line}: a column appears twice; remove one.");
         }
 
         return columns;

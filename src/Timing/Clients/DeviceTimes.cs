@@ -15,17 +15,17 @@ public sealed class DeviceTimes
     [
         .. SpeedSpread.All.Select(spread => new Kind<DeviceTimes, Population>(
             spread.Name,
-            $"Seconds per sample are {spread.Summary}.",
+            $"The computation time per sample is {spread.Summary}.",
             [PerSample(), .. spread.Options],
             (o, clients) => new(Array.ConvertAll(
                 spread.Factors(o, clients, Purpose.Compute), factor => o.Nanoseconds("per_sample") * factor)))),
-        new("profiles", "Each client is one of a few kinds of machines.", [PerSample(), Profile.Shares], FromProfiles),
+        new("profiles", "Each client is a server, laptop, phone or Raspberry Pi.", [PerSample(), Profile.Shares], FromProfiles),
         new(
             "durations",
-            "The time between a client's dispatch and the arrival of its update, messages included.",
+            "You give the total time from a client's dispatch to the arrival of its update, including messages.",
             [
-                new("seconds", OptionKind.Numbers, "Seconds of each client.") { Min = 0 },
-                new("path", OptionKind.File, "Seconds of each client, for all versions of the model or for each.")
+                new("seconds", OptionKind.Numbers, "The duration for each client, in seconds.") { Min = 0 },
+                new("path", OptionKind.File, "A file with the seconds for each client, either constant or per model version.")
                 {
                     Format = FileFormat.Durations,
                 },
@@ -34,7 +34,7 @@ public sealed class DeviceTimes
         {
             ExactlyOne = [["seconds"], ["path"]],
         },
-        new("trace", "As a file says, client by client.", ClientTable.Options(FileFormat.DeviceSpeeds), FromFile),
+        new("trace", "Per-client speeds are read from a file.", ClientTable.Options(FileFormat.DeviceSpeeds), FromFile),
     ];
 
     /// <summary>Whether times are those of whole dispatches, messages included.</summary>
@@ -55,7 +55,8 @@ public sealed class DeviceTimes
     /// <param name="version">The version of the model that it works on.</param>
     internal long OfDispatch(int client, int version) => _durations[Math.Min(version, _durations.Length - 1)][client];
 
-    private static Option PerSample() => Option.Time("per_sample", null, "Time of one gradient of one sample, of a client of speed 1.");
+    private static Option PerSample() => Option.Time(
+        "per_sample", null, "Time to compute the gradient of one sample on a client of relative speed 1.");
 
     private static DeviceTimes FromProfiles(OptionValues options, Population clients)
     {

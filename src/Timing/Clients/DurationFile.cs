@@ -25,12 +25,12 @@ internal static class DurationFile
         }
 
         if (Array.FindIndex(values, value => value < 0) is >= 0 and var wrong)
-            throw new InputException($"{path}: element {wrong} of the durations is below 0; use 0 or more.");
+            throw new InputException($"{path}: element {wrong} of the durations is negative; use 0 or more.");
         return shape.Length == 1 || shape[0] >= clients.Rounds
             ? [.. values.Chunk(clients.Clients)]
             : throw new InputException(
-                $"{path}: there are durations for {shape[0]} rounds, and the experiment has {clients.Rounds}; lengthen the file or lower "
-                + "rounds.");
+                $"{path}: there are durations for {shape[0]} rounds, but the experiment has {clients.Rounds}; "
+                + "extend the file or lower rounds.");
     }
 
     private static (long[] Shape, long[] Values) Whole(NpzReader npz)

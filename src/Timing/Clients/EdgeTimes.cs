@@ -16,20 +16,22 @@ internal sealed class EdgeTimes
             if (from[row] != Math.Floor(from[row]) || to[row] != Math.Floor(to[row]) || Math.Max(from[row], to[row]) >= nodes)
             {
                 throw new InputException(
-                $"{path}: row {row + 1} is about {from[row]} → {to[row]}; nodes are numbered from 0 to {nodes - 1}.");
+                $"{path}: row {row + 1} refers to {from[row]} → {to[row]}, but nodes are numbered from 0 to {nodes - 1}.");
             }
 
             if (!_edges.TryAdd(((int)from[row], (int)to[row]), (rates[row], latencies[row])))
-                throw new InputException($"{path}: the edge {from[row]} → {to[row]} stands there twice; remove one.");
+                throw new InputException($"{path}: the edge {from[row]} → {to[row]} appears twice; remove one.");
         }
     }
 
     public static Kind<NetworkTimes, NetworkTask> Kind { get; } = new(
         "edges",
-        "As a file says, edge by edge; for decentralised algorithms and all_reduce.",
+        "Per-edge bandwidth and latency are read from a file. For decentralised algorithms and all_reduce.",
         [
             Option.File(
-                "path", "CSV with from, to, bits_per_second and latency_s, a line for each direction of an edge.", FileFormat.EdgeSpeeds),
+                "path",
+                "A CSV file with the columns from, to, bits_per_second and latency_s, and one row per "
+                + "directed edge.", FileFormat.EdgeSpeeds),
         ],
         (o, task) => NetworkTimes.Of(Read(o.Text("path"), task.Clients.Clients)));
 
@@ -46,7 +48,7 @@ internal sealed class EdgeTimes
         if (_edges.Keys.Where(edge => !edges.Contains(edge)).Cast<(int From, int To)?>().FirstOrDefault() is { } surplus)
         {
             throw new InputException(
-                $"network.path: {_path} has a line for {surplus.From} → {surplus.To}, which is no edge of the graph; remove it.");
+                $"network.path: {_path} has a line for {surplus.From} → {surplus.To}, which is not an edge of the graph; remove it.");
         }
     }
 

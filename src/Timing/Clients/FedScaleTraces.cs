@@ -39,7 +39,7 @@ internal static class FedScaleTraces
         if (inactive.Length != active.Length || end <= 0)
         {
             throw new InputException(
-                $"{path}: an entry has {active.Length} times in 'active' and {inactive.Length} in 'inactive'; it is damaged.");
+                $"{path}: an entry has {active.Length} times in 'active' but {inactive.Length} in 'inactive'; the file is corrupt.");
         }
 
         var spans = active.Zip(inactive, (from, to) => (From: Time(from), To: Time(Math.Min(to, end)))).Where(span => span.From < span.To);
@@ -51,25 +51,25 @@ internal static class FedScaleTraces
     private static Dictionary<object, object?>[] Deal(string path, Population clients, Purpose purpose)
     {
         if (PickleReader.Read(path) is not Dictionary<object, object?> { Count: > 0 } all)
-            throw new InputException($"{path}: this is no dictionary of clients, as FedScale publishes it.");
+            throw new InputException($"{path}: this is not a FedScale trace; expected a dictionary of clients.");
         var entries = all.OrderBy(pair => Convert.ToInt64(pair.Key, CultureInfo.InvariantCulture)).Select(pair => pair.Value).ToArray();
         var order = clients.Key.Stream(purpose).NextPermutation(entries.Length);
         return [.. Enumerable.Range(0, clients.Clients).Select(client =>
             entries[order[client % order.Length]] as Dictionary<object, object?>
-            ?? throw new InputException($"{path}: the entry of a client is no dictionary, as FedScale publishes it."))];
+            ?? throw new InputException($"{path}: this is not a FedScale trace; expected a dictionary for each client."))];
     }
 
     private static double Number(string path, Dictionary<object, object?> entry, string name) => Value(path, entry, name) switch
     {
         long whole => whole,
         double number when double.IsFinite(number) => number,
-        _ => throw new InputException($"{path}: '{name}' of a client is no finite number."),
+        _ => throw new InputException($"{path}: '{name}' of a client is not a finite number."),
     };
 
     private static double[] Numbers(string path, Dictionary<object, object?> entry, string name) =>
         Value(path, entry, name) is List<object?> list
         ? [.. list.Select(value => Convert.ToDouble(value, CultureInfo.InvariantCulture))]
-        : throw new InputException($"{path}: '{name}' of a client is no list.");
+        : throw new InputException($"{path}: '{name}' of a client is not a list.");
 
     private static object? Value(string path, Dictionary<object, object?> entry, string name) => entry.TryGetValue(name, out var value)
         ? value

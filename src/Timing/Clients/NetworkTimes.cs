@@ -10,20 +10,20 @@ public sealed class NetworkTimes
     [
         .. SpeedSpread.All.Select(spread => new Kind<NetworkTimes, NetworkTask>(
             spread.Name,
-            $"Seconds per byte are {spread.Summary}.",
+            $"The transfer time per byte is {spread.Summary}.",
             [
-                Option.Speed("down", "From the server to a client of speed 1, per second."),
-                Option.Speed("up", "From a client of speed 1 to the server, per second."),
-                Option.Time("latency", new Duration(0), "Time that every message takes beside its length."),
+                Option.Speed("down", "Download bandwidth of a client of relative speed 1."),
+                Option.Speed("up", "Upload bandwidth of a client of relative speed 1."),
+                Option.Time("latency", new Duration(0), "Latency of every message, in addition to its transfer time."),
                 .. spread.Options,
             ],
             (o, task) => Spread(o, spread.Factors(o, task.Clients, Purpose.Latency)))),
         new(
             "profiles",
-            "Each client is one of a few kinds of machines, the same as in devices.",
-            [Profile.Shares with { Nullable = true, DefaultText = "those of devices" }],
+            "Each client is a server, laptop, phone or Raspberry Pi, as in devices.",
+            [Profile.Shares with { Nullable = true, DefaultText = "the same as devices.shares" }],
             FromProfiles),
-        new("trace", "As a file says, client by client.", ClientTable.Options(FileFormat.LinkSpeeds), FromFile),
+        new("trace", "Per-client bandwidth and latency are read from a file.", ClientTable.Options(FileFormat.LinkSpeeds), FromFile),
         EdgeTimes.Kind,
     ];
 
@@ -59,7 +59,7 @@ public sealed class NetworkTimes
         var profiles = options.Section("shares") is { } shares && !(shares.Equals(task.DeviceShares) && task.Devices.Profiles is not null)
             ? Profile.Deal(shares, task.Clients, Purpose.Latency, "network")
             : task.Devices.Profiles
-                ?? throw new InputException("network.shares: missing; devices has no profiles that could be taken over.");
+                ?? throw new InputException("network.shares: missing; it is required unless devices.kind is profiles.");
         return new(
             Array.ConvertAll(profiles, profile => profile.Up),
             Array.ConvertAll(profiles, profile => profile.Down),

@@ -21,11 +21,11 @@ internal sealed record Profile(string Name, double Slowness, long Down, long Up,
 
     /// <summary>Option <c>shares</c>: which part of the clients has which profile.</summary>
     public static Option Shares { get; } =
-        new("shares", OptionKind.Section, "Share of the clients that each profile has; they add up to 1.")
+        new("shares", OptionKind.Section, "Fraction of the clients with each hardware profile. The fractions must sum to 1.")
         {
             Section = new(
             [
-                .. All.Select(profile => Option.Fraction(profile.Name, 0, $"Share of the clients that are like a {profile.Name}.")),
+                .. All.Select(profile => Option.Fraction(profile.Name, 0, $"Fraction of the clients with the {profile.Name} profile.")),
             ]),
         };
 
@@ -39,7 +39,7 @@ internal sealed record Profile(string Name, double Slowness, long Down, long Up,
         for (var (i, sum) = (0, 0.0); i < ends.Length; i++)
             ends[i] = sum += shares.Number(All[i].Name);
         if (Math.Abs(ends[^1] - 1) > Tolerance)
-            throw new InputException($"{key}.shares: the shares add up to {ends[^1]}, not to 1; change one of them.");
+            throw new InputException($"{key}.shares: the shares sum to {ends[^1]}, not 1; change one of them.");
         return [.. Enumerable.Range(0, clients.Clients).Select(client => Of(clients.Key.ForClient(client).Stream(purpose).NextDouble()))];
 
         // Rounding may leave the last end below 1.

@@ -13,7 +13,7 @@ internal sealed record SpeedSpread(
         new("constant", "the same for all clients", [], (_, clients, _) => [.. Enumerable.Repeat(1.0, clients.Clients)]),
         new(
             "uniform",
-            "spread evenly between the fastest client and the slowest",
+            "uniformly distributed between the fastest and the slowest client",
             [
                 Option.Positive("spread", null, "How many times slower the slowest client is than the fastest.") with
                 {
@@ -23,17 +23,17 @@ internal sealed record SpeedSpread(
             (o, clients, purpose) => Draw(clients, purpose, draws => 1 + ((o.Number("spread") - 1) * draws.NextDouble()))),
         new(
             "log-normal",
-            "log-normal, with the median given",
+            "log-normally distributed around the given median",
             [Option.NonNegative("sigma", 0.5, "Standard deviation σ of the logarithm.") with { Max = 5 }],
             (o, clients, purpose) => Draw(clients, purpose, draws => PortableMath.Exp(o.Number("sigma") * draws.NextNormal()))),
         new(
             "pareto",
-            "Pareto, with a few very slow clients",
-            [Option.Positive("shape", 2, "Shape; the smaller, the slower the slowest clients.")],
+            "Pareto-distributed, with a few extreme stragglers",
+            [Option.Positive("shape", 2, "Shape parameter. Smaller values make the stragglers slower.")],
             (o, clients, purpose) => Draw(clients, purpose, draws => PortableMath.Pow(1 - draws.NextDouble(), -1 / o.Number("shape")))),
         new(
             "zipf",
-            "by Zipf's law: the client of rank r is r^exponent times slower than the fastest",
+            "Zipf-distributed: the client of rank r is r^exponent times slower than the fastest",
             [Option.Positive("exponent", 1, "Exponent of the rank.")],
             Zipf),
     ];

@@ -11,7 +11,7 @@ namespace Starling.Timing.Links;
 internal sealed record IperfReport(string Path, string From, string To, long Rate, long? Latency)
 {
     private const int MaxBytes = 64 << 20;
-    private const string Remedy = "make it with `iperf3 -c HOST -J`, one file for each test";
+    private const string Remedy = "create reports with `iperf3 -c HOST -J`, one file per test";
 
     /// <summary>Whether a file is JSON, by its name or its first character.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>
@@ -37,7 +37,7 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
         faults.AddRange(
             from same in reports.GroupBy(report => $"{report.From} → {report.To}", report => report.Path)
             where same.Count() > 1
-            select $"{string.Join(", ", same)}: each measures {same.Key}; keep one.");
+            select $"{string.Join(", ", same)}: these reports all measure {same.Key}; keep one.");
         return faults.Count == 0 ? reports : throw new InputException(faults);
     }
 
@@ -46,12 +46,12 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
     private static string[] FilesAt(string path) => !Directory.Exists(path) ? [path]
         : Directory.GetFiles(path).Where(file => IsNamed(file) && System.IO.Path.GetFileName(file)[0] != '.')
             .Order(StringComparer.Ordinal).ToArray() is { Length: > 0 } files ? files
-        : throw new InputException($"{path}: the folder has no report, *.json; {Remedy}.");
+        : throw new InputException($"{path}: the directory contains no *.json report; {Remedy}.");
 
     private static IperfReport Read(string path, FileStream file)
     {
         if (file.Length > MaxBytes)
-            throw new InputException($"{path}: larger than {MaxBytes >> 20} MiB, which no report is; {Remedy}.");
+            throw new InputException($"{path}: larger than {MaxBytes >> 20} MiB, the limit for an iperf3 report; {Remedy}.");
         try
         {
             // PowerShell writes UTF-16.
@@ -60,7 +60,7 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
         }
         catch (JsonException e)
         {
-            throw new InputException($"{path}, line {e.LineNumber + 1}: this is not one report in JSON; {Remedy}.");
+            throw new InputException($"{path}, line {e.LineNumber + 1}: this is not a single JSON report; {Remedy}.");
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
         if (Text("error") is { } error)
             throw new InputException($"{path}: iperf3 failed ({error}); measure again.");
         if (Text("start.test_start.protocol") is not (null or "TCP") || Find(report, "end.sum_received_bidir_reverse") is not null)
-            throw new InputException($"{path}: this is no test of TCP in one direction; measure without --udp and --bidir.");
+            throw new InputException($"{path}: this is not a one-way TCP test; measure without --udp and --bidir.");
         var (local, remote) = (Host("start.connected.0.local_host"), Host("start.connected.0.remote_host"));
         if (local == remote)
             throw new InputException($"{path}: both ends are {local}; measure between two machines.");
@@ -87,7 +87,7 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
 
         string Host(string key) => Text(key) ?? throw Lacks(key);
 
-        InputException Lacks(string key) => new($"{path}: {key} is missing or impossible; {Remedy}.");
+        InputException Lacks(string key) => new($"{path}: {key} is missing or invalid; {Remedy}.");
     }
 
     // By names with dots between them; 0 is the first of a list.

@@ -24,12 +24,12 @@ internal sealed class MeasuredLinks
 
         string[] faults =
         [
-            .. Said(missing, pairs => $"{source}: nothing is known between {pairs}; measure every pair, in one direction at least."),
+            .. Said(missing, pairs => $"{source}: there is no measurement between {pairs}; measure every pair in at least one direction."),
             .. Said(untimed, pairs => $"{source}: no report has a min_rtt between {pairs}; measure once on Linux, without --reverse."),
         ];
         Notes = faults.Length > 0
             ? throw new InputException(faults)
-            : [.. notes, .. Said(turned, ways => $"Not measured, and taken from the other direction: {ways}.")];
+            : [.. notes, .. Said(turned, ways => $"These directions were not measured, so the reverse direction is used: {ways}.")];
     }
 
     /// <summary>Which machine is which client, and what was not measured; a sentence each.</summary>
@@ -57,8 +57,8 @@ internal sealed class MeasuredLinks
         if (names.Length != clients)
         {
             throw new InputException(
-                $"--links: the reports name {names.Length} machines ({string.Join(", ", names)}), and the experiment has {clients} "
-                + "clients; each needs one address, the same in all reports.");
+                $"--links: the reports cover {names.Length} machines ({string.Join(", ", names)}), but the experiment has {clients} "
+                + "clients; each client needs one address that is the same in all reports.");
         }
 
         return new(

@@ -9,16 +9,16 @@ internal sealed record Site(int Clients, long Up, long Down, long Latency)
 {
     /// <summary>Option <c>network.sites</c>.</summary>
     public static Option Key { get; } = new(
-        "sites", OptionKind.Sections, "Places of the clients, in their order; messages between places share a line.")
+        "sites", OptionKind.Sections, "The clients' sites, in client order. Messages between sites share each site's link.")
     {
         IsLater = true,
-        DefaultText = "all clients in one place",
+        DefaultText = "a single site",
         Section = new(
         [
-            Option.Count("clients", null, "Clients of the place."),
-            Option.Speed("up", "Speed of the line out of the place, per second."),
-            Option.Speed("down", "Speed of the line into the place, per second."),
-            Option.Time("latency", new Duration(0), "Added to the sender's own for a message that leaves the place."),
+            Option.Count("clients", null, "Number of clients at the site."),
+            Option.Speed("up", "Outgoing bandwidth of the site."),
+            Option.Speed("down", "Incoming bandwidth of the site."),
+            Option.Time("latency", new Duration(0), "Added to the sender's latency for a message that leaves the site."),
         ]),
     };
 
@@ -33,7 +33,8 @@ internal sealed record Site(int Clients, long Up, long Down, long Latency)
         var sum = sites.Sum(site => (long)site.Clients);
         return sum == clients
             ? sites
-            : throw new InputException($"network.sites have {sum} clients, data.clients is {clients}; give each client a site.");
+            : throw new InputException(
+                $"network.sites have {sum} clients in total, but data.clients is {clients}; assign every client to a site.");
     }
 }
 

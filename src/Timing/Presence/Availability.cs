@@ -6,7 +6,7 @@ public abstract class Availability
     /// <summary>The kinds of section <c>availability</c>.</summary>
     public static IReadOnlyList<Kind<Availability, Population>> Kinds { get; } =
     [
-        new("always", "Every client is always there.", [], (_, _) => new AlwaysThere()), OnOffAvailability.Kind, DiurnalAvailability.Kind,
+        new("always", "Every client is always online.", [], (_, _) => new AlwaysThere()), OnOffAvailability.Kind, DiurnalAvailability.Kind,
         ListedAvailability.Kind,
     ];
 

@@ -8,11 +8,11 @@ internal sealed class DiurnalAvailability(long on, long period, long[] shifts) :
 {
     public static Kind<Availability, Population> Kind { get; } = new(
         "diurnal",
-        "Clients are there once a day, or in another period, each at its own hour.",
+        "Each client is online once per period (by default a day), at its own time.",
         [
-            Option.Time("on", null, "Length of the presence in each period.") with { MinExclusive = true },
+            Option.Time("on", null, "How long a client is online in each period.") with { MinExclusive = true },
             Option.Time("period", new Duration(24 * 3600 * Nanoseconds.PerSecond), "Length of the period."),
-            Option.Time("spread", null, "The clients' hours are spread over this time.") with
+            Option.Time("spread", null, "The times at which clients come online are spread over this interval.") with
             {
                 Required = false, DefaultText = "the period",
             },
@@ -35,10 +35,11 @@ internal sealed class DiurnalAvailability(long on, long period, long[] shifts) :
         [
             .. period > on
                 ? []
-                : (string[])[$"availability.period: {Text(period)} is not longer than on, {Text(on)}; lengthen it, or use kind: always."],
+                : (string[])[$"availability.period: {Text(period)} must be longer than availability.on ({Text(on)}); "
+                    + "increase it, or use kind: always."],
             .. spread <= period
                 ? []
-                : (string[])[$"availability.spread: {Text(spread)} is longer than the period, {Text(period)}; shorten it."],
+                : (string[])[$"availability.spread: {Text(spread)} is longer than the period ({Text(period)}); shorten it."],
         ];
         if (faults.Length > 0)
             throw new InputException(faults);

@@ -5,7 +5,7 @@ namespace Starling.Timing.Presence;
 internal sealed class ListedAvailability(Dictionary<int, Timetable> timetables) : Availability
 {
     public static Kind<Availability, Population> Kind { get; } = new(
-        "trace", "As a file says, span by span.", ClientTable.Options(FileFormat.Availability), Read);
+        "trace", "The intervals in which clients are online are read from a file.", ClientTable.Options(FileFormat.Availability), Read);
 
     public override (bool IsThere, long Until) At(int client, long time) =>
         timetables.TryGetValue(client, out var timetable) ? timetable.At(time) : (true, long.MaxValue);
@@ -23,17 +23,21 @@ internal sealed class ListedAvailability(Dictionary<int, Timetable> timetables) 
             if (ids[row] != Math.Floor(ids[row]) || ids[row] >= clients.Clients)
             {
                 throw new InputException(
-                    $"{path}: row {row + 1} is about client {ids[row]}; clients are numbered from 0 to {clients.Clients - 1}.");
+                    $"{path}: row {row + 1} refers to client {ids[row]}, but clients are numbered from 0 to {clients.Clients - 1}.");
             }
 
             if (from[row] >= to[row] || (periods[row] > 0 && to[row] > periods[row]))
-                throw new InputException($"{path}: row {row + 1} must end after it begins, and within its period where it has one.");
+            {
+                throw new InputException(
+                    $"{path}: the interval in row {row + 1} must end after it starts, and within its period if it has one.");
+            }
         }
 
         return new(Enumerable.Range(0, ids.Length).GroupBy(row => (int)ids[row]).ToDictionary(rows => rows.Key, rows =>
             rows.Select(row => periods[row]).Distinct().Count() == 1
                 ? new Timetable(rows.Select(row => (from[row], to[row])), periods[rows.First()])
-                : throw new InputException($"{path}: the spans of client {rows.Key} have different periods; give them one.")));
+                : throw new InputException(
+                    $"{path}: the intervals of client {rows.Key} have different periods; use the same period for all.")));
     }
 }
 

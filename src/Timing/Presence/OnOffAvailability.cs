@@ -9,10 +9,10 @@ internal sealed class OnOffAvailability(RandomKey key, int clients, long on, lon
 {
     public static Kind<Availability, Population> Kind { get; } = new(
         "on-off",
-        "Clients come and go, each for spans of random length.",
+        "Each client alternates between online and offline intervals of random length.",
         [
-            Option.Time("on", null, "Mean length of a presence.") with { MinExclusive = true },
-            Option.Time("off", null, "Mean length of an absence.") with { MinExclusive = true },
+            Option.Time("on", null, "Mean length of an online interval.") with { MinExclusive = true },
+            Option.Time("off", null, "Mean length of an offline interval.") with { MinExclusive = true },
         ],
         (o, population) => new OnOffAvailability(population.Key, population.Clients, o.Nanoseconds("on"), o.Nanoseconds("off")));
 

@@ -59,7 +59,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
             {
                 var (from, to) = Root is { } root && step == 1 ? (root, client) : (client, Message(step, client, lengths).To);
                 if (from != to && !edges.Has(from, to))
-                    throw new InputException($"network.path: no line for {from} → {to}, which the {Word} needs; add one.");
+                    throw new InputException($"network.path: there is no line for {from} → {to}, which the {Word} pattern needs; add one.");
             }
         }
 
@@ -94,7 +94,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
         {
             var sizes = sites?.Select(site => site.Clients).ToArray();
             var with = sizes is null ? "without sites" : $"with {string.Join(", ", sizes[..^1])} and {sizes[^1]} clients";
-            throw new InputException($"network.sites: hierarchical needs sites of equal size; {with} use ring.");
+            throw new InputException($"network.sites: hierarchical needs sites of equal size; {with}, use ring.");
         }
 
         var (n, s) = (sites[0].Clients, sites.Length);
@@ -118,7 +118,11 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     private static AllReduce Halving(int n)
     {
         if (!BitOperations.IsPow2(n))
-            throw new InputException($"network.all_reduce: halving is for 2, 4, 8, … clients, not {n}; use ring.");
+        {
+            throw new InputException(
+                $"network.all_reduce: halving needs a power of two (2, 4, 8, …) as the number of clients, not {n}; use ring.");
+        }
+
         var halvings = BitOperations.Log2((uint)n);
         return new("halving", 2 * halvings, (step, i, lengths) =>
         {

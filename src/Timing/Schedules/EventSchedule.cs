@@ -184,8 +184,8 @@ internal abstract class ClosingRule(ServerState server)
     {
         var seconds = (decimal)server.Now / Nanoseconds.PerSecond;
         return new(
-            $"No client is available after {seconds:0.#########} s: round {Dispatches.Version + 1} cannot "
-            + $"{(Dispatches.Count == 0 ? "start" : "end")}. Lengthen section availability, or use fewer rounds.");
+            $"No client is available after {seconds:0.#########} s, so round {Dispatches.Version + 1} cannot "
+            + $"{(Dispatches.Count == 0 ? "start" : "end")}. Extend the clients' availability, or use fewer rounds.");
     }
 
     /// <summary>

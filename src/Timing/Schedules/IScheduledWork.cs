@@ -1,75 +1,81 @@
 namespace Starling.Timing.Schedules;
 
-/// <summary>What a schedule asks of whoever trains. The schedule decides who works when; it computes nothing itself.</summary>
+/// <summary>
+/// The training operations that a schedule calls. The schedule decides which client works when, but does no training itself.
+/// </summary>
 public interface IScheduledWork
 {
-    /// <summary>The server sends clients a version of the model, perhaps not for the first time.</summary>
-    /// <param name="version">As many aggregations have been; the last one that there is.</param>
-    /// <param name="clients">Ascending; at least one.</param>
+    /// <summary>Called when the server sends a model version to clients. The same version can be sent more than once.</summary>
+    /// <param name="version">The latest model version, which equals the number of aggregations so far.</param>
+    /// <param name="clients">At least one client, in ascending order.</param>
     void Open(int version, int[] clients);
 
-    /// <summary>Length of the encoded message to a client, which has the version until its update is added up or abandoned.</summary>
+    /// <summary>
+    /// Returns the encoded size of the message to a client. The client holds this version until its update is aggregated or abandoned.
+    /// </summary>
     long Send(int client, int version);
 
-    /// <summary>After a stop: a client had got the version before.</summary>
+    /// <summary>Called on resume for a client that had received this version before the run stopped.</summary>
     void Restore(int client, int version);
 
-    /// <summary>The client works on it. Not called where nobody will see the result.</summary>
+    /// <summary>Starts the client's local training. Not called if the result would never be used.</summary>
     /// <param name="client">Client, 0-based.</param>
-    /// <param name="version">The version that it got.</param>
-    /// <param name="end">When its work ends in simulated time, nanoseconds: the earlier, the sooner <see cref="Length"/> is asked.</param>
+    /// <param name="version">The model version that the client received.</param>
+    /// <param name="end">
+    /// The simulated time at which the work ends, in nanoseconds. <see cref="Length"/> is called sooner for work that ends earlier.
+    /// </param>
     void Begin(int client, int version, long end);
 
-    /// <summary>Length of the encoded update; null where it is not known yet, and the schedule stands still until it is.</summary>
+    /// <summary>Returns the encoded size of the update, or null if it is not known yet. The schedule waits until it is.</summary>
     long? Length(int client, int version);
 
-    /// <summary>A client's update will not be added up, whether it began to work or not.</summary>
+    /// <summary>Called when a client's update will not be aggregated, whether or not the client has started training.</summary>
     void Abandon(int client, int version);
 
     /// <summary>
-    /// Where clients work in real time: nanoseconds since the start, and <see cref="TakeResults"/> says when updates arrived. Null: the
-    /// clock is virtual.
+    /// Nanoseconds since the start if clients run in real time; <see cref="TakeResults"/> then reports when updates arrived. Null if time
+    /// is simulated.
     /// </summary>
     long? RealTime => null;
 
-    /// <summary>What became of work in real time since the last call, in the order in which it was heard.</summary>
+    /// <summary>Returns the real-time results received since the last call, in order of arrival.</summary>
     IReadOnlyList<RealResult> TakeResults() => [];
 }
 
-/// <summary>What became of work in real time.</summary>
+/// <summary>The result of a client's work in real time.</summary>
 /// <param name="Client">Client, 0-based.</param>
 /// <param name="Version">The version that it worked on.</param>
-/// <param name="Time">When that was heard, nanoseconds since the start.</param>
-/// <param name="BytesUp">Length of the update; null: there will be none.</param>
+/// <param name="Time">When the result was received, in nanoseconds since the start.</param>
+/// <param name="BytesUp">Size of the update in bytes, or null if no update will arrive.</param>
 public readonly record struct RealResult(int Client, int Version, long Time, long? BytesUp);
 
-/// <summary>Decides who works when, and what is added up when.</summary>
+/// <summary>Decides when each client works and when updates are aggregated.</summary>
 public interface ISchedule
 {
-    /// <summary>Goes on to the next aggregation.</summary>
-    /// <returns>Null where the length of an update is missing; then it is called again when that is known.</returns>
-    /// <exception cref="StarlingException">There is none: no client will be there, or 292 years have passed.</exception>
+    /// <summary>Advances to the next aggregation.</summary>
+    /// <returns>The aggregation, or null if the size of an update is not known yet. Call again when it is.</returns>
+    /// <exception cref="StarlingException">No client will be available again, or simulated time exceeds 292 years.</exception>
     Aggregation? Next(IScheduledWork work);
 
     /// <summary>
-    /// The share π_i of the aggregations in which each client takes part, where it follows from its speed alone; else null, and counting is
-    /// left.
+    /// Returns the fraction π_i of aggregations in which each client takes part, if it depends only on the client's speed. Otherwise
+    /// returns null, and the caller has to count.
     /// </summary>
-    /// <param name="bytesDown">Length of every message to a client.</param>
-    /// <param name="bytesUp">Length of every update.</param>
+    /// <param name="bytesDown">Size of every message to a client, in bytes.</param>
+    /// <param name="bytesUp">Size of every update, in bytes.</param>
     double[]? Shares(long bytesDown, long bytesUp) => null;
 
-    /// <summary>The instant of the last aggregation, nanoseconds since the start; null where a recorded schedule has no times.</summary>
+    /// <summary>Time of the last aggregation in nanoseconds since the start, or null for a recorded schedule without times.</summary>
     long? Now { get; }
 
-    /// <summary>What each client did with its time so far, shape (N); null where a recorded schedule does not say.</summary>
+    /// <summary>How each client has spent its time so far, shape (N), or null for a recorded schedule without this data.</summary>
     IReadOnlyList<ClientTime>? Totals => null;
 
-    /// <summary>Writes everything that the rest follows from. Called between aggregations.</summary>
+    /// <summary>Writes the state needed to resume the schedule. Called between aggregations.</summary>
     void Save(BinaryWriter to);
 
     /// <summary>Reads what <see cref="Save"/> wrote.</summary>
-    /// <param name="from">The stored numbers.</param>
-    /// <param name="work">Is told again of work that was begun and is still needed.</param>
+    /// <param name="from">The saved state.</param>
+    /// <param name="work">Is notified again of the work that was in progress and is still needed.</param>
     void Load(BinaryReader from, IScheduledWork work);
 }

@@ -35,7 +35,11 @@ internal sealed class RecordedSchedule : ISchedule
         var instants = npz.Contains("aggregation_ns") ? npz.ReadAsInt64("aggregation_ns").Data : null;
         var recorded = instants?.Length ?? (aggregation.Length == 0 ? 0 : (int)Math.Min(int.MaxValue, aggregation.Max() + 1));
         if (recorded < rounds)
-            throw new InputException($"{path}: there are {recorded} aggregations, and the experiment has {rounds} rounds; lower rounds.");
+        {
+            throw new InputException(
+                $"{path}: the trace has {recorded} aggregations, but the experiment has {rounds} rounds; lower rounds.");
+        }
+
         var aggregations = Enumerable.Range(0, recorded).Select(_ => new List<Arrival>()).ToArray();
         var last = Enumerable.Repeat(-1L, clients).ToArray();
         foreach (var row in Enumerable.Range(0, aggregation.Length).OrderBy(row => aggregation[row]).ThenBy(row => client[row]))
@@ -43,8 +47,8 @@ internal sealed class RecordedSchedule : ISchedule
             if (Problem(row) is { } problem)
             {
                 throw new InputException(
-                    $"{path}: row {row} says that aggregation {aggregation[row]} takes client {client[row]} with version {version[row]}; "
-                    + $"{problem}.");
+                    $"{path}: in row {row}, aggregation {aggregation[row]} uses the update of client {client[row]} for model version "
+                    + $"{version[row]}, but {problem}.");
             }
 
             last[client[row]] = aggregation[row];
@@ -55,8 +59,8 @@ internal sealed class RecordedSchedule : ISchedule
         if (Array.FindIndex(aggregations, updates => updates.Count > most) is >= 0 and var crowded)
         {
             throw new InputException(
-                $"schedule.path: {path} adds up {aggregations[crowded].Count} updates in aggregation {crowded}, and the algorithm takes "
-                + $"{most} at a time; use another.");
+                $"schedule.path: {path} has {aggregations[crowded].Count} updates in aggregation {crowded}, but the algorithm accepts "
+                + $"{most} at a time; use another trace or algorithm.");
         }
 
         return new([.. aggregations.Select(updates => updates.ToArray())], instants ?? Instants(aggregation, Column("time_ns"), recorded));
@@ -68,16 +72,16 @@ internal sealed class RecordedSchedule : ISchedule
             var values = npz.ReadAsInt64(name).Data;
             return values.Length == npz.ReadAsInt64("aggregation").Data.Length
                 ? values
-                : throw new InputException($"{path}: array '{name}' has another length than 'aggregation'; every update needs both.");
+                : throw new InputException($"{path}: arrays '{name}' and 'aggregation' differ in length; each needs one entry per update.");
         }
 
         string? Problem(int row) =>
             client[row] < 0 || client[row] >= clients ? $"clients are numbered from 0 to {clients - 1}"
             : aggregation[row] < 0 || aggregation[row] >= recorded ? $"aggregations are numbered from 0 to {recorded - 1}"
-            : version[row] < 0 || version[row] > aggregation[row] ? "there was no such version yet"
-            : last[client[row]] == aggregation[row] ? "it is in the same aggregation twice"
+            : version[row] < 0 || version[row] > aggregation[row] ? "that version did not exist yet"
+            : last[client[row]] == aggregation[row] ? "the client appears twice in that aggregation"
             : version[row] <= last[client[row]]
-                ? $"it was at work until aggregation {last[client[row]]}, and can have no version before {last[client[row]] + 1}"
+                ? $"the client was busy until aggregation {last[client[row]]}, so its version must be at least {last[client[row]] + 1}"
             : null;
     }
 

@@ -1,32 +1,32 @@
 namespace Starling.Timing.Schedules;
 
-/// <summary>What a schedule is made for.</summary>
+/// <summary>The inputs from which a schedule is created.</summary>
 /// <param name="Clients">The clients, and the number of rounds.</param>
 /// <param name="Participation">Who takes part in a round.</param>
 public sealed record ScheduleTask(Population Clients, IParticipation Participation)
 {
-    /// <summary>How long work and messages take; null where only a recorded schedule can tell.</summary>
+    /// <summary>Computation and transfer times, or null if they come from a recorded schedule.</summary>
     public ClientTimes? Times { get; init; }
 
-    /// <summary>When clients are there.</summary>
+    /// <summary>When clients are online.</summary>
     public required Availability Availability { get; init; }
 
-    /// <summary>Whether a client that goes away works on when it is back; else its dispatch is lost.</summary>
+    /// <summary>Whether a client that goes offline continues its work when it returns. If not, the work is lost.</summary>
     public bool Pauses { get; init; }
 
-    /// <summary>Most updates that the algorithm adds up together. The default is any number.</summary>
+    /// <summary>Maximum number of updates that the algorithm accepts per aggregation. The default is unlimited.</summary>
     public int MostUpdates { get; init; } = int.MaxValue;
 
     /// <summary>Probability that a dispatch is lost while the client works.</summary>
     public double DropOut { get; init; }
 
-    /// <summary>Bits per second of the server's link to the clients; null: any number.</summary>
+    /// <summary>Bandwidth from the server to the clients in bits per second, or null for unlimited.</summary>
     public long? ServerDown { get; init; }
 
-    /// <summary>Bits per second of the server's link from the clients; null: any number.</summary>
+    /// <summary>Bandwidth from the clients to the server in bits per second, or null for unlimited.</summary>
     public long? ServerUp { get; init; }
 
-    /// <summary>Whether messages share the server's links fairly; else they go one after another.</summary>
+    /// <summary>Whether messages share the server's links fairly. If not, they are sent one at a time.</summary>
     public bool SharesLinks { get; init; }
 
     /// <summary>The secure sums, and the seconds that an exchange waits for a silent client; null: updates are sent as they are.</summary>
@@ -46,7 +46,7 @@ public sealed record ScheduleTask(Population Clients, IParticipation Participati
 /// <summary>The kinds of section <c>schedule</c>.</summary>
 public static class ScheduleKinds
 {
-    private static readonly Option Concurrency = Option.Count("concurrency", null, "Most clients at work at a time.") with
+    private static readonly Option Concurrency = Option.Count("concurrency", null, "Maximum number of clients training at once.") with
     {
         Required = false,
         DefaultText = "all",
@@ -54,62 +54,74 @@ public static class ScheduleKinds
 
     private static readonly SectionSpec Tolerate = new(
     [
-        Option.Positive("slowness", null, "μ: a client is a straggler after 1 + μ times the time of the fastest."),
-        Option.Count("at_most", null, "Most stragglers of a round.", min: 0) with { Required = false },
-        Option.Count("burst", null, "B: the rounds in which one client straggles lie within so many in a row.") with { Required = false },
-        Option.Count("window", null, "W: that goes for any so many rounds in a row.") with { Required = false },
-        Option.Count("distinct", null, "λ: most different stragglers in them.", min: 0) with { Required = false },
+        Option.Positive("slowness", null, "μ: a client is a straggler if it takes more than 1 + μ times as long as the fastest."),
+        Option.Count("at_most", null, "Maximum number of stragglers per round.", min: 0) with { Required = false },
+        Option.Count("burst", null, "B: within a window, a client can straggle only in a span of this many consecutive rounds.") with
+        {
+            Required = false,
+        },
+        Option.Count("window", null, "W: length of the sliding window, in rounds.") with { Required = false },
+        Option.Count("distinct", null, "λ: maximum number of distinct stragglers in a window.", min: 0) with { Required = false },
     ])
     {
         ExactlyOne = [["at_most"], ["burst", "window", "distinct"]],
     };
 
-    /// <summary>The kinds; each makes a schedule at its beginning.</summary>
+    /// <summary>The built-in kinds. Each creates a schedule in its initial state.</summary>
     public static IReadOnlyList<Kind<ISchedule, ScheduleTask>> All { get; } =
     [
         new(
             "rounds",
-            "Clients are selected together, and their updates are added up together.",
+            "Synchronous rounds: clients are sampled together, and their updates are aggregated together.",
             [
-                Option.Count("wait_for", null, "A round closes with so many updates.") with { Required = false, DefaultText = "all" },
-                Option.Time("grace", new Duration(0), "After these, a round takes further updates for so long.") with { IsLater = true },
-                Option.Time("deadline", null, "A round closes after this time.") with
+                Option.Count("wait_for", null, "A round ends when this many updates have arrived.") with
+                {
+                    Required = false, DefaultText = "all",
+                },
+                Option.Time("grace", new Duration(0), "How long a round accepts further updates after wait_for have arrived.") with
+                {
+                    IsLater = true,
+                },
+                Option.Time("deadline", null, "A round ends after this time, without waiting for stragglers.") with
                 {
                     Required = false, MinExclusive = true, DefaultText = "none",
                 },
-                new("tolerate", OptionKind.Section, "A round closes without a few stragglers.") { Nullable = true, Section = Tolerate },
-                Option.Positive("over_selection", 1, "Factor on the clients drawn; the round waits for as many as without it.") with
+                new("tolerate", OptionKind.Section, "Lets a round end without a limited number of stragglers.")
+                {
+                    Nullable = true, Section = Tolerate,
+                },
+                Option.Positive("over_selection", 1, "Sample this many times more clients, but wait only for the original number.") with
                 {
                     Min = 1, MinExclusive = false,
                 },
-                Option.Choice("late", "discard", "What becomes of an update that comes after the close of its round.", "discard", "use"),
+                Option.Choice("late", "discard", "What happens to an update that arrives after its round has ended.", "discard", "use"),
             ],
             Rounds),
         new(
             "asynchronous",
-            "Every update is added as it arrives, and its client begins anew.",
+            "Each update is applied as soon as it arrives, and its client starts again.",
             [Concurrency],
             (o, task) => Refill(o, task, new(1, null, 0, RefillsAtOnce: true))),
         new(
             "buffered",
-            "Updates are added up whenever so many have arrived (FedBuff).",
+            "Buffered asynchronous aggregation (FedBuff): updates are aggregated whenever the buffer is full.",
             [
-                Option.Count("size", null, "Updates that are added up together."),
+                Option.Count("size", null, "Buffer size: the number of updates per aggregation."),
                 Option.Choice(
-                    "refill", "arrival", "When another client begins: as an update arrives, or after the aggregation.", "arrival",
+                    "refill", "arrival", "When the next client starts: as soon as an update arrives, or after the aggregation.", "arrival",
                     "aggregation"),
                 Concurrency,
             ],
             (o, task) => Refill(o, task, new(o.Integer("size"), null, 0, o.Text("refill") == "arrival"))),
         new(
             "periodic",
-            "Updates are added up at equal intervals (FedFix).",
-            [Option.Time("every", null, "The interval.") with { MinExclusive = true }, Concurrency],
+            "Updates are aggregated at fixed intervals (FedFix).",
+            [Option.Time("every", null, "Time between aggregations.") with { MinExclusive = true }, Concurrency],
             (o, task) => Refill(o, task, new(null, o.Nanoseconds("every"), 0, RefillsAtOnce: false))),
         new(
             "trace",
-            "As the events of another run say.",
-            [Option.File("path", "The events.npz of the run.", FileFormat.Events)],
+            "Replays the recorded events of another run.",
+            [Option.File("path", "The events.npz file of that run.", FileFormat.Events)],
             (o, task) => RecordedSchedule.Read(o.Text("path"), task.Clients.Clients, task.Clients.Rounds, task.MostUpdates)),
     ];
 
@@ -129,7 +141,8 @@ public static class ScheduleKinds
         if (tolerate?.IntegerOrNull("burst") > tolerate?.IntegerOrNull("window"))
         {
             throw new InputException(
-                $"schedule.tolerate.window: {tolerate!["window"]} rounds cannot hold a burst of {tolerate["burst"]}; use as many or more.");
+                $"schedule.tolerate.window: {tolerate!["window"]} rounds is shorter than the burst of {tolerate["burst"]}; "
+                + "use at least the burst length.");
         }
 
         return new(
@@ -149,16 +162,17 @@ public static class ScheduleKinds
         if (concurrency > task.Clients.Clients)
         {
             throw new InputException(
-                $"schedule.concurrency: {concurrency} of {task.Clients.Clients} clients cannot work at a time; "
+                $"schedule.concurrency: {concurrency} is more than the {task.Clients.Clients} clients; "
                 + $"use at most {task.Clients.Clients}.");
         }
 
         if (limits.Size is { } size && size > (limits.RefillsAtOnce ? task.Clients.Clients : concurrency))
         {
             throw new InputException(limits.RefillsAtOnce
-                ? $"schedule.size: {size} updates never arrive from {task.Clients.Clients} clients; use at most {task.Clients.Clients}."
-                : $"schedule.size: it is {size}, but only {concurrency} clients work at a time and none is replaced before the "
-                    + "aggregation; lower it, or raise concurrency.");
+                ? $"schedule.size: {task.Clients.Clients} clients cannot fill a buffer of {size} updates; "
+                    + $"use at most {task.Clients.Clients}."
+                : $"schedule.size: a buffer of {size} never fills, because only {concurrency} clients train at a time and none is replaced "
+                    + "before the aggregation; lower it, or raise concurrency.");
         }
 
         return new(task.Rules, server => new RefillRule(server, limits with { Concurrency = concurrency }, task.Clients.Key));

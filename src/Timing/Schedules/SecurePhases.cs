@@ -19,7 +19,7 @@ internal sealed class SecurePhases(DispatchRules rules, SecureRounds rounds, lon
         var (patience, latency) = (Nanoseconds.Round(seconds * Nanoseconds.PerSecond), rules.Times.Network?.Latency.Max() ?? 0);
         return 2 * latency <= patience ? new(rules, rounds, patience) : throw new InputException(string.Create(
             CultureInfo.InvariantCulture,
-            $"secure_aggregation.phase_seconds: it is {seconds}, and a round trip takes up to {2 * latency / 1e9} s; use more."));
+            $"secure_aggregation.phase_seconds: {seconds} s is shorter than a round trip of up to {2 * latency / 1e9} s; increase it."));
     }
 
     /// <summary>Runs the exchanges of a round.</summary>

@@ -1,6 +1,6 @@
 namespace Starling.Timing.Schedules;
 
-/// <summary>The factor D(s) of an update that is s aggregations late; D(0) = 1.</summary>
+/// <summary>Returns the weight D(s) of an update with staleness s, measured in aggregations. D(0) = 1.</summary>
 public delegate double Damping(int staleness);
 
 /// <summary>The kinds of <c>schedule.staleness</c>.</summary>
@@ -9,21 +9,21 @@ public static class Staleness
     /// <summary>The kinds.</summary>
     public static IReadOnlyList<Kind<Damping, Population>> Kinds { get; } =
     [
-        new("none", "Late updates count like others.", [], (_, _) => _ => 1),
+        new("none", "Stale updates have full weight.", [], (_, _) => _ => 1),
         new(
             "polynomial",
-            "(1 + s)^−exponent.",
-            [Option.NonNegative("exponent", 0.5, "Exponent.")],
+            "The weight is (1 + s)^−exponent.",
+            [Option.NonNegative("exponent", 0.5, "Exponent of the decay.")],
             (o, _) => staleness => PortableMath.Pow(1.0 + staleness, -o.Number("exponent"))),
         new(
             "hinge",
-            "1 up to b, then 1/(a(s − b) + 1).",
-            [Option.Positive("a", 10, "How fast it falls."), Option.NonNegative("b", 4, "Staleness up to which nothing changes.")],
+            "The weight is 1 up to staleness b, then 1/(a(s − b) + 1).",
+            [Option.Positive("a", 10, "How fast the weight falls."), Option.NonNegative("b", 4, "Largest staleness with full weight.")],
             (o, _) => staleness => staleness <= o.Number("b") ? 1 : 1 / ((o.Number("a") * (staleness - o.Number("b"))) + 1)),
         new(
             "constant",
-            "The same for every late update.",
-            [Option.Fraction("factor", null, "The factor.")],
+            "Every stale update has the same weight.",
+            [Option.Fraction("factor", null, "Weight of a stale update.")],
             (o, _) => staleness => staleness == 0 ? 1 : o.Number("factor")),
     ];
 }
