@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Catalogue;
 
-/// <summary>Starling's own algorithms. Adding one is one file, which holds its entry, and its name here.</summary>
+/// <summary>The built-in algorithms. To add one, write a file that contains its class and its entry, and list the entry here.</summary>
 public static class AlgorithmCatalogue
 {
     /// <summary>The algorithms in the order of the documentation.</summary>

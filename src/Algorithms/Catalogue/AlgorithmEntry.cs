@@ -5,37 +5,37 @@ namespace Starling.Algorithms.Catalogue;
 /// <summary>How an algorithm runs.</summary>
 public enum AlgorithmKind
 {
-    /// <summary>A server and clients with several local steps.</summary>
+    /// <summary>Clients take several local steps per round, and a server aggregates their updates.</summary>
     Federated,
 
-    /// <summary>A server and workers; one step is one round, <c>local.steps</c> is 1.</summary>
+    /// <summary>Workers take one step per round, and a server aggregates the results. <c>local.steps</c> must be 1.</summary>
     OneStep,
 
-    /// <summary>Nodes on a graph, without a server.</summary>
+    /// <summary>Decentralised: nodes communicate over a graph, without a server.</summary>
     Gossip,
 }
 
-/// <summary>What section <c>compression</c> means to an algorithm.</summary>
+/// <summary>How an algorithm uses the <c>compression</c> section.</summary>
 public enum CompressionUse
 {
-    /// <summary>Either direction may be given; updates are compressed with optional error feedback.</summary>
+    /// <summary>Either direction can be compressed, with optional error feedback.</summary>
     Optional,
 
-    /// <summary><c>up</c> names the compressor that the algorithm itself applies, and must be given.</summary>
+    /// <summary>The algorithm applies the compressor itself. <c>up</c> names the compressor and is required.</summary>
     Own,
 
-    /// <summary>The algorithm compresses in its own way, or not at all; the section is refused.</summary>
+    /// <summary>The algorithm has built-in compression or none at all. The section is rejected.</summary>
     None,
 }
 
-/// <summary>One algorithm of the catalogue: everything that is said of it, beside its class.</summary>
+/// <summary>The catalogue entry of an algorithm: its name, options, factory, requirements and documentation.</summary>
 /// <param name="Name">Name in the experiment file.</param>
 /// <param name="Title">Name in the literature.</param>
 /// <param name="Paper">Authors, venue and year.</param>
-/// <param name="Kind">How it runs.</param>
-/// <param name="Compression">What section <c>compression</c> means to it.</param>
-/// <param name="Options">Its options, in the order of the documentation.</param>
-/// <param name="Create">Makes its runtime from option values.</param>
+/// <param name="Kind">How the algorithm runs.</param>
+/// <param name="Compression">How the algorithm uses the <c>compression</c> section.</param>
+/// <param name="Options">The options, in the order in which they are documented.</param>
+/// <param name="Create">Creates the runtime from the option values.</param>
 public sealed record AlgorithmEntry(
     string Name,
     string Title,
@@ -46,122 +46,131 @@ public sealed record AlgorithmEntry(
     Func<OptionValues, RuntimeSettings, AlgorithmRuntime> Create) : Kind<AlgorithmRuntime, RuntimeSettings>(Name, Title, Options, Create)
 {
     /// <summary>
-    /// Gradients per sample that a local step takes: 1, or 2 with a second look from a perturbed point. The default is 1.
+    /// Number of gradients per sample in a local step: 1, or 2 if the step also takes a gradient at a perturbed point. The default is 1.
     /// </summary>
     public int Passes { get; init; } = 1;
 
-    /// <summary>The option that says <see cref="Passes"/>, where it depends on one; else null.</summary>
+    /// <summary>The name of the option that sets <see cref="Passes"/>, or null if the number is fixed.</summary>
     public string? PassesOption { get; init; }
 
-    /// <summary>Whether each of the <see cref="Passes"/> takes the next batch, which may be the short last one of an epoch.</summary>
+    /// <summary>Whether each of the <see cref="Passes"/> uses a new batch, which may be the shorter last batch of an epoch.</summary>
     internal bool TakesBatchPerPass { get; init; }
 
-    /// <summary>The option with the number of further steps in a round, one gradient per sample each; null: none are made.</summary>
+    /// <summary>
+    /// The name of the option that sets the number of extra steps per round, each with one gradient per sample, or null if there are none.
+    /// </summary>
     public string? MoreStepsOption { get; init; }
 
-    /// <summary>Whether clients ask for losses alone, and never for a gradient.</summary>
+    /// <summary>Whether clients evaluate only losses and never gradients (zeroth-order optimisation).</summary>
     public bool AsksForLosses { get; init; }
 
-    /// <summary>The layer of the model on which clients add a term to their loss; null: they need none.</summary>
+    /// <summary>The layer on which clients add a term to their loss, or null if they do not.</summary>
     internal Layer? NeedsLayer { get; init; }
 
-    /// <summary>Whether every step must see all samples of its client, as where losses of different steps are compared.</summary>
+    /// <summary>Whether every step must use all of the client's samples, for example because losses are compared between steps.</summary>
     public bool NeedsFullBatches { get; init; }
 
     /// <summary>
-    /// Whether what clients compute in a round does not follow from their samples and steps. Then neither simulated time nor the column
-    /// <c>gradients</c> counts it, and <c>devices</c> must be given as durations.
+    /// Whether a client's work per round cannot be derived from its samples and steps. If so, neither simulated time nor the
+    /// <c>gradients</c> column counts the work, and <c>devices</c> must be given as durations.
     /// </summary>
     public bool HasUnevenWork { get; init; }
 
     /// <summary>
-    /// Whether local steps are the algorithm's own, so that <c>local.momentum</c> and <c>local.weight_decay</c> are refused.
+    /// Whether the algorithm defines its own local step, so that <c>local.momentum</c> and <c>local.weight_decay</c> are rejected.
     /// </summary>
     public bool HasOwnSteps { get; init; }
 
     /// <summary>
-    /// Whether it finds its learning rate itself, from <c>local.learning_rate</c> and how late updates are, so that neither a schedule nor
-    /// <c>schedule.staleness</c> may change it.
+    /// Whether the algorithm derives its learning rate from <c>local.learning_rate</c> and the staleness of updates, so that neither a
+    /// learning rate schedule nor <c>schedule.staleness</c> may change it.
     /// </summary>
     public bool HasOwnRate { get; init; }
 
-    /// <summary>Whether its rule holds with any local optimiser, and not for plain SGD alone.</summary>
+    /// <summary>Whether the algorithm works with any local optimiser, not only plain SGD.</summary>
     public bool TakesOptimizer { get; init; }
 
-    /// <summary>Whether every client must take part in every round.</summary>
+    /// <summary>Whether every client must participate in every round.</summary>
     public bool NeedsFullParticipation { get; init; }
 
     /// <summary>
-    /// Options that need every client in every round once they are not at their defaults, since clients then keep parts of the model.
+    /// Options that require full participation when set to a non-default value, because clients then keep parts of the model.
     /// </summary>
     internal IReadOnlyList<string> FullParticipationOptions { get; init; } = [];
 
-    /// <summary>The option with the number of last local steps that a round's update does not see; null: it sees all.</summary>
+    /// <summary>
+    /// The name of the option that sets how many final local steps are left out of a round's update, or null if all are included.
+    /// </summary>
     internal string? LateStepsOption { get; init; }
 
-    /// <summary>Whether a round adds up one vector of each client and nothing else, as an all-reduce does.</summary>
+    /// <summary>Whether a round only sums one vector per client, like an all-reduce.</summary>
     public bool AddsOneVector { get; init; }
 
-    /// <summary>Length of the array of vectors in what an upload adds, where it is always the same; else null.</summary>
+    /// <summary>The length of the array of vectors in a contribution if it is constant; otherwise null.</summary>
     internal int? SummedVectors { get; init; }
 
-    /// <summary>Whether clients keep the state of <c>local.optimizer</c> between their rounds where the file does not say.</summary>
+    /// <summary>Whether clients keep the state of <c>local.optimizer</c> between rounds by default.</summary>
     internal bool KeepsOptimizer { get; init; }
 
-    /// <summary>The kind of model that it is for, the word in <c>model.kind</c>; null: any.</summary>
+    /// <summary>The value of <c>model.kind</c> that the algorithm requires, or null for any model.</summary>
     public string? NeedsModel { get; init; }
 
-    /// <summary>Whether it is for problems with two levels: section <c>bilevel</c> of the experiment file.</summary>
+    /// <summary>Whether the algorithm requires a bilevel problem (the <c>bilevel</c> section of the experiment file).</summary>
     public bool NeedsLevels { get; init; }
 
-    /// <summary>Whether it is for models with adapters: <c>model.parts.adapters</c> of the experiment file.</summary>
+    /// <summary>Whether the algorithm requires adapters (<c>model.parts.adapters</c> in the experiment file).</summary>
     public bool NeedsAdapters { get; init; }
 
-    /// <summary>Whether its clients compute the model themselves, so that it cannot have parts.</summary>
+    /// <summary>Whether clients evaluate the model with the algorithm's own code, so that the model cannot be split into parts.</summary>
     internal bool HasWholeModel { get; init; }
 
-    /// <summary>Whether it moves the adjoint of such a problem by itself, so that <c>bilevel.direction</c> must be implicit.</summary>
+    /// <summary>
+    /// Whether the algorithm updates the adjoint of a bilevel problem itself, so that <c>bilevel.direction</c> must be implicit.
+    /// </summary>
     internal bool MovesAdjoint { get; init; }
 
     /// <summary>Whether every client must hold all training samples, as with <c>data.partition.kind: pool</c>.</summary>
     public bool NeedsSharedData { get; init; }
 
     /// <summary>
-    /// Whether every update must be of the round that adds it up, as where all clients change their messages in the same round.
+    /// Whether stale updates are not allowed, for example because all clients switch their message format in the same round.
     /// </summary>
     public bool NeedsRounds { get; init; }
 
     /// <summary>
-    /// Whether it hides single clients by clipping and noise, of which its options <c>clip</c>, <c>noise_multiplier</c> and <c>delta</c>
-    /// say how much.
+    /// Whether the algorithm provides client-level differential privacy through clipping and noise, controlled by its options <c>clip</c>,
+    /// <c>noise_multiplier</c> and <c>delta</c>.
     /// </summary>
     public bool HidesClients { get; init; }
 
     /// <summary>
-    /// Whether its clients make steps along the gradient and do nothing else with their samples, so that <c>local.privacy</c> hides them.
+    /// Whether the algorithm supports <c>local.privacy</c>. This requires that clients use their samples only for gradient steps.
     /// </summary>
     public bool TakesPrivacy { get; init; }
 
     /// <summary>
-    /// Whether its updates, or the models of its nodes, may be aggregated in another way than by their mean: section <c>aggregation</c>.
+    /// Whether the <c>aggregation</c> section may replace the mean of the updates, or of the nodes' models, with a robust aggregator.
     /// </summary>
     public bool TakesAggregation { get; init; }
 
     /// <summary>
-    /// The number of its <see cref="IStateReport{TServer,TClient}"/> that is a column of metrics.csv, too: a learning rate that it has
-    /// found. Null: none is.
+    /// The name of a learning rate that the algorithm reports through <see cref="IStateReport{TServer,TClient}"/> and that is also written
+    /// as a column of metrics.csv, or null for none.
     /// </summary>
     public string? RateColumn { get; init; }
 
-    /// <summary>Whether updates are added one by one, as each arrives.</summary>
+    /// <summary>Whether updates must be applied one at a time, as they arrive.</summary>
     public bool NeedsSingleUploads { get; init; }
 
     /// <summary>
-    /// The option with the learning rate of the one step on all of a client's data that makes the common model its own; null: it has none.
+    /// The name of the option that sets the learning rate of the adaptation step, or null if there is none. That step personalises the
+    /// global model on all of a client's data.
     /// </summary>
     public string? AdaptationOption { get; init; }
 
-    /// <summary>Whether clients train models of their own: <see cref="IPersonalised{TClient}"/>.</summary>
+    /// <summary>
+    /// Whether clients train personal models, that is, whether the class implements <see cref="IPersonalised{TClient}"/>.
+    /// </summary>
     public bool HasPersonalModels => Implementation.GetInterfaces()
         .Any(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IPersonalised<>));
 
@@ -171,55 +180,59 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether the graph and its weights must be the same in every round.</summary>
     public bool NeedsFixedTopology { get; init; }
 
-    /// <summary>Whether nodes meet in pairs, others in every round: <c>topology: { kind: pairs }</c>.</summary>
+    /// <summary>Whether nodes must be matched in new pairs in every round: <c>topology: { kind: pairs }</c>.</summary>
     public bool NeedsPairs { get; init; }
 
-    /// <summary>Whether nodes exchange in pairs, each at its own time, and do not wait for rounds. The default is false.</summary>
+    /// <summary>Whether nodes exchange in pairs asynchronously, without waiting for rounds. The default is false.</summary>
     public bool IsAsynchronous { get; init; }
 
     /// <summary>
-    /// Exchanges per second on a graph, where they are events of their own beside one step per second of each node; null: every step
-    /// follows an exchange.
+    /// Computes the number of exchanges per second on a graph, if exchanges are separate events and each node takes one step per second.
+    /// Null if every step follows an exchange.
     /// </summary>
     internal Func<Graph, double>? ExchangeRate { get; init; }
 
     /// <summary>
-    /// The option with the number of rounds after which messages have other lengths; null where what a client has seen alone decides.
+    /// The name of the option that sets the number of rounds after which message sizes change, or null if they depend only on what a client
+    /// has received.
     /// </summary>
     public string? WarmUpOption { get; init; }
 
-    /// <summary>Rounds after which the lengths of messages begin anew, where rounds differ in turn; null: they do not.</summary>
+    /// <summary>Computes the period, in rounds, with which message sizes repeat, or null if they are not periodic.</summary>
     internal Func<OptionValues, int?>? CycleOf { get; init; }
 
-    /// <summary>The class that is the algorithm.</summary>
+    /// <summary>The class that implements the algorithm.</summary>
     public required Type Implementation { get; init; }
 
-    /// <summary>The option that makes every client take part in every round; null: none does.</summary>
-    /// <param name="valueOf">The value of an option.</param>
+    /// <summary>Returns the option whose value requires full participation, or null if there is none.</summary>
+    /// <param name="valueOf">Returns the value of an option.</param>
     internal Option? NeedsEverybody(Func<string, object?> valueOf) => Options.FirstOrDefault(option =>
         FullParticipationOptions.Contains(option.Name) && Convert.ToDouble(valueOf(option.Name)) != Convert.ToDouble(option.Default));
 
-    /// <summary>Gradients per sample that a local step takes with these options.</summary>
+    /// <summary>Returns the number of gradients per sample in a local step with these options.</summary>
     public int PassesOf(OptionValues options) => PassesOption is { } name ? options.Integer(name) : Passes;
 
-    /// <summary>The file of <see cref="Implementation"/>, from the root of the repository.</summary>
+    /// <summary>The source file of <see cref="Implementation"/>, relative to the root of the repository.</summary>
     public string File => $"src/{Implementation.Namespace!["Starling.".Length..].Replace('.', '/')}/{Implementation.Name.Split('`')[0]}.cs";
 
-    /// <summary>Sizes of the messages in the symbols of the documentation, for example <c>down 4d, up 4d</c>.</summary>
+    /// <summary>The message sizes in bytes, in the notation of the documentation, for example <c>down 4d, up 4d</c>.</summary>
     public string Messages { get; init; } = "";
 
     /// <summary>
-    /// What the implementation was verified against: recorded trajectories of authors' code or of an independent implementation
+    /// What the implementation was verified against: recorded trajectories of the authors' code or of an independent implementation
     /// (tests/golden), identities with other algorithms, or algebra.
     /// </summary>
     public string Verified { get; init; } = "";
 
     /// <summary>
-    /// Where implementations differ, papers leave something open, or papers and their code disagree: what this one does.
+    /// Implementation notes: what this implementation does where others differ, the paper leaves a choice open, or the paper and its code
+    /// disagree.
     /// </summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 
-    /// <summary>A mapping that names it, with the options that must be given: <c>{ name: onebit_adam, warmup_rounds: 10 }</c>.</summary>
+    /// <summary>
+    /// An example YAML mapping with the name and the required options, such as <c>{ name: onebit_adam, warmup_rounds: 10 }</c>.
+    /// </summary>
     public string Example
     {
         get

@@ -3,30 +3,32 @@ using System.Globalization;
 
 namespace Starling.Algorithms.Catalogue;
 
-/// <summary>A length of time as files write it: a number and one of the units ns, us, ms, s, min and h, such as <c>5ms</c>.</summary>
-/// <param name="Nanoseconds">Whole nanoseconds.</param>
+/// <summary>A duration, written as a number and one of the units ns, us, ms, s, min and h, such as <c>5ms</c>.</summary>
+/// <param name="Nanoseconds">The duration in nanoseconds.</param>
 public readonly record struct Duration(long Nanoseconds)
 {
     private static readonly NumberWithUnit _form = new(
         ("h", 3_600_000_000_000), ("min", 60_000_000_000), ("s", 1_000_000_000), ("ms", 1_000_000), ("us", 1_000), ("ns", 1));
 
-    /// <summary>Reads a length of time, rounded to whole nanoseconds, half to even; null where the text is none. A bare 0 is one.</summary>
+    /// <summary>
+    /// Parses a duration and rounds it to nanoseconds, half to even. Returns null if the text is invalid. 0 needs no unit.
+    /// </summary>
     public static Duration? Parse(string text) => text == "0" ? default(Duration) : _form.Parse(text) is { } value ? new(value) : null;
 
-    /// <summary>The text that <see cref="Parse"/> reads, with the largest unit of which it is a whole number.</summary>
+    /// <summary>Formats the value for <see cref="Parse"/>, in the largest unit that gives an integer.</summary>
     public override string ToString() => Nanoseconds == 0 ? "0s" : _form.Write(Nanoseconds);
 }
 
-/// <summary>A speed of transmission as files write it: a number and one of the units bit, kbit, Mbit and Gbit, each per second.</summary>
-/// <param name="BitsPerSecond">Whole bits per second, at least 1.</param>
+/// <summary>A bit rate, written as a number and one of the units bit, kbit, Mbit and Gbit, each meaning per second.</summary>
+/// <param name="BitsPerSecond">The rate in bits per second, at least 1.</param>
 public readonly record struct BitRate(long BitsPerSecond)
 {
     private static readonly NumberWithUnit _form = new(("Gbit", 1_000_000_000), ("Mbit", 1_000_000), ("kbit", 1_000), ("bit", 1));
 
-    /// <summary>Reads a speed, rounded to whole bits, half to even; null where the text is none.</summary>
+    /// <summary>Parses a bit rate and rounds it to bits per second, half to even. Returns null if the text is invalid.</summary>
     public static BitRate? Parse(string text) => _form.Parse(text) is { } value ? new(value) : null;
 
-    /// <summary>The text that <see cref="Parse"/> reads, with the largest unit of which it is a whole number.</summary>
+    /// <summary>Formats the value for <see cref="Parse"/>, in the largest unit that gives an integer.</summary>
     public override string ToString() => _form.Write(BitsPerSecond);
 }
 

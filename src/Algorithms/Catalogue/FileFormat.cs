@@ -1,11 +1,11 @@
 namespace Starling.Algorithms.Catalogue;
 
-/// <summary>What a file of one use holds. docs/data-formats.md describes each format in a section of its own.</summary>
+/// <summary>The format of an input file. Each format has its own section in docs/data-formats.md.</summary>
 /// <param name="Section">Heading of the format's section in docs/data-formats.md.</param>
 /// <param name="Arrays">The arrays that are read, in the order of the section; none for text files.</param>
 public sealed record FileFormat(string Section, params IReadOnlyList<string> Arrays)
 {
-    private const string Others = "rename or remove what is not to be read";
+    private const string Others = "rename or remove any other arrays";
 
     /// <summary>Tables of numbers with a header, for <c>data.source: csv</c>.</summary>
     public static FileFormat Csv { get; } = new("csv");
@@ -14,18 +14,18 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
     public static FileFormat Npz { get; } = new("npz", "X", "y", "test_X", "test_y")
     {
         Example = "X=..., y=...",
-        Remedy = "test data are test_X and test_y, training data X and y; " + Others,
+        Remedy = "put training data in X and y, and test data in test_X and test_y; " + Others,
     };
 
-    /// <summary>Samples client by client, for <c>data.source: federated-npz</c>; 0 stands for every client's number.</summary>
+    /// <summary>Samples already partitioned by client, for <c>data.source: federated-npz</c>. The 0 stands for any client index.</summary>
     public static FileFormat FederatedNpz { get; } =
         new(
             "federated-npz", "client0_X", "client0_y", "client0_test_X", "client0_test_y", "test_X", "test_y", "client0_upper_X",
             "client0_upper_y")
         {
             Example = "client0_X=..., client0_y=..., client1_X=..., ...",
-            Remedy = "samples are client0_X and client0_y, client1_X, ..., test data client0_test_X and client0_test_y, ..., or "
-                + "test_X and test_y; "
+            Remedy = "put training data in client0_X and client0_y, client1_X, ..., and test data in client0_test_X and client0_test_y, "
+                + "..., or in test_X and test_y; "
                 + Others,
         };
 
@@ -35,10 +35,10 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
     /// <summary>Tables with typed columns, for <c>data.source: parquet</c>.</summary>
     public static FileFormat Parquet { get; } = new("parquet");
 
-    /// <summary>Pictures in a folder for each class, for <c>data.source: images</c>.</summary>
+    /// <summary>Images in one directory per class, for <c>data.source: images</c>.</summary>
     public static FileFormat Images { get; } = new("images");
 
-    /// <summary>Samples client by client, as the benchmark LEAF writes them, for <c>data.source: leaf</c>.</summary>
+    /// <summary>Samples partitioned by client in the format of the LEAF benchmark, for <c>data.source: leaf</c>.</summary>
     public static FileFormat Leaf { get; } = new("leaf");
 
     /// <summary>Plain text, for <c>data.source: text</c>.</summary>
@@ -46,52 +46,52 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
 
     /// <summary>The client of each training sample, for <c>data.partition.kind: file</c>.</summary>
     public static FileFormat Partition { get; } =
-        new("partition", "client") { Example = "client=...", Remedy = "clients are in client; " + Others };
+        new("partition", "client") { Example = "client=...", Remedy = "put the client ids in client; " + Others };
 
-    /// <summary>Where training starts, for <c>model.init</c>.</summary>
+    /// <summary>Initial parameters, for <c>model.init</c>.</summary>
     public static FileFormat Parameters { get; } = new("initial-parameters", "params", "mean_params", "adapters")
     {
         Example = "params=...",
-        Remedy = "parameters are in params; " + Others,
+        Remedy = "put the parameters in params; " + Others,
     };
 
-    /// <summary>A module of PyTorch, for <c>model.kind: torchscript</c>.</summary>
+    /// <summary>A PyTorch module, for <c>model.kind: torchscript</c>.</summary>
     public static FileFormat TorchScript { get; } = new("torchscript");
 
-    /// <summary>The parameters of a model that a server cannot compute, for <c>model.kind: external</c>.</summary>
+    /// <summary>The parameters of a model that the server cannot evaluate, for <c>model.kind: external</c>.</summary>
     internal static FileFormat ExternalModel { get; } = new("external-model");
 
-    /// <summary>Difficulty of each sample, for <c>local.curriculum.score</c>; 0 stands for every client's number.</summary>
+    /// <summary>Difficulty of each sample, for <c>local.curriculum.score</c>. The 0 stands for any client index.</summary>
     public static FileFormat Scores { get; } = new("scores", "client0")
     {
         Example = "client0=..., client1=..., ...",
-        Remedy = "scores are in client0, client1, ...; " + Others,
+        Remedy = "put the scores in client0, client1, ...; " + Others,
     };
 
-    /// <summary>Who takes part in which round, for <c>participation.kind: trace</c>.</summary>
+    /// <summary>The participants of each round, for <c>participation.kind: trace</c>.</summary>
     public static FileFormat Trace { get; } = new("trace", "trace", "prob")
     {
         Example = "trace=...",
-        Remedy = "rounds are in trace, probabilities in prob; " + Others,
+        Remedy = "put the participants of each round in trace and their probabilities in prob; " + Others,
     };
 
     /// <summary>A list of edges, for <c>topology.kind: edges</c>.</summary>
     public static FileFormat Edges { get; } = new("edges");
 
-    /// <summary>Weights of neighbours, for <c>topology.kind: matrix</c>.</summary>
-    public static FileFormat Weights { get; } = new("mixing-matrix", "W") { Example = "W=...", Remedy = "weights are in W; " + Others };
+    /// <summary>A mixing matrix, for <c>topology.kind: matrix</c>.</summary>
+    public static FileFormat Weights { get; } = new("mixing-matrix", "W") { Example = "W=...", Remedy = "put the weights in W; " + Others };
 
-    /// <summary>Coordinates that stay, for option <c>frozen_mask</c> of <c>onebit_adam</c>.</summary>
-    public static FileFormat Mask { get; } = new("mask", "mask") { Example = "mask=...", Remedy = "the mask is in mask; " + Others };
+    /// <summary>A mask of frozen coordinates, for the <c>frozen_mask</c> option of <c>onebit_adam</c>.</summary>
+    public static FileFormat Mask { get; } = new("mask", "mask") { Example = "mask=...", Remedy = "put the mask in mask; " + Others };
 
-    /// <summary>Stored noise of differential privacy.</summary>
-    public static FileFormat Noise { get; } = new("noise", "z") { Example = "z=...", Remedy = "numbers are in z; " + Others };
+    /// <summary>Stored noise for differential privacy.</summary>
+    public static FileFormat Noise { get; } = new("noise", "z") { Example = "z=...", Remedy = "put the noise in z; " + Others };
 
-    /// <summary>Times of whole dispatches, for <c>devices.kind: durations</c>.</summary>
+    /// <summary>Total duration of each dispatch, for <c>devices.kind: durations</c>.</summary>
     public static FileFormat Durations { get; } = new("durations", "seconds", "nanoseconds")
     {
         Example = "seconds=...",
-        Remedy = "durations are in seconds or in nanoseconds; " + Others,
+        Remedy = "put the durations in an array named seconds or nanoseconds; " + Others,
     };
 
     /// <summary>How fast each client computes, for <c>devices.kind: trace</c>.</summary>
@@ -103,26 +103,26 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
     /// <summary>How fast messages go from node to node, for <c>network.kind: edges</c>.</summary>
     public static FileFormat EdgeSpeeds { get; } = new("edge-speeds", "from", "to", "bits_per_second", "latency_s");
 
-    /// <summary>When each client is there, for <c>availability.kind: trace</c>.</summary>
+    /// <summary>When each client is available, for <c>availability.kind: trace</c>.</summary>
     public static FileFormat Availability { get; } = new("availability", "client", "from_s", "to_s", "period_s")
     {
         Example = "client=..., from_s=..., to_s=...",
-        Remedy = "clients are in client, the times between which they are there in from_s and to_s; " + Others,
+        Remedy = "put the client ids in client, and the start and end of each available interval in from_s and to_s; " + Others,
     };
 
-    /// <summary>Which updates were added up when, for <c>schedule.kind: trace</c>.</summary>
+    /// <summary>Which updates were aggregated when, for <c>schedule.kind: trace</c>.</summary>
     public static FileFormat Events { get; } = new(
         "events", "aggregation", "client", "version", "time_ns", "staleness", "dispatched_ns", "trained_ns", "arrived_ns", "bytes_up",
         "aggregation_ns")
     {
         Example = "aggregation=..., client=..., version=...",
-        Remedy = "the events of a run are in its events.npz; " + Others,
+        Remedy = "use the events.npz file of a run; " + Others,
     };
 
-    /// <summary>What stands between the parentheses of <c>numpy.savez(path, …)</c>.</summary>
+    /// <summary>Example arguments for <c>numpy.savez(path, …)</c>, shown in error messages.</summary>
     public string Example { get; private init; } = "";
 
-    /// <summary>What to do with arrays that nobody reads.</summary>
+    /// <summary>The advice shown when a file contains unexpected arrays.</summary>
     public string Remedy { get; private init; } = "";
 
     private static FileFormat SpeedsOf(string section) => new(section, "client", "ns_per_sample", "up_bps", "down_bps", "latency_s")

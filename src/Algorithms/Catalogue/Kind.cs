@@ -2,24 +2,27 @@ using System.Diagnostics;
 
 namespace Starling.Algorithms.Catalogue;
 
-/// <summary>One word that a section of the experiment file may name, with the options that it brings.</summary>
-/// <param name="Name">The word.</param>
-/// <param name="Summary">What it is, in one line.</param>
-/// <param name="Options">Its options, in the order of the resolved file.</param>
+/// <summary>
+/// A type that can be selected in a section of the experiment file, such as the compressor <c>top_k</c>, with its options.
+/// </summary>
+/// <param name="Name">The name in the experiment file.</param>
+/// <param name="Summary">A one-line description.</param>
+/// <param name="Options">The options, in the order in which the resolved experiment file lists them.</param>
 public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
 {
-    /// <summary>Groups of options of which exactly one must be given, and all options of that group. The default is no group.</summary>
+    /// <summary>Mutually exclusive groups of options. Exactly one group must be given, with all of its options. Empty by default.</summary>
     public IReadOnlyList<string[]> ExactlyOne { get; init; } = [];
 
-    /// <summary>Values for all options: those given, and the defaults of the others.</summary>
-    /// <param name="given">Names and values, of the types that <see cref="OptionKind"/> says.</param>
+    /// <summary>Returns values for all options, using defaults for those that are not given.</summary>
+    /// <param name="given">Names and values, of the types that <see cref="OptionKind"/> specifies.</param>
     /// <exception cref="InputException">There is no such option, or a number is out of its range.</exception>
     public OptionValues Values(params IReadOnlyList<(string Name, object? Value)> given)
     {
         foreach (var (name, value) in given)
         {
             if (Options.FirstOrDefault(option => option.Name == name) is not { } option)
-                throw new InputException($"{Name} has no option '{name}'; it has {string.Join(", ", Options.Select(o => o.Name))}.");
+                throw new InputException(
+                    $"{Name} has no option '{name}'; its options are {string.Join(", ", Options.Select(o => o.Name))}.");
             if (value is not null && !option.AllowsValue(value))
                 throw new InputException($"{name} of {Name} is {value}, which is out of range.");
         }
@@ -41,42 +44,48 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     }
 }
 
-/// <summary>A kind and how to make it. It stands beside the class that it makes, and in the list of its section in the catalogue.</summary>
-/// <typeparam name="T">What is made, for example an <see cref="ICompressor"/>.</typeparam>
-/// <typeparam name="TFor">What it is made for, for example the number of parameters d.</typeparam>
-/// <param name="Name">The word in the experiment file.</param>
-/// <param name="Summary">What it is, in one line.</param>
-/// <param name="Options">Its options, in the order of the resolved file.</param>
-/// <param name="Create">Makes it from values that lie within the ranges of the options; throws an <see cref="InputException"/> where they
-/// do not fit what it is made for.</param>
+/// <summary>
+/// A kind with its factory. Declare it next to the class that it creates, and add it to its section's list in the catalogue.
+/// </summary>
+/// <typeparam name="T">The type that is created, for example <see cref="ICompressor"/>.</typeparam>
+/// <typeparam name="TFor">The context that the factory needs, for example the model's parameter layout.</typeparam>
+/// <param name="Name">The name in the experiment file.</param>
+/// <param name="Summary">A one-line description.</param>
+/// <param name="Options">The options, in the order in which the resolved experiment file lists them.</param>
+/// <param name="Create">
+/// Creates an instance from option values that are within their ranges. Throws an <see cref="InputException"/> if the values do not fit the
+/// context.
+/// </param>
 public record Kind<T, TFor>(string Name, string Summary, IReadOnlyList<Option> Options, Func<OptionValues, TFor, T> Create)
     : Kind(Name, Summary, Options);
 
-/// <summary>Lists of kinds.</summary>
+/// <summary>Extension methods for lists of kinds.</summary>
 public static class Kinds
 {
-    /// <summary>The kind of a name that has been read: the reader refuses all others.</summary>
-    /// <exception cref="UnreachableException">There is none.</exception>
+    /// <summary>Returns the kind with this name. The name must already have been validated by the experiment file parser.</summary>
+    /// <exception cref="UnreachableException">There is no kind with this name.</exception>
     public static T Named<T>(this IReadOnlyList<T> kinds, string name)
         where T : Kind => kinds.FirstOrDefault(kind => kind.Name == name)
             ?? throw new UnreachableException(
-                $"There is no kind '{name}'; there are {string.Join(", ", kinds.Select(kind => kind.Name))}.");
+                $"There is no kind '{name}'; the kinds are {string.Join(", ", kinds.Select(kind => kind.Name))}.");
 }
 
-/// <summary>A mapping of the experiment file: a word that selects a kind, the options of that kind, and keys that every kind has.</summary>
-/// <param name="Keys">Keys that every kind has.</param>
+/// <summary>
+/// Describes a section of the experiment file: a key that selects a kind, the options of that kind, and keys common to all kinds.
+/// </summary>
+/// <param name="Keys">The keys common to all kinds.</param>
 public sealed record SectionSpec(IReadOnlyList<Option> Keys)
 {
-    /// <summary>The key that names one of <see cref="Kinds"/>, such as <c>kind</c>; null where there is none.</summary>
+    /// <summary>The key that selects one of <see cref="Kinds"/>, such as <c>kind</c>, or null if there is none.</summary>
     public string? Selector { get; init; }
 
-    /// <summary>The kind taken where the selector is not given; null: it must be given.</summary>
+    /// <summary>The kind to use if the selector is omitted, or null if the selector is required.</summary>
     public string? DefaultKind { get; init; }
 
-    /// <summary>The kinds, with different names.</summary>
+    /// <summary>The available kinds. Their names must be unique.</summary>
     public IReadOnlyList<Kind> Kinds { get; init; } = [];
 
-    /// <summary>Groups of keys of which exactly one must be given, and all keys of that group. The default is no group.</summary>
+    /// <summary>Mutually exclusive groups of keys. Exactly one group must be given, with all of its keys. Empty by default.</summary>
     public IReadOnlyList<string[]> ExactlyOne { get; init; } = [];
 
     /// <summary>The selector as an option.</summary>

@@ -2,19 +2,19 @@ using System.Globalization;
 
 namespace Starling.Algorithms.Catalogue;
 
-/// <summary>What the value of an option may be, and as what type it is kept.</summary>
+/// <summary>The type of an option's value. Each member names the C# type in which the value is stored.</summary>
 public enum OptionKind
 {
-    /// <summary>A text that matches <see cref="Option.Pattern"/>: string.</summary>
+    /// <summary>A string that matches <see cref="Option.Pattern"/>: string.</summary>
     Text,
 
     /// <summary>A real number within the option's range: double.</summary>
     Number,
 
-    /// <summary>A whole number within the option's range: int.</summary>
+    /// <summary>An integer within the option's range: int.</summary>
     Integer,
 
-    /// <summary>A whole number from 0 to 2⁶⁴ − 1: ulong.</summary>
+    /// <summary>An integer from 0 to 2⁶⁴ − 1: ulong.</summary>
     Seed,
 
     /// <summary>true or false: bool.</summary>
@@ -26,28 +26,30 @@ public enum OptionKind
     /// <summary>One of <see cref="Option.Words"/>, or a mapping <c>{ path: file.npz }</c>: <see cref="Catalogue.WordOrFile"/>.</summary>
     WordOrFile,
 
-    /// <summary>A file that exists: string, its full path.</summary>
+    /// <summary>An existing file: string, its full path.</summary>
     File,
 
-    /// <summary>A folder, which need not exist: string, its full path.</summary>
+    /// <summary>A directory, which need not exist: string, its full path.</summary>
     NewFolder,
 
     /// <summary>An amount of memory such as 8GB: long, bytes.</summary>
     Size,
 
-    /// <summary>A length of time such as 5ms, whose nanoseconds lie within the option's range: <see cref="Catalogue.Duration"/>.</summary>
+    /// <summary>A duration such as 5ms, within the option's range in nanoseconds: <see cref="Catalogue.Duration"/>.</summary>
     Duration,
 
-    /// <summary>A speed of transmission such as 10Mbit: <see cref="BitRate"/>.</summary>
+    /// <summary>A bit rate such as 10Mbit: <see cref="BitRate"/>.</summary>
     BitRate,
 
     /// <summary>A list of real numbers, each within the option's range: <see cref="ValueList{T}"/> of double.</summary>
     Numbers,
 
-    /// <summary>A list of whole numbers, each within the option's range: <see cref="ValueList{T}"/> of int.</summary>
+    /// <summary>A list of integers, each within the option's range: <see cref="ValueList{T}"/> of int.</summary>
     Integers,
 
-    /// <summary>A list of <see cref="Option.Words"/>, or of any texts where there are none: <see cref="ValueList{T}"/> of string.</summary>
+    /// <summary>
+    /// A list of <see cref="Option.Words"/>, or of any strings if no words are defined: <see cref="ValueList{T}"/> of string.
+    /// </summary>
     Words,
 
     /// <summary>A mapping with the keys of <see cref="Option.Section"/>: <see cref="OptionValues"/>.</summary>
@@ -57,34 +59,34 @@ public enum OptionKind
     Sections,
 
     /// <summary>
-    /// Tensors of the model: a number of last layers from 1 on, int; a name in which * is any characters, string; or a list of such names,
-    /// <see cref="ValueList{T}"/> of string.
+    /// A selection of the model's tensors: a number of final layers (at least 1), int; a name with * as a wildcard, string; or a list of
+    /// such names, <see cref="ValueList{T}"/> of string.
     /// </summary>
     Tensors,
 }
 
 /// <summary>
-/// One key of the experiment file. Reader, messages, resolved file, JSON schema and help all follow it, so that a range or a default is
-/// stated here and nowhere else.
+/// Describes one key of the experiment file. The parser, error messages, resolved experiment file, JSON schema and help are all derived
+/// from it, so each range and default is defined only once.
 /// </summary>
 /// <param name="Name">The key, snake_case.</param>
-/// <param name="Kind">What its value may be.</param>
-/// <param name="Summary">One sentence, with the paper's symbol where there is one.</param>
+/// <param name="Kind">The type of its value.</param>
+/// <param name="Summary">A short description, with the paper's symbol if there is one.</param>
 public sealed record Option(string Name, OptionKind Kind, string Summary)
 {
     /// <summary>
-    /// The value where the key is not given, of the type that <see cref="Kind"/> says; null: none. A word or file has its word here.
+    /// The default value, of the type that <see cref="Kind"/> specifies, or null for none. For a word-or-file option, this is the word.
     /// </summary>
     public object? Default { get; init; }
 
-    /// <summary>How the default reads where it is not a constant, for example <c>min(0.1, k/d)</c>.</summary>
+    /// <summary>A description of the default if it is not a constant, for example <c>min(0.1, k/d)</c>.</summary>
     public string? DefaultText { get; init; }
 
-    /// <summary>A value as in the experiment file, for an option without a default that examples must give; else null.</summary>
+    /// <summary>The YAML value that generated examples use for an option without a default; otherwise null.</summary>
     public string? Example { get; init; }
 
     /// <summary>
-    /// <see cref="Example"/>, or for an option that must be given a value that it allows; null where only the user can tell one.
+    /// <see cref="Example"/> if it is set, or else a valid value for a required option. Null if only the user can supply a value.
     /// </summary>
     internal string? Sample => Example ?? (!Required ? null : Kind switch
     {
@@ -98,17 +100,17 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
         _ => null,
     });
 
-    /// <summary>Whether the key must be given. The default is false.</summary>
+    /// <summary>Whether the key is required. The default is false.</summary>
     public bool Required { get; init; }
 
     /// <summary>
-    /// Whether null is a value of its own (for example: no cut-off) and not the same as leaving the key out. The default is false.
+    /// Whether null has its own meaning (for example, no cut-off) that differs from omitting the key. The default is false.
     /// </summary>
     public bool Nullable { get; init; }
 
     /// <summary>
-    /// Whether the key is younger than the section that it stands in: where it has its default, the resolved file leaves it out, so that
-    /// older files keep their hash, and older clients read what they are sent.
+    /// Whether the key was added after its section was released. The resolved experiment file omits such a key while it has its default
+    /// value, so that older files keep their hash and older clients can read what they receive.
     /// </summary>
     public bool IsLater { get; init; }
 
@@ -118,105 +120,110 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// <summary>Largest number allowed. The default is no bound.</summary>
     public double Max { get; init; } = double.PositiveInfinity;
 
-    /// <summary>Whether <see cref="Min"/> itself is refused.</summary>
+    /// <summary>Whether <see cref="Min"/> itself is rejected.</summary>
     public bool MinExclusive { get; init; }
 
-    /// <summary>Whether <see cref="Max"/> itself is refused.</summary>
+    /// <summary>Whether <see cref="Max"/> itself is rejected.</summary>
     public bool MaxExclusive { get; init; }
 
     /// <summary>
-    /// The words allowed, of <see cref="OptionKind.Word"/>, <see cref="OptionKind.Words"/> and <see cref="OptionKind.WordOrFile"/>.
-    /// Of <see cref="OptionKind.File"/>: names of public files, which stay words where no file or folder is called so.
+    /// The allowed values for <see cref="OptionKind.Word"/>, <see cref="OptionKind.Words"/> and <see cref="OptionKind.WordOrFile"/>. For
+    /// <see cref="OptionKind.File"/>, these are names of public files, which are kept as names unless a file or directory with that name
+    /// exists.
     /// </summary>
     public IReadOnlyList<string> Words { get; init; } = [];
 
     /// <summary>
-    /// The word that asks the problem's <see cref="Contracts.Survey"/>, and so for the data of all clients; null for none.
+    /// The value that makes the algorithm query the problem's <see cref="Contracts.Survey"/>, which needs the data of all clients, or null
+    /// for none.
     /// </summary>
     public string? Surveying { get; init; }
 
-    /// <summary>A word beside the numbers, such as <c>auto</c>; it is read as null, and null is written as it.</summary>
+    /// <summary>
+    /// A keyword such as <c>auto</c> that is accepted in addition to numbers. It is read as null, and null is written as this keyword.
+    /// </summary>
     public string? NullWord { get; init; }
 
-    /// <summary>A regular expression that a text must match.</summary>
+    /// <summary>A regular expression that a string value must match.</summary>
     public string? Pattern { get; init; }
 
-    /// <summary><see cref="Pattern"/> in words.</summary>
+    /// <summary>A plain-language description of <see cref="Pattern"/>.</summary>
     public string? PatternText { get; init; }
 
-    /// <summary>What the file holds, of <see cref="OptionKind.File"/> and <see cref="OptionKind.WordOrFile"/>.</summary>
+    /// <summary>The format of the file, for <see cref="OptionKind.File"/> and <see cref="OptionKind.WordOrFile"/>.</summary>
     public FileFormat? Format { get; init; }
 
     /// <summary>
-    /// Whether a folder may stand in place of the file, of <see cref="OptionKind.File"/>; a run keeps it as a zip archive, which the key
-    /// takes, too.
+    /// For <see cref="OptionKind.File"/>: whether a directory is accepted instead of a file. A run stores the directory as a zip archive,
+    /// which the key also accepts.
     /// </summary>
     public bool TakesFolder { get; init; }
 
     /// <summary>
-    /// Whether <c>{ run: runs/NAME/ID }</c> may stand for the final parameters of a run, of <see cref="OptionKind.WordOrFile"/>.
+    /// For <see cref="OptionKind.WordOrFile"/>: whether <c>{ run: runs/NAME/ID }</c> is accepted, meaning the final parameters of that run.
     /// </summary>
     public bool TakesRun { get; init; }
 
     /// <summary>
-    /// Whether <c>true</c> may stand for a mapping without keys, and <c>false</c> for null, of <see cref="OptionKind.Section"/>. The
-    /// default is false.
+    /// For <see cref="OptionKind.Section"/>: whether <c>true</c> is accepted for an empty mapping and <c>false</c> for null. The default is
+    /// false.
     /// </summary>
     public bool TakesTrue { get; init; }
 
     /// <summary>
-    /// The keys of an <see cref="OptionKind.Section"/>, or of each of <see cref="OptionKind.Sections"/>; null for <c>partition</c>, whose
-    /// kinds the catalogue says.
+    /// The keys of an <see cref="OptionKind.Section"/>, or of each item of <see cref="OptionKind.Sections"/>. Null for <c>partition</c>,
+    /// whose kinds come from the catalogue.
     /// </summary>
     public SectionSpec? Section { get; init; }
 
-    /// <summary>A real number above 0, which must be given where there is no default.</summary>
+    /// <summary>Creates an option for a number greater than 0. It is required if the default is null.</summary>
     public static Option Positive(string name, double? value, string summary) =>
         Number(name, value, summary) with { Min = 0, MinExclusive = true };
 
-    /// <summary>A real number from 0 on.</summary>
+    /// <summary>Creates an option for a number of at least 0. It is required if the default is null.</summary>
     public static Option NonNegative(string name, double? value, string summary) => Number(name, value, summary) with { Min = 0 };
 
-    /// <summary>A real number from 0 to 1.</summary>
+    /// <summary>Creates an option for a number in [0, 1]. It is required if the default is null.</summary>
     public static Option Fraction(string name, double? value, string summary) => Number(name, value, summary) with { Min = 0, Max = 1 };
 
-    /// <summary>A real number from 0 to below 1.</summary>
+    /// <summary>Creates an option for a number in [0, 1).</summary>
     public static Option Decay(string name, double value, string summary) => Fraction(name, value, summary) with { MaxExclusive = true };
 
-    /// <summary>A whole number from <paramref name="min"/> on, which must be given where there is no default.</summary>
+    /// <summary>Creates an option for an integer of at least <paramref name="min"/>. It is required if the default is null.</summary>
     public static Option Count(string name, int? value, string summary, int min = 1) =>
         new(name, OptionKind.Integer, summary) { Default = value, Required = value is null, Min = min };
 
-    /// <summary>A length of time from 0 on, which must be given where there is no default.</summary>
+    /// <summary>Creates an option for a duration of at least 0. It is required if the default is null.</summary>
     public static Option Time(string name, Duration? value, string summary) =>
         new(name, OptionKind.Duration, summary) { Default = value, Required = value is null, Min = 0 };
 
-    /// <summary>A speed of transmission that must be given.</summary>
+    /// <summary>Creates a required option for a bit rate.</summary>
     public static Option Speed(string name, string summary) =>
         new(name, OptionKind.BitRate, summary) { Required = true, Min = 1, Max = 1L << 62 };
 
-    /// <summary>true or false.</summary>
+    /// <summary>Creates a Boolean option.</summary>
     public static Option Flag(string name, bool value, string summary) => new(name, OptionKind.Boolean, summary) { Default = value };
 
-    /// <summary>One of a few words.</summary>
+    /// <summary>Creates an option that takes one of a fixed set of words.</summary>
     public static Option Choice(string name, string value, string summary, params IReadOnlyList<string> words) =>
         new(name, OptionKind.Word, summary) { Default = value, Words = words };
 
-    /// <summary>A file that must be given.</summary>
+    /// <summary>Creates a required option for a file.</summary>
     public static Option File(string name, string summary, FileFormat format) =>
         new(name, OptionKind.File, summary) { Required = true, Format = format };
 
-    /// <summary>Option <c>server_learning_rate</c>.</summary>
+    /// <summary>Creates the <c>server_learning_rate</c> option.</summary>
     public static Option ServerRate(double value) => Positive("server_learning_rate", value, "Server learning rate η_g.");
 
-    /// <summary>Option <c>weighting</c>, read as <see cref="Federated.Weighting"/>.</summary>
+    /// <summary>Creates the <c>weighting</c> option, which is read as <see cref="Federated.Weighting"/>.</summary>
     public static Option Weighting(string value) => Choice(
-        "weighting", value, "How a participant's update is weighted, p_i.", "samples", "uniform", "uniform_all", "inverse_probability");
+        "weighting", value,
+        "How the aggregation weight p_i of a participant's update is chosen.", "samples", "uniform", "uniform_all", "inverse_probability");
 
-    /// <summary>Option <c>rho</c> of sharpness-aware steps.</summary>
-    public static Option Rho(double value) => NonNegative("rho", value, "Radius ρ of the perturbation.");
+    /// <summary>Creates the <c>rho</c> option of sharpness-aware minimisation (SAM).</summary>
+    public static Option Rho(double value) => NonNegative("rho", value, "Radius ρ of the SAM perturbation.");
 
-    /// <summary>Whether a number lies in the option's range. A whole number also fits an int.</summary>
+    /// <summary>Whether a number is within the option's range. An integer must also fit in an int.</summary>
     public bool Allows(double number)
     {
         var above = MinExclusive ? number > Min : number >= Min;
@@ -225,7 +232,7 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
         return double.IsFinite(number) && above && below && fits;
     }
 
-    /// <summary>Whether a value lies in the option's range, where it is a number, a length of time or a speed; others have none.</summary>
+    /// <summary>Whether a number, duration or bit rate is within the option's range. Always true for other types.</summary>
     public bool AllowsValue(object value) => value switch
     {
         int or long or double => Allows(Convert.ToDouble(value)),

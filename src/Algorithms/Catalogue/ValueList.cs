@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Catalogue;
 
-/// <summary>An immutable list that is equal to another with the same items, as a value in a record should be.</summary>
+/// <summary>An immutable list with value equality, for use in records.</summary>
 /// <typeparam name="T">The type of the items.</typeparam>
 /// <param name="items">The items, copied.</param>
 public sealed class ValueList<T>(IEnumerable<T> items) : IReadOnlyList<T>, IEquatable<ValueList<T>>
@@ -29,6 +29,6 @@ public sealed class ValueList<T>(IEnumerable<T> items) : IReadOnlyList<T>, IEqua
 }
 
 /// <summary>A value that is either one of a few words or a file, such as <c>zeros</c> or <c>{ path: init.npz }</c>.</summary>
-/// <param name="Word">The word, or null where a file is given.</param>
-/// <param name="Path">Full path of the file, or null where a word is given.</param>
+/// <param name="Word">The word, or null if a file was given.</param>
+/// <param name="Path">Full path of the file, or null if a word was given.</param>
 public sealed record WordOrFile(string? Word, string? Path);

@@ -21,8 +21,8 @@ public sealed class Codec<T>
         catch (OverflowException)
         {
             throw new StarlingException(
-                $"A {typeof(T).Name} of this model takes 2 GiB or more, which cannot be stored or sent: use a model with fewer parameters, "
-                + "or an algorithm that keeps less.");
+                $"With this model, a {typeof(T).Name} takes 2 GiB or more, which is too large to store or send: use a model with fewer "
+                    + "parameters, or an algorithm with less state.");
         }
     }
 
@@ -69,7 +69,7 @@ public sealed class Codec<T>
         var value = (T)_root.Read(ref reader);
         return reader.Left == 0
             ? value
-            : throw new CodecException($"A {typeof(T).Name} ends {reader.Left} bytes before its message does.");
+            : throw new CodecException($"The message has {reader.Left} unexpected bytes after the {typeof(T).Name}.");
     }
 
     /// <summary>into + value; the vectors of <paramref name="into"/> are changed in place.</summary>

@@ -35,8 +35,8 @@ internal static class FieldCodecs
         _ when type.GetCustomAttribute<UnionAttribute>() is { } union => new UnionCodec(union.Cases),
         _ when type.IsClass && type.GetMethod("<Clone>$") is not null => new RecordCodec(type),
         _ => throw new NotSupportedException(
-            $"A state or message cannot hold a {type.Name}: use Vector, Packet, int, long, float, double, arrays of vectors or "
-                + "numbers, or records of these."),
+            $"A state or message cannot contain a {type.Name}: use Vector, Packet, int, long, float, double, arrays of vectors or numbers, "
+                + "or records of these."),
     };
 
     /// <summary>The codec of a whole record or union.</summary>

@@ -23,7 +23,7 @@ internal sealed class GatheredCodec : FieldCodec
     {
         var count = from.Read<int>();
         if (count < 0 || count > from.Left / sizeof(int))
-            throw new CodecException($"{count} vectors are announced, but {from.Left} bytes are left.");
+            throw new CodecException($"The data declares {count} vectors, but only {from.Left} bytes remain.");
         var (clients, vectors) = (new int[count], new Vector[count]);
         for (var i = 0; i < count; i++)
             (clients[i], vectors[i]) = (from.Read<int>(), from.ReadVector());

@@ -34,7 +34,7 @@ internal sealed class ArrayCodec<T> : FieldCodec
     {
         var count = from.Read<int>();
         if (count < 0 || count > from.Left / Unsafe.SizeOf<T>())
-            throw new CodecException($"An array of {count} numbers is announced, but {from.Left} bytes are left.");
+            throw new CodecException($"The data declares an array of {count} numbers, but only {from.Left} bytes remain.");
         return MemoryMarshal.Cast<byte, T>(from.Take(count * Unsafe.SizeOf<T>())).ToArray();
     }
 

@@ -23,7 +23,7 @@ internal sealed class OptionalCodec(FieldCodec inner) : FieldCodec
     {
         0 => null!,
         1 => inner.Read(ref from),
-        var other => throw new CodecException($"An optional value starts with 0 or 1, not {other}."),
+        var other => throw new CodecException($"An optional value must start with 0 or 1, but starts with {other}."),
     };
 
     public override object Add(object into, object value) =>
@@ -62,7 +62,7 @@ internal sealed class UnionCodec(Type[] cases) : FieldCodec
         var tag = from.Read<byte>();
         return tag < _cases.Length
             ? _cases[tag].Read(ref from)
-            : throw new CodecException($"The tag {tag} names none of the {_cases.Length} cases.");
+            : throw new CodecException($"The tag {tag} does not match any of the {_cases.Length} cases.");
     }
 
     public override object Add(object into, object value) => Case(into).Add(into, value);

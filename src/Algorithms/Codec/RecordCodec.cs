@@ -19,7 +19,7 @@ internal sealed class RecordCodec : FieldCodec
         _names = [.. parameters.Select(parameter => parameter.Name!)];
         _getters = [.. parameters.Select(p => MethodInvoker.Create(type.GetProperty(p.Name!)!.GetMethod!))];
         if (_fields.SkipWhile(field => field is not PacketCodec).Any(field => field is not PacketCodec))
-            throw new NotSupportedException($"A packet of {type.Name} must be its last field, or stand before other packets alone.");
+            throw new NotSupportedException($"In {type.Name}, Packet fields must come after all other fields.");
     }
 
     /// <summary>The fields in their order.</summary>

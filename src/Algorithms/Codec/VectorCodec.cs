@@ -73,7 +73,7 @@ internal sealed class VectorsCodec : FieldCodec
     {
         var (sum, part) = ((Vector[])into, (Vector[])value);
         if (sum.Length != part.Length)
-            throw new CodecException($"{part.Length} vectors cannot be added to {sum.Length}.");
+            throw new CodecException($"An array of {part.Length} vectors cannot be added to an array of {sum.Length}.");
         for (var i = 0; i < sum.Length; i++)
             sum[i].Add(part[i]);
         return sum;
@@ -98,7 +98,7 @@ internal sealed class PacketCodec : FieldCodec
     public override object Read(ref WireReader from) => from.ReadPacket(1);
 
     public override object Add(object into, object value) =>
-        throw new NotSupportedException("Packets cannot be summed; a part holds the vectors that were opened from them.");
+        throw new NotSupportedException("Packets cannot be summed; return the decoded vectors from Contribute instead.");
 
     public override void Visit(object value, Action<Vector> visit)
     {

@@ -61,7 +61,7 @@ public sealed class WireBuffer
     public void Recycle()
     {
         if (_words.Array is null)
-            throw new InvalidOperationException("The buffer has been recycled already.");
+            throw new InvalidOperationException("The buffer has already been recycled.");
         (var words, _words) = (_words, default);
         FloatPool.Return(words);
     }

@@ -29,7 +29,7 @@ internal ref struct WireReader(WireBuffer buffer, Vector like)
     private int Advance(int count)
     {
         if (count < 0 || count > Left)
-            throw new CodecException($"A value of {count} bytes is announced at byte {_position}, but {Left} are left.");
+            throw new CodecException($"A value of {count} bytes is expected at byte {_position}, but only {Left} bytes remain.");
         _position += count;
         return _position - count;
     }

@@ -42,6 +42,6 @@ internal ref struct BitReader(ReadOnlySpan<byte> from)
     public void End()
     {
         if (_count > 0 && Read(_count) != 0)
-            throw new CodecException("The spare bits in the last byte of packed numbers are not 0.");
+            throw new CodecException("The unused bits in the last byte of a packed vector must be 0.");
     }
 }

@@ -28,7 +28,8 @@ internal sealed class Fragments(ICompressor?[] compressors) : ICompressor
         }
         catch (InputException e)
         {
-            throw new InputException($"{e.Faults[0]} Each of the {count} fragments is compressed as if it were the model.");
+            throw new InputException(
+                $"{e.Faults[0]} Each of the {count} fragments is compressed separately, as if it were the whole model.");
         }
     }
 

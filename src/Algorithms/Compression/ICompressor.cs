@@ -1,30 +1,33 @@
 namespace Starling.Algorithms.Compression;
 
-/// <summary>A compressor C: what it keeps of a vector, and how that is written.</summary>
+/// <summary>A compressor C, which defines both the lossy approximation of a vector and its wire encoding.</summary>
 public interface ICompressor
 {
-    /// <summary>C(u) on its way.</summary>
+    /// <summary>Compresses a vector and returns C(u) as a packet.</summary>
     /// <param name="u">The vector, shape (d).</param>
-    /// <param name="key">Random address of the sender, known to the receiver too.</param>
+    /// <param name="key">The sender's random key, which the receiver also knows.</param>
     Packet Pack(Vector u, RandomKey key);
 
-    /// <summary>How a received C(u) is read.</summary>
+    /// <summary>Returns the encoding with which a received C(u) is decoded.</summary>
     /// <param name="dim">Number of elements d.</param>
-    /// <param name="key">Random address of the sender.</param>
+    /// <param name="key">The sender's random key.</param>
     IEncoding Encoding(int dim, RandomKey key);
 
-    /// <summary>What arrived, decoded.</summary>
+    /// <summary>Decodes a received packet.</summary>
     /// <param name="packet">The packet as received.</param>
-    /// <param name="like">A vector of the model's length and kind.</param>
-    /// <param name="key">Random address of the sender.</param>
+    /// <param name="like">A vector with the model's length and device.</param>
+    /// <param name="key">The sender's random key.</param>
     Vector Open(Packet packet, Vector like, RandomKey key) => packet.Open(Encoding(like.Length, key), like).Value;
 
-    /// <summary>The largest δ in [0, 1] that is guaranteed for E‖C(u) − u‖² ≤ (1 − δ)‖u‖²; 0 for no guarantee.</summary>
+    /// <summary>
+    /// Returns the contraction factor: the largest δ in [0, 1] for which E‖C(u) − u‖² ≤ (1 − δ)‖u‖² is guaranteed, or 0 if there is no
+    /// guarantee.
+    /// </summary>
     /// <param name="dim">Number of elements d.</param>
     double Contraction(int dim);
 }
 
-/// <summary>How a vector that has been compressed is written: the bytes hold all that the receiver does not already know.</summary>
+/// <summary>The wire encoding of a compressed vector. The bytes must contain everything that the receiver does not already know.</summary>
 public interface IEncoding
 {
     /// <summary>Length of the encoded vector in bytes.</summary>
@@ -32,13 +35,13 @@ public interface IEncoding
     int Size(int dim);
 
     /// <summary>Writes a compressed vector.</summary>
-    /// <param name="value">The compressed vector C(u), shape (d), host numbers.</param>
+    /// <param name="value">The compressed vector C(u), shape (d), in host memory.</param>
     /// <param name="into">Receives exactly <see cref="Size"/> bytes.</param>
     void Write(ReadOnlySpan<float> value, Span<byte> into);
 
-    /// <summary>Reads what <see cref="Write"/> wrote, to the same bits.</summary>
-    /// <param name="from">Exactly <see cref="Size"/> bytes, not trusted.</param>
+    /// <summary>Decodes the output of <see cref="Write"/> into a bit-identical vector.</summary>
+    /// <param name="from">Exactly <see cref="Size"/> untrusted bytes.</param>
     /// <param name="value">Receives the vector, shape (d).</param>
-    /// <exception cref="Errors.CodecException">The bytes are no such encoding.</exception>
+    /// <exception cref="Errors.CodecException">The bytes are not valid in this encoding.</exception>
     void Read(ReadOnlySpan<byte> from, Span<float> value);
 }

@@ -3,7 +3,8 @@ namespace Starling.Algorithms.Compression;
 /// <summary>C(u) = u, sent dense: <c>kind: none</c> for algorithms that bring their own feedback.</summary>
 internal sealed class Identity : ICompressor
 {
-    public static Kind<ICompressor, ParameterLayout> Kind { get; } = new("none", "Dense float32.", [], (_, _) => new Identity());
+    public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
+        "none", "No compression: dense float32.", [], (_, _) => new Identity());
 
     public Packet Pack(Vector u, RandomKey key) => Packet.Dense(u);
 

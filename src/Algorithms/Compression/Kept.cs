@@ -5,10 +5,11 @@ internal static class Kept
 {
     public static IReadOnlyList<Option> Options { get; } =
     [
-        Option.Count("k", null, "Coordinates kept.") with { Required = false },
-        Option.Positive("fraction", null, "Share of the coordinates kept.") with { Required = false, Max = 1 },
+        Option.Count("k", null, "Number of coordinates to keep.") with { Required = false },
+        Option.Positive("fraction", null, "Fraction of the coordinates to keep.") with { Required = false, Max = 1 },
         Option.Choice(
-            "tensors", "flat", "Whether they are chosen among all parameters, or in each tensor by itself.", "flat", "per_tensor") with
+            "tensors", "flat",
+            "Whether coordinates are selected among all parameters or separately in each tensor.", "flat", "per_tensor") with
         {
             IsLater = true,
         },
@@ -26,14 +27,15 @@ internal static class Kept
         {
             KeptPart[] tensors = share is null
                 ? throw new InputException(
-                    $"compression: {kind} with tensors: per_tensor keeps a share of each; use fraction in place of k.")
+                    $"compression: {kind} with tensors: per_tensor keeps a fraction of each tensor; use fraction instead of k.")
                 : [.. model.Slots.Select(slot => new KeptPart(slot.Offset, slot.Length, ShareOf(share.Value, slot.Length)))];
             return (tensors.Sum(tensor => tensor.K), tensors);
         }
 
         return k > model.Dim
             ? throw new InputException(
-                $"compression: k of {kind} is {k}, but the model has {model.Dim} parameters; use 1 to {model.Dim}, or fraction.")
+                $"compression: {kind} has k = {k}, but the model has only {model.Dim} parameters; use k from 1 to {model.Dim}, or use "
+                    + "fraction.")
             : (k ?? ShareOf(share!.Value, model.Dim), null);
     }
 

@@ -8,7 +8,7 @@ namespace Starling.Algorithms.Compression;
 internal sealed class NaturalRounding : ICompressor
 {
     public static Kind<ICompressor, ParameterLayout> Kind { get; } =
-        new("natural", "Stochastic rounding to powers of two.", [], (_, _) => new NaturalRounding());
+        new("natural", "Natural compression: stochastic rounding to powers of two.", [], (_, _) => new NaturalRounding());
 
     private const float Smallest = 1.17549435E-38f;                     // 2⁻¹²⁶; below it the choice is between 0 and this
 
@@ -55,7 +55,7 @@ internal sealed class PowerOfTwoEncoding : IEncoding
             var negative = bits.Read(1) == 0;
             var exponent = bits.Read(ExponentBits);
             if (exponent == NotFinite)
-                throw new CodecException("A power of two is infinite.");
+                throw new CodecException("A received power of two is infinite.");
             var magnitude = BitConverter.UInt32BitsToSingle(exponent << MantissaBits);
             v = negative ? 0 - magnitude : magnitude;
         }

@@ -1,8 +1,8 @@
 namespace Starling.Algorithms.Compression;
 
 /// <summary>
-/// One vector on its way. The sender makes it from the compressed vector and its encoding; what arrives are bytes, which
-/// the receiver opens with the same encoding. <see cref="Value"/> is the same to the bit at both ends.
+/// A possibly compressed vector in a message. The sender creates it from the compressed vector and its encoding. The receiver gets bytes
+/// and opens (decodes) them with the same encoding. <see cref="Value"/> is bit-identical at both ends.
 /// </summary>
 public sealed class Packet
 {
@@ -12,31 +12,31 @@ public sealed class Packet
     private readonly int _offset;
     private readonly int _length;
 
-    /// <summary>A packet to be sent.</summary>
+    /// <summary>Creates a packet to send.</summary>
     /// <param name="value">The compressed vector C(u), shape (d).</param>
-    /// <param name="encoding">How it is written.</param>
+    /// <param name="encoding">Its wire encoding.</param>
     public Packet(Vector value, IEncoding encoding) => (_value, _encoding) = (value, encoding);
 
-    /// <summary>A packet as received; open it before reading its value.</summary>
-    /// <param name="buffer">The received message, not trusted; it must outlive the packet and its value.</param>
+    /// <summary>Creates a packet from received bytes. Open it before reading its value.</summary>
+    /// <param name="buffer">The untrusted message. It must outlive the packet and its value.</param>
     /// <param name="offset">First byte of the encoded vector.</param>
     /// <param name="length">Its length in bytes.</param>
     public Packet(WireBuffer buffer, int offset, int length) => (_buffer, _offset, _length) = (buffer, offset, length);
 
-    /// <summary>C(u), shape (d).</summary>
-    /// <exception cref="InvalidOperationException">The packet was received and not opened.</exception>
-    public Vector Value => _value ?? throw new InvalidOperationException("A received packet has no value before it is opened.");
+    /// <summary>The compressed vector C(u), shape (d).</summary>
+    /// <exception cref="InvalidOperationException">The packet was received but has not been opened.</exception>
+    public Vector Value => _value ?? throw new InvalidOperationException("A received packet must be opened before its value is read.");
 
     /// <summary>Length on the wire in bytes.</summary>
     public int Size => _value is null ? _length : _encoding!.Size(_value.Length);
 
-    /// <summary>How a packet that is to be sent is written.</summary>
+    /// <summary>The encoding of an outgoing packet.</summary>
     internal IEncoding Encoding => _encoding!;
 
     /// <summary>Whether the vector is sent uncompressed.</summary>
     internal bool IsDense => _value is not null && _encoding is DenseEncoding;
 
-    /// <summary>A packet that sends the vector uncompressed.</summary>
+    /// <summary>Creates a packet that sends the vector uncompressed.</summary>
     public static Packet Dense(Vector value) => new(value, DenseEncoding.Instance);
 
     /// <summary>Writes the encoded vector.</summary>
@@ -55,10 +55,10 @@ public sealed class Packet
         FloatPool.Return(host);
     }
 
-    /// <summary>The packet with its value decoded.</summary>
+    /// <summary>Returns the packet with its value decoded.</summary>
     /// <param name="encoding">The sender's encoding.</param>
-    /// <param name="like">A vector of the receiver's length and kind.</param>
-    /// <exception cref="CodecException">The length is not the encoding's, the bytes are none of its, or a number is not finite.</exception>
+    /// <param name="like">A vector with the length and device that the receiver expects.</param>
+    /// <exception cref="CodecException">The length or the bytes are not valid in this encoding, or a value is not finite.</exception>
     public Packet Open(IEncoding encoding, Vector like)
     {
         if (_buffer is null)
@@ -66,16 +66,17 @@ public sealed class Packet
         if (_length != encoding.Size(like.Length))
         {
             throw new CodecException(
-                $"A vector of {like.Length} numbers takes {encoding.Size(like.Length)} bytes in this encoding; {_length} arrived.");
+                $"A vector of {like.Length} elements takes {encoding.Size(like.Length)} bytes in this encoding, but {_length} bytes were "
+                    + "received.");
         }
 
         var value = encoding is DenseEncoding ? _buffer.VectorAt(_offset, like) : Decode(encoding, like);
         return _buffer.IsKnownFinite || value.IsFinite()
             ? new Packet(value, encoding)
-            : throw new CodecException("A received vector holds a number that is infinite or NaN.");
+            : throw new CodecException("A received vector contains an infinite or NaN value.");
     }
 
-    /// <summary>Two packets in a row as one, whose value is their sum.</summary>
+    /// <summary>Concatenates two packets into one, whose value is their sum.</summary>
     public static Packet Join(Packet first, Packet second)
     {
         var sum = first.Value + second.Value;
@@ -83,7 +84,7 @@ public sealed class Packet
         return joined.Size(sum.Length) == DenseEncoding.Instance.Size(sum.Length) ? Dense(sum) : new(sum, joined);
     }
 
-    /// <summary>What <see cref="Join"/> made of two packets of the same encoding, with its value decoded.</summary>
+    /// <summary>Decodes a packet that <see cref="Join"/> built from two packets with the same encoding.</summary>
     /// <inheritdoc cref="Open"/>
     public Packet OpenJoined(IEncoding encoding, Vector like)
     {
@@ -107,7 +108,7 @@ public sealed class Packet
     }
 }
 
-/// <summary>Two packets in a row. It only writes: the receiver opens each of them.</summary>
+/// <summary>The write-only encoding of two concatenated packets. The receiver opens each of them separately.</summary>
 internal sealed class JoinedEncoding(Packet first, Packet second) : IEncoding
 {
     public int Size(int dim) => checked(first.Size + second.Size);
@@ -119,5 +120,5 @@ internal sealed class JoinedEncoding(Packet first, Packet second) : IEncoding
     }
 
     public void Read(ReadOnlySpan<byte> from, Span<float> value) =>
-        throw new NotSupportedException("The two packets are opened one by one.");
+        throw new NotSupportedException("Joined packets must be opened separately.");
 }

@@ -12,8 +12,8 @@ internal sealed class Qsgd(int levels) : ICompressor
 {
     public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
         "qsgd",
-        "Stochastic rounding to levels of the norm.",
-        [Option.Count("levels", 16, "Number of levels.") with { Max = 1 << 20 }],
+        "QSGD quantization: stochastic rounding to evenly spaced fractions of the norm.",
+        [Option.Count("levels", 16, "Number of quantization levels.") with { Max = 1 << 20 }],
         (o, _) => new Qsgd(o.Integer("levels")));
 
     public Packet Pack(Vector u, RandomKey key)
@@ -75,7 +75,7 @@ internal sealed class QsgdEncoding(int levels, float norm = float.NaN) : IEncodi
             var level = bits.Read(_width);
             v = level <= levels
                 ? (sign * unit * level) + 0f
-                : throw new CodecException($"A level is {level}; {levels} is the highest.");
+                : throw new CodecException($"A received quantization level is {level}, but the maximum is {levels}.");
         }
 
         bits.End();

@@ -12,10 +12,10 @@ internal sealed class RandK(int k, bool unbiased = false, IReadOnlyList<KeptPart
 {
     public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
         "rand_k",
-        "k coordinates drawn from a shared seed.",
+        "Random-k sparsification: keeps k coordinates, sampled with a shared seed.",
         [
             .. Kept.Options,
-            Option.Flag("unbiased", false, "Whether they are multiplied by d/k, so that the mean over draws is the vector itself.") with
+            Option.Flag("unbiased", false, "Whether the kept coordinates are multiplied by d/k, which makes the compressor unbiased.") with
             {
                 IsLater = true,
             },

@@ -16,8 +16,8 @@ internal sealed class ScaledSign(SignScale scale) : ICompressor
 {
     public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
         "sign",
-        "One bit per coordinate and one scale.",
-        [Option.Choice("scale", "l1", "Norm that scales the signs.", "l1", "l2")],
+        "1-bit quantization: the sign of each coordinate, plus one scale factor.",
+        [Option.Choice("scale", "l1", "The norm from which the scale factor is computed.", "l1", "l2")],
         (o, _) => new ScaledSign(o.Choice<SignScale>("scale")));
 
     public Packet Pack(Vector u, RandomKey key)

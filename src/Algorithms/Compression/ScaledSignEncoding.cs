@@ -31,6 +31,6 @@ internal sealed class ScaledSignEncoding : IEncoding
         var scale = BinaryPrimitives.ReadSingleLittleEndian(from);
         return float.IsFinite(scale) && !float.IsNegative(scale)
             ? scale
-            : throw new CodecException($"The scale of compressed numbers is {scale}; a finite number that is not negative is expected.");
+            : throw new CodecException($"The scale of a compressed vector is {scale}; expected a finite number >= 0.");
     }
 }

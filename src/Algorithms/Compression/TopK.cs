@@ -7,7 +7,7 @@ internal sealed class TopK(int k, IReadOnlyList<KeptPart>? tensors = null) : ICo
 {
     public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
         "top_k",
-        "The k coordinates of largest magnitude.",
+        "Top-k sparsification: keeps the k coordinates of largest magnitude.",
         Kept.Options,
         (o, model) =>
         {
@@ -75,8 +75,8 @@ public sealed class SparseEncoding(int k) : IEncoding
             if (index <= previous || index >= value.Length)
             {
                 throw new CodecException(
-                    $"Entry {entry} of a sparse vector has index {index}; ascending indices below {value.Length} are expected, and "
-                        + $"{previous} came before.");
+                    $"Entry {entry} of a sparse vector has index {index} after index {previous}; indices must be ascending and less than "
+                        + $"{value.Length}.");
             }
 
             value[index] = BinaryPrimitives.ReadSingleLittleEndian(at[4..]);

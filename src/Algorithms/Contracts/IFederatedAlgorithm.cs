@@ -1,55 +1,55 @@
 namespace Starling.Algorithms.Contracts;
 
 /// <summary>
-/// A federated algorithm: pure functions over explicit state. States, messages and parts are records of vectors and
-/// numbers; what comes in is never changed, and the same inputs give the same outputs, however often they are run.
+/// A federated algorithm, written as pure functions over explicit state. Each round calls <see cref="Broadcast"/> on the server,
+/// <see cref="Local"/> on every participant, <see cref="Contribute"/> for every upload, and <see cref="Finish"/> on the sum of the
+/// contributions. States, messages and contributions are records of vectors and numbers. Methods must not modify their arguments and must
+/// be deterministic, because a call may be repeated.
 /// </summary>
-/// <typeparam name="TServer">State of the server.</typeparam>
-/// <typeparam name="TClient">State of one client between its rounds; <see cref="None"/> if it keeps nothing.</typeparam>
-/// <typeparam name="TDown">Message to every participant of a round.</typeparam>
-/// <typeparam name="TUp">Message of a participant.</typeparam>
-/// <typeparam name="TPart">What one upload adds; the library sums parts in a fixed order.</typeparam>
+/// <typeparam name="TServer">The server state.</typeparam>
+/// <typeparam name="TClient">The state that a client keeps between rounds, or <see cref="None"/> for stateless clients.</typeparam>
+/// <typeparam name="TDown">The message that the server sends to every participant of a round.</typeparam>
+/// <typeparam name="TUp">The message that a participant uploads.</typeparam>
+/// <typeparam name="TPart">The contribution of one upload to the aggregate. Starling sums contributions in a fixed order.</typeparam>
 public interface IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart>
 {
-    /// <summary>State of the server before round 1.</summary>
+    /// <summary>Returns the server state before round 1.</summary>
     TServer Init(Problem problem);
 
-    /// <summary>State of a client before it first takes part.</summary>
+    /// <summary>Returns the state of a client before it first participates.</summary>
     TClient InitClient(Problem problem, int client);
 
-    /// <summary>The message to the participants of a round.</summary>
+    /// <summary>Returns the message for the participants of a round.</summary>
     TDown Broadcast(TServer server, RoundContext ctx);
 
-    /// <summary>A participant's work in a round.</summary>
+    /// <summary>Runs one participant's local training and returns its new state and its upload.</summary>
     (TClient State, TUp Message) Local(TClient state, TDown down, IObjective f, LocalContext ctx);
 
-    /// <summary>What one upload adds to the round's sum.</summary>
+    /// <summary>Converts one upload into its contribution to the round's sum, for example by weighting it.</summary>
     TPart Contribute(Upload<TUp> upload, RoundContext ctx);
 
-    /// <summary>The server's update from the sum over all uploads; not called in a round without participants.</summary>
+    /// <summary>Returns the new server state, given the sum of all contributions. Not called in a round without participants.</summary>
     TServer Finish(TServer server, TPart sum, RoundContext ctx);
 
-    /// <summary>The server's update in a round without participants. The default is none.</summary>
+    /// <summary>Returns the new server state after a round without participants. By default, the state is unchanged.</summary>
     TServer FinishEmpty(TServer server, RoundContext ctx) => server;
 
-    /// <summary>The parameters x, shape (d), that are evaluated and saved.</summary>
+    /// <summary>Returns the model parameters x, shape (d), that are evaluated and saved.</summary>
     Vector Model(TServer server);
 
-    /// <summary>What usually helps where a run diverges in a round, as one sentence; null for the general advice.</summary>
+    /// <summary>Returns a sentence of advice for a run that diverges in this round, or null to show the general advice.</summary>
     string? Remedy(int round) => null;
 
-    /// <summary>
-    /// A sentence on a result that is finite but not to be trusted, with what to change; null where there is nothing to say.
-    /// </summary>
+    /// <summary>Returns a warning, with a remedy, if the result is finite but unreliable; otherwise null.</summary>
     string? Remark(TServer server) => null;
 
-    /// <summary>What server and clients keep, in words, where the types of their states do not tell; else null.</summary>
+    /// <summary>Describes the server and client state if their types do not; otherwise null.</summary>
     internal string? StateNames => null;
 }
 
-/// <summary>The state of who keeps none.</summary>
+/// <summary>The state type for a client or server that keeps no state.</summary>
 public sealed record None
 {
-    /// <summary>The one value.</summary>
+    /// <summary>The only instance.</summary>
     public static None Value { get; } = new();
 }

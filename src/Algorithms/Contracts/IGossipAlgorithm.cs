@@ -1,31 +1,34 @@
 namespace Starling.Algorithms.Contracts;
 
 /// <summary>
-/// A decentralised algorithm: every node works and exchanges messages with its neighbours. Pure, as
+/// A decentralised algorithm, in which every node trains locally and exchanges messages with its neighbours. Each phase of a round calls
+/// <see cref="Send"/> on all nodes and then <see cref="Mix"/> on all nodes. Methods must be pure, as in
 /// <see cref="IFederatedAlgorithm{TServer,TClient,TDown,TUp,TPart}"/>.
 /// </summary>
-/// <typeparam name="TNode">State of one node.</typeparam>
-/// <typeparam name="TMessage">What a node sends to each of its neighbours in a phase.</typeparam>
+/// <typeparam name="TNode">The state of one node.</typeparam>
+/// <typeparam name="TMessage">The message that a node sends to each of its neighbours in a phase.</typeparam>
 public interface IGossipAlgorithm<TNode, TMessage>
 {
-    /// <summary>Sends per round; each is followed by one mixing.</summary>
+    /// <summary>Number of phases per round. Each phase is one exchange of messages followed by one mixing step.</summary>
     int Phases => 1;
 
-    /// <summary>State of a node before round 1.</summary>
+    /// <summary>Returns the state of a node before round 1.</summary>
     TNode Init(Problem problem, int node);
 
-    /// <summary>The node's work before a mixing, and the message that its neighbours receive.</summary>
+    /// <summary>Runs the node's work before mixing, and returns its new state and the message for its neighbours.</summary>
     (TNode State, TMessage Message) Send(TNode node, IObjective f, LocalContext ctx);
 
-    /// <summary>The node's update from what it received: ascending by sender, its own message included.</summary>
+    /// <summary>
+    /// Returns the node's new state, given the received messages. They are sorted by sender and include the node's own message.
+    /// </summary>
     TNode Mix(TNode node, IReadOnlyList<Inbound<TMessage>> inbox, IObjective f, LocalContext ctx);
 
-    /// <summary>The parameters x_i of the node, shape (d).</summary>
+    /// <summary>Returns the node's model parameters x_i, shape (d).</summary>
     Vector Model(TNode node);
 }
 
 /// <summary>A received message with its mixing weight.</summary>
-/// <param name="From">Sender.</param>
-/// <param name="Weight">W[i, From], float32 as stored.</param>
+/// <param name="From">The sending node.</param>
+/// <param name="Weight">The mixing weight W[i, From] for the receiving node i, as stored in float32.</param>
 /// <param name="Message">The message.</param>
 public sealed record Inbound<TMessage>(int From, float Weight, TMessage Message);

@@ -1,49 +1,52 @@
 namespace Starling.Algorithms.Contracts;
 
-/// <summary>What a model makes of a sample on its way to the loss.</summary>
+/// <summary>An intermediate result of the model's forward pass.</summary>
 internal enum Layer
 {
-    /// <summary>What the last layer takes in.</summary>
+    /// <summary>The input of the last layer.</summary>
     Representation,
 
-    /// <summary>What it gives: a number for each class.</summary>
+    /// <summary>The output of the last layer: one logit per class.</summary>
     Outputs,
 }
 
-/// <summary>Writes the derivative of a term of one sample's loss by the values of a layer.</summary>
-/// <param name="place">The sample's place in its batch, 0-based.</param>
-/// <param name="label">Its class; 0 where there are none.</param>
-/// <param name="values">Its values in the layer, shape (width).</param>
-/// <param name="into">Receives the derivative, shape (width).</param>
+/// <summary>Computes the gradient of an extra loss term for one sample with respect to a layer's activations.</summary>
+/// <param name="place">The sample's position in its batch, 0-based.</param>
+/// <param name="label">The sample's class, or 0 if the data has no classes.</param>
+/// <param name="values">The sample's activations, shape (width).</param>
+/// <param name="into">Receives the gradient, shape (width).</param>
 internal delegate void LayerSlope(int place, int label, ReadOnlySpan<float> values, Span<float> into);
 
-/// <summary>A client's problem as algorithms see it that add a term on a layer to the loss.</summary>
+/// <summary>Gives access to layer activations, for algorithms that add a term on them to the loss.</summary>
 internal interface ILayers
 {
-    /// <summary>Whether a sample is another one in every step.</summary>
+    /// <summary>Whether data augmentation changes the samples in every step.</summary>
     bool IsAugmented { get; }
 
-    /// <summary>The layers of a problem.</summary>
-    /// <exception cref="InputException">It shows none.</exception>
+    /// <summary>Returns the layers of an objective.</summary>
+    /// <exception cref="InputException">The objective does not expose its layers.</exception>
     static ILayers Of(IObjective f) => f.Layers ?? throw new InputException(
-        "algorithm.name: it looks at the layers of the model, which clients do not see in this experiment; use another algorithm.");
+        "algorithm.name: this algorithm needs the model's layer outputs, which clients cannot access in this experiment; use another "
+            + "algorithm.");
 
-    /// <summary>The values of a layer at x, shape (d), for each sample of the batch: shape (samples, width).</summary>
+    /// <summary>Returns a layer's activations for a batch, shape (samples, width), at parameters x, shape (d).</summary>
     float[][] Read(Vector x, Batch batch, Layer layer);
 
-    /// <summary>into ← the gradient at x of the mean over the batch of loss and term, both of shape (d).</summary>
+    /// <summary>
+    /// Computes the gradient at x of the batch mean of the loss plus the extra term. Both x and the result have shape (d).
+    /// </summary>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     void Gradient(Vector x, Batch batch, LayerTerm term, Vector into);
 }
 
-/// <summary>A term beside the loss of each sample.</summary>
-/// <param name="Layer">What it depends on.</param>
-/// <param name="Slope">Its derivative.</param>
-/// <param name="First">Place of the first sample, where a batch is computed in pieces.</param>
+/// <summary>An extra term that is added to the loss of each sample.</summary>
+/// <param name="Layer">The layer that the term depends on.</param>
+/// <param name="Slope">Computes the gradient of the term.</param>
+/// <param name="First">Position of the first sample in the batch, if the batch is processed in chunks.</param>
 internal sealed record LayerTerm(Layer Layer, LayerSlope Slope, int First = 0)
 {
-    /// <summary>The derivatives by the values of several samples, shape (rows, width).</summary>
-    /// <param name="values">Shape (rows, width).</param>
+    /// <summary>Returns the gradients with respect to the activations of several samples, shape (rows, width).</summary>
+    /// <param name="values">Activations, shape (rows, width).</param>
     /// <param name="labels">Classes, shape (rows).</param>
     public float[] Slopes(ReadOnlySpan<float> values, ReadOnlySpan<int> labels)
     {

@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Contracts;
 
-/// <summary>A client's local problem f_i, the mean loss over its samples. Used by one thread.</summary>
+/// <summary>A client's local objective f_i, the mean loss over its samples. An instance is used by one thread only.</summary>
 public interface IObjective
 {
     /// <summary>Number of parameters d.</summary>
@@ -9,20 +9,20 @@ public interface IObjective
     /// <summary>Number of local samples n_i.</summary>
     int SampleCount { get; }
 
-    /// <summary>The layers of the model; null where the problem shows none.</summary>
+    /// <summary>The model's layers, or null if the objective does not expose them.</summary>
     internal ILayers? Layers => null;
 
-    /// <summary>into ← ∇f_i(x) over the batch.</summary>
+    /// <summary>Computes the gradient ∇f_i(x) on a batch.</summary>
     /// <param name="x">Parameters, shape (d).</param>
-    /// <param name="batch">The samples of the mean.</param>
+    /// <param name="batch">The samples to average over.</param>
     /// <param name="into">Receives the gradient, shape (d).</param>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     void Gradient(Vector x, Batch batch, Vector into);
 
-    /// <summary>y ← y − η(∇f(y) + wd·y + μ(y − anchor) + drift). A closed form may fuse it.</summary>
-    /// <param name="y">Parameters, shape (d), changed in place.</param>
-    /// <param name="batch">The samples of the mean.</param>
-    /// <param name="step">Rate and terms.</param>
+    /// <summary>Takes the step y ← y − η(∇f(y) + wd·y + μ(y − anchor) + drift). A native kernel may fuse these operations.</summary>
+    /// <param name="y">Parameters, shape (d), updated in place.</param>
+    /// <param name="batch">The samples to average over.</param>
+    /// <param name="step">The learning rate and the extra terms of the step.</param>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     void Descend(Vector y, Batch batch, in Step step)
     {
@@ -32,12 +32,14 @@ public interface IObjective
         step.Apply(y, g);
     }
 
-    /// <summary>into ← Σ_j g_j min(1, c/‖g_j‖), where g_j is the gradient of one sample of the batch. A closed form may fuse it.</summary>
+    /// <summary>
+    /// Computes the sum of clipped per-sample gradients, Σ_j g_j min(1, c/‖g_j‖), on a batch. A native kernel may fuse these operations.
+    /// </summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="batch">The samples.</param>
-    /// <param name="c">Largest norm of a summand, above 0.</param>
+    /// <param name="c">The clipping norm, greater than 0.</param>
     /// <param name="into">Receives the sum, shape (d).</param>
-    /// <returns>How many gradients were longer than <paramref name="c"/>.</returns>
+    /// <returns>The number of gradients whose norm exceeded <paramref name="c"/>.</returns>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     int ClippedSum(Vector x, Batch batch, double c, Vector into)
     {
@@ -56,31 +58,31 @@ public interface IObjective
         return longer;
     }
 
-    /// <summary>into ← ∇f_i(x) over the batch, whose inputs are first moved against x.</summary>
+    /// <summary>Computes the gradient ∇f_i(x) on adversarial examples that are generated from the batch for the model x.</summary>
     /// <param name="x">Parameters, shape (d).</param>
-    /// <param name="batch">The samples of the mean.</param>
-    /// <param name="how">How inputs are moved.</param>
-    /// <param name="random">Where random starts are drawn from.</param>
+    /// <param name="batch">The samples to average over.</param>
+    /// <param name="how">The attack that generates the examples.</param>
+    /// <param name="random">The random stream for the attack's random starts.</param>
     /// <param name="into">Receives the gradient, shape (d).</param>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     internal void Gradient(Vector x, Batch batch, Perturbation how, RandomStream random, Vector into) =>
-        throw new NotSupportedException("This problem has no inputs that could be moved.");
+        throw new NotSupportedException("This objective does not support adversarial examples.");
 
-    /// <summary>The mean loss over the batch.</summary>
+    /// <summary>Returns the mean loss on a batch.</summary>
     double Loss(Vector x, Batch batch);
 
     /// <summary>
-    /// The samples of a batch as the model takes them, for whoever computes elsewhere; <see cref="SampleArrays.None"/> where nothing is to
-    /// be computed, and null where gradients need more than samples.
+    /// Returns the samples of a batch in the model's input format, for code that computes gradients elsewhere. Returns
+    /// <see cref="SampleArrays.None"/> if nothing should be computed, and null if gradients depend on more than the samples.
     /// </summary>
     internal SampleArrays? SamplesOf(Batch batch) => null;
 }
 
-/// <summary>Samples that are copied.</summary>
+/// <summary>A copy of the samples of a batch.</summary>
 /// <param name="Inputs">Features, shape (rows, features).</param>
 /// <param name="Labels">Classes or targets, shape (rows).</param>
 internal sealed record SampleArrays(float[] Inputs, float[] Labels)
 {
-    /// <summary>What a problem answers of which the lengths of messages alone are wanted.</summary>
+    /// <summary>The empty result of an objective that is used only to measure message sizes.</summary>
     public static SampleArrays None { get; } = new([], []);
 }

@@ -1,10 +1,10 @@
 namespace Starling.Algorithms.Contracts;
 
-/// <summary>An algorithm whose clients train models of their own beside the common one.</summary>
-/// <typeparam name="TClient">State of one client between its rounds.</typeparam>
+/// <summary>An algorithm whose clients train personal models in addition to the global model.</summary>
+/// <typeparam name="TClient">The state that a client keeps between rounds.</typeparam>
 public interface IPersonalised<TClient>
 {
-    /// <summary>The client's own parameters, shape (d).</summary>
-    /// <param name="client">State of the client.</param>
+    /// <summary>Returns the parameters of the client's personal model, shape (d).</summary>
+    /// <param name="client">The client state.</param>
     Vector PersonalModel(TClient client);
 }

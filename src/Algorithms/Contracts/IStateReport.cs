@@ -1,32 +1,32 @@
 namespace Starling.Algorithms.Contracts;
 
-/// <summary>An algorithm that shows what it keeps beside its parameters: the arrays of state.npz.</summary>
-/// <typeparam name="TServer">State of the server.</typeparam>
-/// <typeparam name="TClient">State of one client between its rounds.</typeparam>
+/// <summary>An algorithm that reports its internal state. The reported values become the arrays of state.npz.</summary>
+/// <typeparam name="TServer">The server state.</typeparam>
+/// <typeparam name="TClient">The state that a client keeps between rounds.</typeparam>
 public interface IStateReport<TServer, TClient>
 {
-    /// <summary>What the server keeps after a round, also after one without participants.</summary>
+    /// <summary>Returns the server's values after a round. Also called after rounds without participants.</summary>
     IEnumerable<StateValue> Report(TServer server, RoundContext ctx) => [];
 
-    /// <summary>What there is to say of a client after a round, whether it took part or not.</summary>
-    /// <param name="server">State of the server after the round.</param>
-    /// <param name="client">State of the client.</param>
-    /// <param name="f">Its local problem.</param>
-    /// <param name="ctx">The client's address, options and problem in this round; its batches are those of the round.</param>
+    /// <summary>Returns a client's values after a round, whether or not the client participated.</summary>
+    /// <param name="server">The server state after the round.</param>
+    /// <param name="client">The client state.</param>
+    /// <param name="f">The client's local objective.</param>
+    /// <param name="ctx">The client's random key, options and problem for this round. It yields the same batches as in the round.</param>
     IEnumerable<StateValue> Report(TServer server, TClient client, IObjective f, LocalContext ctx) => [];
 }
 
-/// <summary>A value of an array of state.npz in one round.</summary>
-/// <param name="Name">The array's name, the same in all rounds.</param>
-/// <param name="Numbers">One number, or those of a row.</param>
-/// <param name="IsRow">Whether it is a row, and not one number.</param>
-/// <param name="IsMean">Of clients: whether the array holds their mean, and not each.</param>
+/// <summary>One round's entry in an array of state.npz.</summary>
+/// <param name="Name">The name of the array, which must be the same in all rounds.</param>
+/// <param name="Numbers">A single number, or the elements of a row.</param>
+/// <param name="IsRow">Whether the entry is a row instead of a scalar.</param>
+/// <param name="IsMean">For client values: whether the array stores the mean over clients instead of one entry per client.</param>
 public sealed record StateValue(string Name, double[] Numbers, bool IsRow = false, bool IsMean = false)
 {
-    /// <summary>One number.</summary>
+    /// <summary>Creates a scalar entry.</summary>
     public static StateValue Of(string name, double number) => new(name, [number]);
 
-    /// <summary>A vector of shape (d).</summary>
+    /// <summary>Creates a row from a vector of shape (d).</summary>
     public static StateValue Of(string name, Vector vector) =>
         new(name, Array.ConvertAll(vector.ToArray(), number => (double)number), IsRow: true);
 }

@@ -1,11 +1,11 @@
 namespace Starling.Algorithms.Contracts;
 
-/// <summary>What a client or node knows in a round. One object serves one call.</summary>
+/// <summary>The context of a client or node in one round. Each call gets its own instance.</summary>
 /// <param name="round">Round t, 1-based.</param>
-/// <param name="problem">What was known before round 1.</param>
-/// <param name="key">Random address (seed, round, phase, client).</param>
+/// <param name="problem">The facts about the run that are fixed before round 1.</param>
+/// <param name="key">The random key (seed, round, phase, client).</param>
 /// <param name="local">The local solver's options.</param>
-/// <param name="cancellation">Observed before each local step.</param>
+/// <param name="cancellation">Checked before each local step.</param>
 public sealed class LocalContext(int round, Problem problem, RandomKey key, LocalOptions local, CancellationToken cancellation = default)
 {
     private Func<Batch>? _another;
@@ -16,49 +16,54 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
     /// <summary>Number of clients or nodes N.</summary>
     public int Clients => Problem.Clients;
 
-    /// <summary>This client or node, 0-based.</summary>
+    /// <summary>Index of this client or node, 0-based.</summary>
     public int Client => Key.Client;
 
     /// <summary>Gossip phase within the round, 0-based.</summary>
     public int Phase => Key.Phase;
 
-    /// <summary>Random address of this call.</summary>
+    /// <summary>The key from which this call derives its random numbers.</summary>
     public RandomKey Key { get; } = key;
 
     /// <summary>The local solver's options.</summary>
     public LocalOptions Options { get; } = local;
 
-    /// <summary>Simulated time of this call, nanoseconds since the start, where nodes do not wait for each other; else 0.</summary>
+    /// <summary>
+    /// Simulated time of this call, in nanoseconds since the start, for asynchronous decentralised algorithms; otherwise 0.
+    /// </summary>
     public long Time { get; internal init; }
 
-    /// <summary>Local learning rate η_t of this round, after the decay.</summary>
+    /// <summary>Local learning rate η_t of this round, after decay.</summary>
     public double LearningRate => Options.RateAt(Round);
 
-    /// <summary>Local steps begun so far; after the loop, the K of this client.</summary>
+    /// <summary>Number of local steps started so far. After the training loop, this is the client's step count K.</summary>
     public int Steps { get; internal set; }
 
-    /// <summary>Tells that the round will not be finished.</summary>
+    /// <summary>Signals that the round has been cancelled.</summary>
     internal CancellationToken Cancellation => cancellation;
 
-    /// <summary>What was known before round 1.</summary>
+    /// <summary>The facts about the run that are fixed before round 1.</summary>
     public Problem Problem { get; } = problem;
 
     /// <summary>
-    /// Whether this client received the last message before this one, and so got the one made for <see cref="RoundContext.InStep"/>.
+    /// Whether this client received the previous broadcast, and therefore got the message that was built with
+    /// <see cref="RoundContext.InStep"/> set.
     /// </summary>
     public bool InStep { get; init; }
 
     /// <summary>
-    /// Turns the one vector that <c>compression.up</c> applies to into what is sent; its <see cref="Packet.Value"/> is what the server will
-    /// see.
+    /// Applies <c>compression.up</c> to the one compressible vector of the upload. The packet's <see cref="Packet.Value"/> is what the
+    /// server will see.
     /// </summary>
     public Func<Vector, Packet> Pack { get; init; } = Packet.Dense;
 
-    /// <summary>What this call reports for state.npz, by the name of the array; null: nothing.</summary>
+    /// <summary>The values that this call reported for state.npz, by array name, or null if there are none.</summary>
     public Dictionary<string, ClientReport>? Reports { get; private set; }
 
-    /// <summary>The mini-batches of this round, one per local step. Temporaries made in a step are recycled when it ends.</summary>
-    /// <param name="f">The local problem.</param>
+    /// <summary>
+    /// Returns this round's mini-batches, one per local step. Vectors created during a step are recycled when the step ends.
+    /// </summary>
+    /// <param name="f">The local objective.</param>
     public IEnumerable<Batch> Batches(IObjective f)
     {
         var batches = new BatchSequence(this, f.SampleCount, cancellation);
@@ -66,15 +71,17 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
         return batches;
     }
 
-    /// <summary>The next mini-batch within a local step, for steps that take two; the one before is not valid any more.</summary>
+    /// <summary>
+    /// Returns an additional mini-batch within a local step, for steps that need two. This invalidates the previous batch.
+    /// </summary>
     public Batch AnotherBatch() => _another!();
 
     /// <summary>
-    /// The mini-batches that follow those of the local steps, for steps of another model. Temporaries made in a step are recycled when it
-    /// ends.
+    /// Returns the mini-batches that follow those of the local steps, for training a second model. Vectors created during a step are
+    /// recycled when the step ends.
     /// </summary>
-    /// <param name="f">The local problem.</param>
-    /// <param name="steps">How many; none for a client without samples.</param>
+    /// <param name="f">The local objective.</param>
+    /// <param name="steps">Number of batches. A client without samples gets none.</param>
     public IEnumerable<Batch> MoreBatches(IObjective f, int steps)
     {
         using var scope = new VectorScope();
@@ -89,9 +96,9 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
         }
     }
 
-    /// <summary>Adds a number to a row of state.npz, one per local step.</summary>
-    /// <param name="name">The array.</param>
-    /// <param name="value">The number.</param>
+    /// <summary>Appends a value to this client's row in an array of state.npz. Call it once per local step.</summary>
+    /// <param name="name">The name of the array.</param>
+    /// <param name="value">The value.</param>
     public void ReportStep(string name, double value)
     {
         Reports ??= [];
@@ -100,25 +107,27 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
         row.Numbers.Add(value);
     }
 
-    /// <summary>Adds this client's number to an array of state.npz.</summary>
-    /// <param name="name">The array.</param>
-    /// <param name="value">The number.</param>
+    /// <summary>Sets this client's value for this round in an array of state.npz.</summary>
+    /// <param name="name">The name of the array.</param>
+    /// <param name="value">The value.</param>
     public void Report(string name, double value) => (Reports ??= [])[name] = new([value], IsRow: false);
 
-    /// <summary>What the client's optimiser keeps between its rounds: before the call and, when the solver is done, after it.</summary>
+    /// <summary>
+    /// The optimiser state that the client keeps between rounds. It is set before the call and updated when the solver finishes.
+    /// </summary>
     internal OptimizerState? Optimizer { get; set; }
 
-    /// <summary>The personal part of the model, which is told when steps begin and end; null: there is none.</summary>
+    /// <summary>The personal part of the model, which is notified when a step begins or ends, or null if there is none.</summary>
     internal PersonalPart? Personal { get; set; }
 
-    /// <summary>Whether batches are for the personal part alone, and drawn apart from the algorithm's.</summary>
+    /// <summary>Whether the batches train only the personal part and are sampled separately from the algorithm's batches.</summary>
     internal bool IsOfPersonalSteps { get; init; }
 
-    /// <summary>A solver for this call: optimiser, clipping, weight decay and momentum as configured.</summary>
+    /// <summary>Creates a local solver with the configured optimiser, clipping, weight decay and momentum.</summary>
     public LocalSolver Solver() => new(Options, LearningRate) { Context = this };
 }
 
-/// <summary>What a client's work in a round reports for an array of state.npz.</summary>
-/// <param name="Numbers">One number, or one for each local step.</param>
-/// <param name="IsRow">Whether there is one for each local step.</param>
+/// <summary>The values that a client reports in one round for an array of state.npz.</summary>
+/// <param name="Numbers">A single value, or one value per local step.</param>
+/// <param name="IsRow">Whether there is one value per local step.</param>
 public sealed record ClientReport(List<double> Numbers, bool IsRow);

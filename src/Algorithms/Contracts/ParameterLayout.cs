@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Starling.Algorithms.Contracts;
 
 /// <summary>A tensor inside the flat parameter vector.</summary>
-/// <param name="Name">PyTorch's name, for example <c>0.weight</c>.</param>
-/// <param name="Shape">PyTorch's shape, row-major.</param>
+/// <param name="Name">The tensor's name in PyTorch, for example <c>0.weight</c>.</param>
+/// <param name="Shape">The tensor's shape in PyTorch. Elements are stored in row-major order.</param>
 /// <param name="Offset">Index of its first element.</param>
 /// <param name="Length">Number of elements.</param>
 public sealed record TensorSlot(string Name, IReadOnlyList<int> Shape, int Offset, int Length);
@@ -21,8 +21,8 @@ public sealed class ParameterLayout
     public int Dim { get; private set; }
 
     /// <summary>Appends a tensor.</summary>
-    /// <param name="name">PyTorch's name.</param>
-    /// <param name="shape">PyTorch's shape.</param>
+    /// <param name="name">The tensor's name in PyTorch.</param>
+    /// <param name="shape">The tensor's shape in PyTorch.</param>
     /// <returns>This layout, for chaining.</returns>
     /// <exception cref="InputException">The model has 2³¹ parameters or more.</exception>
     public ParameterLayout Add(string name, params int[] shape)
@@ -32,8 +32,8 @@ public sealed class ParameterLayout
         {
             throw new InputException(string.Create(
                 CultureInfo.InvariantCulture,
-                $"model: with {name} it has {Dim + length:N0} parameters, and at most {int.MaxValue:N0} are possible. "
-                + $"Make its layers narrower."));
+                $"model: tensor {name} brings it to {Dim + length:N0} parameters, but at most {int.MaxValue:N0} are supported. "
+                + $"Use narrower layers."));
         }
 
         _slots.Add(new TensorSlot(name, shape, Dim, (int)length));

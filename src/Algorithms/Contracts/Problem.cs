@@ -2,38 +2,38 @@ using Starling.Algorithms.Topology;
 
 namespace Starling.Algorithms.Contracts;
 
-/// <summary>What an algorithm may know before round 1.</summary>
+/// <summary>The facts about a run that are available to an algorithm before round 1.</summary>
 /// <param name="X0">Initial parameters x₀, shape (d).</param>
 /// <param name="Layout">Names and shapes of the tensors in x.</param>
 /// <param name="Clients">Number of clients or nodes N.</param>
-/// <param name="Survey">One-off facts about the data.</param>
+/// <param name="Survey">Statistics of the data, computed on demand.</param>
 public sealed record Problem(Vector X0, ParameterLayout Layout, int Clients, Survey Survey)
 {
-    /// <summary>Rounds T of the run, over which learning rates move. The default is 1.</summary>
+    /// <summary>Total number of rounds T, which learning rate schedules depend on. The default is 1.</summary>
     public int Rounds { get; init; } = 1;
 
     /// <summary>
-    /// Probability q with which each client takes part, independently of the others and of other rounds; null where who takes part is
-    /// decided in another way.
+    /// The probability q with which each client participates, independently across clients and rounds, or null if participants are selected
+    /// in another way.
     /// </summary>
     public double? SamplingRate { get; init; }
 
-    /// <summary>Who is linked, where nodes exchange in pairs; else null.</summary>
+    /// <summary>The communication graph if nodes exchange in pairs; otherwise null.</summary>
     internal Graph? Graph { get; init; }
 
-    /// <summary>The model of which x is the shared part; null: x is all of it.</summary>
+    /// <summary>The parts of the full model if x is only its shared part, or null if x is the whole model.</summary>
     internal ModelParts? Parts { get; init; }
 }
 
-/// <summary>One-off facts about the data of all clients, found when they are first asked for.</summary>
-/// <param name="zeroInputs">Finds, for each input feature, whether it is 0 in every sample of every client.</param>
+/// <summary>Statistics of the data of all clients, computed once on first use.</summary>
+/// <param name="zeroInputs">Computes, for each input feature, whether it is 0 in every sample of every client.</param>
 public sealed class Survey(Func<IReadOnlyList<bool>> zeroInputs)
 {
     private readonly Lazy<IReadOnlyList<bool>> _zeroInputs = new(zeroInputs);
 
-    /// <summary>Nothing is known.</summary>
+    /// <summary>An empty survey.</summary>
     public static Survey None { get; } = new(() => []);
 
-    /// <summary>For each input feature, whether it is 0 in every sample of every client; empty if not surveyed.</summary>
+    /// <summary>For each input feature, whether it is 0 in every sample of every client. Empty if the data was not surveyed.</summary>
     public IReadOnlyList<bool> ZeroInputs => _zeroInputs.Value;
 }

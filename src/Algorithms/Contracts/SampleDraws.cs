@@ -1,13 +1,13 @@
 namespace Starling.Algorithms.Contracts;
 
 /// <summary>
-/// Where the random numbers for the samples of a batch are: four for each, of the client's stream <see cref="Purpose.Augment"/> in the
-/// round. They follow from the batch and not from how often it is used: whoever asks twice for a gradient gets that of the same images.
+/// Locates the random numbers that augment the samples of a batch: four per sample, from the client's <see cref="Purpose.Augment"/> stream
+/// for the round. They depend only on the batch, so two gradients on the same batch see the same augmented images.
 /// </summary>
-/// <param name="Key">The client's random address in the round.</param>
-/// <param name="First">Number of the first sample: k·B in batch k from 0, where no batch has more than B samples.</param>
+/// <param name="Key">The client's random key for the round.</param>
+/// <param name="First">Index of the first sample in the stream: k·B for batch k (0-based), where B is the maximum batch size.</param>
 internal readonly record struct SampleDraws(RandomKey Key, long First)
 {
-    /// <summary>The four numbers of the sample at a place of the batch, 0-based.</summary>
+    /// <summary>Returns the four random numbers for the sample at a position (0-based) in the batch.</summary>
     public (uint A, uint B, uint C, uint D) At(int place) => Key.Words(Purpose.Augment, First + place);
 }

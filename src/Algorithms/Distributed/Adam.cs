@@ -15,7 +15,7 @@ internal sealed class Adam(AdamRule rule) : IFederatedAlgorithm<AdamState, None,
         Verified = "authors' code of 1-bit Adam (DeepSpeed), whose warm-up it is to the bit; algebra: the rule written out",
         Details =
         [
-            "No bias correction unless asked for; ε stands outside the root, and weight decay does not enter the moments.",
+            "Bias correction is off by default. ε is added outside the square root, and weight decay is not included in the moments.",
         ],
     };
 

@@ -12,10 +12,10 @@ public sealed record AdamRule(double Beta1, double Beta2, double Epsilon, bool B
 {
     internal static IReadOnlyList<Option> Options { get; } =
     [
-        Option.Decay("beta1", 0.9, "Decay β₁ of the momentum."),
-        Option.Decay("beta2", 0.999, "Decay β₂ of the second moment."),
-        Option.Positive("epsilon", 1e-8, "ε, added to the root of the second moment."),
-        Option.Flag("bias_correction", false, "Whether the moments are divided by 1 − βᵗ; with onebit_adam in the warm-up alone."),
+        Option.Decay("beta1", 0.9, "Decay rate β₁ of the momentum."),
+        Option.Decay("beta2", 0.999, "Decay rate β₂ of the second moment."),
+        Option.Positive("epsilon", 1e-8, "Constant ε that is added to the square root of the second moment."),
+        Option.Flag("bias_correction", false, "Whether the moments are divided by 1 − βᵗ. onebit_adam does this only during warm-up."),
     ];
 
     internal static AdamRule Of(OptionValues o) =>

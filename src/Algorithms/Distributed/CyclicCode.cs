@@ -23,13 +23,14 @@ internal sealed class CyclicCode : GradientCode
     {
         (Workers, Tolerated) = (workers, tolerated);
         if (workers > MostWorkers)
-            throw new InputException($"{key}: a cyclic code has at most {MostWorkers} workers, and not {workers}; use {remedy}.");
+            throw new InputException(
+                $"{key}: a cyclic code supports at most {MostWorkers} workers, but there are {workers}; use {remedy}.");
         _b = [.. Enumerable.Range(0, workers).Select(Row)];
         if (Loss() is var loss && !(loss <= MostLoss))
         {
             var digits = double.IsFinite(loss) ? Math.Min(7, Math.Round(PortableMath.Log10(loss))) : 7;
             throw new InputException(
-                $"{key}: a cyclic code of {workers} workers that tolerates {tolerated} loses {digits} digits; use {remedy}.");
+                $"{key}: a cyclic code for {workers} workers and {tolerated} stragglers loses {digits} digits of precision; use {remedy}.");
         }
     }
 

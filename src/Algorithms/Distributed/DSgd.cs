@@ -17,7 +17,7 @@ internal sealed class DSgd : IFederatedAlgorithm<ModelState, None, ModelMessage,
         Verified = "identity: FedAvg with one step and uniform weights",
         Details =
         [
-            "γ is `local.learning_rate` with its decay, and the mean is over the participants.",
+            "The step size γ is `local.learning_rate` after decay. Gradients are averaged over the participants.",
         ],
     };
 

@@ -14,10 +14,15 @@ internal sealed class DualAveraging(double margin, double optimism, bool inverse
     public static AlgorithmEntry Entry { get; } = new(
         "dual_averaging", "Delayed dual averaging", "Hsieh et al., JMLR 2022", AlgorithmKind.OneStep, CompressionUse.Optional,
         [
-            Option.NonNegative("margin", 1, "Weight m of gradients that are still on their way: more makes the first steps shorter."),
-            Option.Fraction("optimism", 0, "How far ahead clients look, as a share of the way since they last saw the model."),
+            Option.NonNegative(
+                "margin", 1,
+                "Weight m of the safety margin for gradients that have not arrived yet. A larger value makes the first steps smaller."),
+            Option.Fraction(
+                "optimism", 0, "How far clients extrapolate the model, as a fraction of its change since they last received it."),
             Option.Choice(
-                "weighting", "uniform", "Whether gradients of clients that come often count less.", "uniform", "inverse_probability"),
+                "weighting", "uniform",
+                "Whether gradients count equally or are down-weighted for clients that participate often.",
+                "uniform", "inverse_probability"),
         ],
         (o, s) => FederatedRuntime.Of(
             new DualAveraging(o.Number("margin"), o.Number("optimism"), o.Text("weighting") == "inverse_probability"), s))
@@ -29,11 +34,12 @@ internal sealed class DualAveraging(double margin, double optimism, bool inverse
         Verified = "an independent implementation; algebra: the lag is the sum over all pairs of gradients of which neither knew the other",
         Details =
         [
-            "`local.learning_rate` is a distance R and no rate: a few times the way from the initial model to the minimum.",
-            "A rate that is ten times too large or too small costs accuracy, and the run does not diverge; it is not faster than "
-                + "asynchronous SGD with a rate that was searched for.",
-            "The model is formed anew from the initial one and the sum of all gradients, so that late ones keep their full weight.",
-            "In the paper every node adds up what reaches it; here the server does, for all of them.",
+            "Here `local.learning_rate` is a distance R, not a step size. Set it to a few times the distance from the initial model to the "
+                + "minimum.",
+            "A value that is ten times too large or too small reduces accuracy but does not cause divergence. The method is not faster "
+                + "than asynchronous SGD with a tuned learning rate.",
+            "The model is recomputed from the initial model and the sum of all gradients, so stale gradients keep their full weight.",
+            "In the paper, every node sums the gradients that reach it. Here, the server does this for all nodes.",
         ],
     };
 
@@ -54,7 +60,7 @@ internal sealed class DualAveraging(double margin, double optimism, bool inverse
     {
         var (c, g) = (upload.Message.C, upload.Message.G.Value);
         if (!double.IsFinite(c))
-            throw new CodecException("The sum of norms that a message returns is infinite or NaN.");
+            throw new CodecException("The sum of norms in a client's message is infinite or NaN.");
         g = inverse ? 1 / (ctx.Clients * upload.Probability) * g : g;                                   // w_i g_i
         var n = Math.Sqrt(g.Dot(g));
         return new(g, n, n * c);

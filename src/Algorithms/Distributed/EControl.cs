@@ -1,20 +1,23 @@
 namespace Starling.Algorithms.Distributed;
 
 /// <summary>
-/// EControl: Gao, Islamov, Stich, "EControl: fast distributed optimization with compression and error control", ICLR 2024.
-/// With participation that is not full, an extension: who is absent keeps e_i and h_i, and h stays the mean over all N.
+/// EControl: Gao, Islamov, Stich, "EControl: fast distributed optimization with compression and error control", ICLR 2024. Each worker
+/// compresses the difference between its gradient and its estimate h_i, plus a fraction η of its accumulated error e_i. Partial
+/// participation is an extension of the paper: an absent worker keeps e_i and h_i, and h remains the mean over all N workers.
 /// </summary>
-/// <param name="eta">η, how much of the error is fed back, 0 to 1; it must shrink with the compressor's δ. Null: min(0.1, δ), which is
-/// min(0.1, k/d) for top-k and rand-k.</param>
-/// <param name="start">h_i before the first round.</param>
-/// <param name="compressor">C, whose δ decides the default of η; null for dense messages.</param>
+/// <param name="eta">
+/// Strength η of the error feedback, from 0 to 1. It must decrease with the compressor's contraction factor δ. Null selects min(0.1, δ),
+/// which is min(0.1, k/d) for top-k and rand-k.
+/// </param>
+/// <param name="start">How h_i is initialised.</param>
+/// <param name="compressor">The compressor C, whose δ determines the default of η, or null for dense messages.</param>
 internal sealed class EControl(double? eta, EstimateStart start, ICompressor? compressor)
     : IFederatedAlgorithm<EstimateState, EControl.Worker, ModelMessage, DeltaMessage, VectorSum>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "econtrol", "EControl", "Gao et al., ICLR 2024", AlgorithmKind.OneStep, CompressionUse.Own,
         [
-            Option.Fraction("eta", null, "η, how much of the error is fed back.") with { Required = false, DefaultText = "min(0.1, k/d)" },
+            Option.Fraction("eta", null, "Strength η of the error feedback.") with { Required = false, DefaultText = "min(0.1, k/d)" },
             EstimateState.StartOption("gradient", "zero", "compressed"),
         ],
         (o, s) => FederatedRuntime.Of(new EControl(o.NumberOrNull("eta"), o.Choice<EstimateStart>("start"), s.Up.Compressor), s))
@@ -25,8 +28,8 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
             + "identities: EF21 at eta 0, distributed SGD without compression; algebra: gradients are conserved for every start",
         Details =
         [
-            "e_i is updated with the h_i of before, and without η.",
-            "η must shrink with k/d: with one coordinate of ten, 0.3 diverges even without noise.",
+            "The update of the error e_i uses the previous value of h_i and is not scaled by η.",
+            "η must decrease with k/d. When one coordinate in ten is kept, η = 0.3 diverges even without gradient noise.",
         ],
     };
 
@@ -61,7 +64,8 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
     private double Eta(int d) => eta ?? Math.Min(0.1, compressor?.Contraction(d) ?? 1);
 
     /// <summary>
-    /// Worker state: error e_i and estimate h_i, each of shape (d); h_i is null before a first round that starts from the gradient.
+    /// Worker state: the error e_i and the gradient estimate h_i, each of shape (d). If h_i is initialised from a gradient, it is null
+    /// until the worker's first round.
     /// </summary>
     public sealed record Worker(Vector E, Vector? H);
 }

@@ -17,7 +17,7 @@ internal sealed class Ef21(EstimateStart start) : IFederatedAlgorithm<EstimateSt
         Verified = "an independent implementation, compared with the authors' code",
         Details =
         [
-            "Compress first, then step along the new estimate.",
+            "Each round compresses first and then steps along the updated gradient estimate.",
         ],
     };
 

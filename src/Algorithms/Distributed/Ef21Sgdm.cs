@@ -22,7 +22,7 @@ internal sealed class Ef21Sgdm(double a, EstimateStart start)
         Verified = "identity: EF21 at momentum 1",
         Details =
         [
-            "`momentum` is the weight a of the new gradient, not that of the old ones.",
+            "`momentum` is the weight a of the new gradient, not the weight of the earlier gradients.",
         ],
     };
 

@@ -16,7 +16,7 @@ internal sealed class ErrorFeedback : IFederatedAlgorithm<ModelState, ErrorFeedb
         Verified = "an independent implementation, compared with code of EF21's authors",
         Details =
         [
-            "The error is in units of a gradient: the learning rate multiplies what was sent, not what is kept.",
+            "The error is in units of a gradient: the learning rate multiplies the vector that is sent, not the stored error.",
         ],
     };
 

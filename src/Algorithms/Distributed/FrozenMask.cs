@@ -15,8 +15,8 @@ public sealed record FrozenMask(float[]? Given = null)
         return mask.Length == problem.X0.Length && Array.TrueForAll(mask, v => v is 0 or 1)
             ? problem.X0.Like(mask)
             : throw new InputException(
-                $"frozen_mask: {mask.Length} numbers were given; use {problem.X0.Length} numbers, one per parameter, 0 for frozen and "
-                    + "1 for the others.");
+                $"frozen_mask: the mask has {mask.Length} values but needs {problem.X0.Length}, one per parameter; use 0 for frozen "
+                    + "parameters and 1 for the others.");
     }
 
     private static float[] OfZeroInputs(Problem problem)
@@ -25,8 +25,8 @@ public sealed record FrozenMask(float[]? Given = null)
         if (weights.Shape is not [_, var inputs] || inputs != zeros.Count)
         {
             throw new InputException(
-                $"frozen_mask: zero_inputs needs a model that starts with a fully connected layer over the {zeros.Count} surveyed inputs; "
-                + $"{weights.Name} has shape [{string.Join(", ", weights.Shape)}]. Use none or a file.");
+                $"frozen_mask: zero_inputs needs a model whose first layer is fully connected to the {zeros.Count} input features, but "
+                    + $"{weights.Name} has shape [{string.Join(", ", weights.Shape)}]. Use none or a file.");
         }
 
         var mask = new float[problem.X0.Length];

@@ -46,8 +46,8 @@ internal sealed class FractionalCode : GradientCode
             return;
         var allowed = Enumerable.Range(1, workers).Where(block => workers % block == 0).Select(block => block - 1);
         throw new InputException(
-            $"algorithm.tolerated: {workers} workers cannot stand in blocks of {tolerated + 1}; use {string.Join(", ", allowed)}, "
-            + "or code: cyclic.");
+            $"algorithm.tolerated: {workers} workers cannot be divided into groups of {tolerated + 1}; use {string.Join(", ", allowed)}, "
+                + "or code: cyclic.");
     }
 
     private int Blocks => Workers / (Tolerated + 1);

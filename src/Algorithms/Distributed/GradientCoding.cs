@@ -13,9 +13,11 @@ internal sealed class GradientCoding(GradientCode code)
         [
             Option.Choice(
                 "code", "fractional",
-                "Who computes what: blocks of s + 1 workers that do the same, or chunks in a ring, for any number of workers.",
+                "How data chunks are assigned: groups of s + 1 workers compute the same chunks (fractional), or chunks are assigned "
+                    + "cyclically, which works for any number of workers (cyclic).",
                 "fractional", "cyclic"),
-            Option.Count("tolerated", null, "Workers s that may be missing, below N; each computes s + 1 chunks.", min: 0) with
+            Option.Count(
+                "tolerated", null, "Number s of stragglers to tolerate, less than N. Each worker computes s + 1 chunks.", min: 0) with
             {
                 Example = "1",
             },
@@ -31,11 +33,11 @@ internal sealed class GradientCoding(GradientCode code)
         Verified = "an independent implementation; identity: distributed SGD on all samples, whoever is missing",
         Details =
         [
-            "Every round is a step of full gradient descent, whatever `local.batch_size` says. Where the replies do not suffice, the model "
-                + "stays.",
-            "The cyclic code has cosines and sines in place of the paper's random numbers, which lose more digits.",
-            "What comes after the close of its round adds nothing.",
-            "Clients from outside must all hold the same samples in the same order, which nobody checks.",
+            "Every round is one step of full-batch gradient descent, regardless of `local.batch_size`. If the replies are not enough to "
+                + "decode the gradient, the model does not change.",
+            "The cyclic code uses cosines and sines instead of the paper's random coefficients, which lose more precision.",
+            "Replies that arrive after their round has closed are ignored.",
+            "All external clients must hold the same samples in the same order. Starling does not check this.",
         ],
     };
 
@@ -73,7 +75,7 @@ internal sealed class GradientCoding(GradientCode code)
     private static GradientCode CodeOf(OptionValues o, int workers) => o.Integer("tolerated") switch
     {
         var s when s >= workers => throw new InputException(
-            $"algorithm.tolerated: {s} of {workers} workers cannot be missing; use at most {workers - 1}."),
+            $"algorithm.tolerated: {s} stragglers are too many for {workers} workers; use at most {workers - 1}."),
         var s when o.Text("code") == "cyclic" => new CyclicCode(workers, s, "algorithm.tolerated", "fractional"),
         var s => new FractionalCode(workers, s),
     };

@@ -1,13 +1,14 @@
 namespace Starling.Algorithms.Distributed;
 
 /// <summary>
-/// 1-bit Adam: Tang, Gan, Awan, Rajbhandari, Li, Lian, Liu, Zhang, He, "1-bit Adam: communication efficient large-scale
-/// training with Adam's convergence speed", ICML 2021, Algorithm 1. T_w steps of Adam, then v is frozen and momenta are
-/// exchanged as signs, with error feedback on the workers (e_i) and on the server (s). Every worker keeps x, m and v, and
-/// receives what the last step was made of: x₀ in round 1, then mean gradients, then compressed momenta.
+/// 1-bit Adam: Tang, Gan, Awan, Rajbhandari, Li, Lian, Liu, Zhang, He, "1-bit Adam: communication efficient large-scale training with
+/// Adam's convergence speed", ICML 2021, Algorithm 1. After T_w warm-up steps of uncompressed Adam, the second moment v is frozen and
+/// momenta are exchanged as signs, with error feedback on the workers (e_i) and on the server (s). Every worker keeps its own x, m and v
+/// and replays the server's last step. For this, the server broadcasts x₀ in round 1, mean gradients during warm-up, and compressed momenta
+/// afterwards.
 /// </summary>
-/// <param name="rule">β₁, β₂, ε; the bias correction applies to the warm-up alone.</param>
-/// <param name="options">T_w, layout and mask.</param>
+/// <param name="rule">Adam's hyperparameters β₁, β₂ and ε. Bias correction applies only during warm-up.</param>
+/// <param name="options">The warm-up length T_w, the compression layout and the frozen mask.</param>
 internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
     : IFederatedAlgorithm<OneBitAdam.Server, OneBitAdam.Worker, OneBitAdam.Message, OneBitAdam.Message, OneBitAdam.Part>
 {
@@ -15,17 +16,22 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
         "onebit_adam", "1-bit Adam", "Tang et al., ICML 2021", AlgorithmKind.OneStep, CompressionUse.None,
         [
             .. AdamRule.Options,
-            Option.Count("warmup_rounds", null, "Uncompressed steps T_w before v is frozen; 15 to 25 % of all rounds is usual.") with
+            Option.Count(
+                "warmup_rounds", null,
+                "Number T_w of uncompressed warm-up steps before the second moment v is frozen. 15 to 25 % of all rounds is typical.") with
             {
                 Min = 0, Example = "200",
             },
-            Option.Choice("tensors", "flat", "What is compressed as one vector.", "flat", "per_tensor"),
-            Option.Choice("server_chunks", "1", "Chunks with a scale each on the server.", "1", "workers"),
-            Option.Choice("padding", "none", "Padding before compression.", "none", "deepspeed"),
+            Option.Choice(
+                "tensors", "flat", "Whether the model is compressed as one flat vector or tensor by tensor.", "flat", "per_tensor"),
+            Option.Choice(
+                "server_chunks", "1",
+                "Number of chunks, each with its own scale, in the server's compression: one, or one per worker.", "1", "workers"),
+            Option.Choice("padding", "none", "Whether vectors are padded before compression, as in DeepSpeed.", "none", "deepspeed"),
             new(
                 "frozen_mask",
                 OptionKind.WordOrFile,
-                "Momenta kept at 0 after the warm-up; a file holds 1 for kept and 0 for frozen entries.")
+                "Mask of the momentum entries that are held at 0 after warm-up. In a mask file, 1 keeps an entry and 0 freezes it.")
             {
                 Default = "none", Words = ["none", "zero_inputs"], Surveying = "zero_inputs", Format = FileFormat.Mask,
             },
@@ -36,22 +42,22 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
         NeedsRounds = true,
         WarmUpOption = "warmup_rounds",
         Implementation = typeof(OneBitAdam),
-        Messages = "up 4d to round T_w, then ⌈d/8⌉ + 4; "
-            + "down 4d to round T_w + 1 (x₀ and the T_w mean gradients), then ⌈d/8⌉ + 4 per chunk; "
-            + "per tensor with tensors: per_tensor",
+        Messages = "up 4d until round T_w, then ⌈d/8⌉ + 4; down 4d until round T_w + 1 (x₀ and the T_w mean gradients), then ⌈d/8⌉ + 4 per "
+            + "chunk; per tensor with tensors: per_tensor",
         Verified = "authors' code, DeepSpeed (per_tensor, server_chunks workers, padding deepspeed, frozen_mask); "
             + "an independent implementation (flat, one chunk)",
         Details =
         [
-            "The compressor keeps signs, with 0 as +, and the scale ‖u‖₂/√d. It can lose more than u is long.",
-            "`warmup_rounds` counts dense rounds; freeze_step of DeepSpeed is one more.",
-            "Parameters whose gradient is always 0 keep v = 0, and noise leaks into them: see `frozen_mask`.",
+            "The compressor sends the signs, counting 0 as positive, and the scale ‖u‖₂/√d. The norm of the compression error can exceed "
+                + "the norm of u.",
+            "`warmup_rounds` counts the uncompressed rounds. DeepSpeed's `freeze_step` equals `warmup_rounds` + 1.",
+            "Parameters whose gradient is always 0 keep v = 0, and compression noise leaks into them. Use `frozen_mask` to prevent this.",
         ],
     };
 
     private const string Advice =
-        "More algorithm.warmup_rounds, a larger algorithm.epsilon such as 1e-3, or, for inputs that are always 0, algorithm.frozen_mask: "
-        + "zero_inputs usually help.";
+        "It usually helps to increase algorithm.warmup_rounds, to use a larger algorithm.epsilon such as 1e-3 or, if some inputs are "
+            + "always 0, to set algorithm.frozen_mask: zero_inputs.";
 
     public Server Init(Problem problem)
     {
@@ -70,7 +76,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 
     public (Worker State, Message Message) Local(Worker state, Message down, IObjective f, LocalContext ctx)
     {
-        var adam = Follow(state.Adam, down.Step, ctx);                  // x, m, v as everywhere
+        var adam = Follow(state.Adam, down.Step, ctx);                  // x, m and v now equal the server's
         var g = ctx.LossGradient(f, adam.X);
         if (ctx.Round <= options.WarmupRounds)
             return (state with { Adam = adam }, new(Packet.Dense(g)));
@@ -109,14 +115,15 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 
     public string? Remedy(int round) => round <= options.WarmupRounds
         ? null
-        : $"The second moment v is frozen since round {Math.Max(1, options.WarmupRounds)}, and where it is near 0 a step is huge. {Advice}";
+        : $"The second moment v has been frozen since round {Math.Max(1, options.WarmupRounds)}, and steps are very large where it is near "
+            + $"0. {Advice}";
 
     public string? Remark(Server server) => FrozenMoment.Runaways(server.Adam) is (var count and > 0, var largest)
-        ? $"{count} weights are beyond {FrozenMoment.Large}, the largest at {largest}, because the second moment v behind them was near 0 "
-            + $"when it was frozen: the result is not to be trusted. {Advice}"
+        ? $"The result is unreliable: {count} weights exceed {FrozenMoment.Large} (the largest is {largest}) because their second moment v "
+            + $"was near 0 when it was frozen. {Advice}"
         : null;
 
-    // The step of the round before, as the server has made it.
+    // Replays the step that the server took in the previous round.
     private AdamState Follow(AdamState adam, Packet step, LocalContext ctx)
     {
         if (ctx.Round <= options.WarmupRounds + 1)
@@ -134,15 +141,18 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 
     private OneBitLayout Layout(Problem problem) => OneBitLayout.Of(problem.Layout, problem.Clients, options);
 
-    /// <summary>Server state: x, m, v; g of the last warm-up step; s and its padding; the scales of the last compressed m.</summary>
+    /// <summary>
+    /// Server state: Adam's x, m and v; the mean gradient g of the latest warm-up step; the compression error s and its padding; and the
+    /// scales of the latest compressed momentum.
+    /// </summary>
     public sealed record Server(AdamState Adam, Vector? G, Vector S, float[] PaddingS, float[] Scales);
 
-    /// <summary>Worker state, 16d bytes: x, m, v; e_i and its padding.</summary>
+    /// <summary>Worker state, 16d bytes: Adam's x, m and v, and the compression error e_i with its padding.</summary>
     public sealed record Worker(AdamState Adam, Vector E, float[] PaddingE);
 
-    /// <summary>Dense, 4d bytes; or compressed, ⌈d/8⌉ bytes and 4 per scale.</summary>
+    /// <summary>A dense vector of 4d bytes, or a compressed vector of ⌈d/8⌉ bytes plus 4 bytes per scale.</summary>
     public sealed record Message(Packet Step);
 
-    /// <summary>Sums of what the workers sent, and of its padding per tensor.</summary>
+    /// <summary>The sum of the workers' vectors, and the sum of their padding values per tensor.</summary>
     public sealed record Part(Vector Value, double[] Padding);
 }

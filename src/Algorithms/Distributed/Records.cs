@@ -13,7 +13,8 @@ public sealed record EstimateState(Vector X, Vector H)
     internal static EstimateState Start(Problem problem) => new(problem.X0, problem.X0.ZerosLike());
 
     /// <summary>Option <c>start</c>, read as <see cref="EstimateStart"/>.</summary>
-    internal static Option StartOption(params string[] starts) => Option.Choice("start", "gradient", "What h_i starts from.", starts);
+    internal static Option StartOption(params string[] starts) => Option.Choice(
+        "start", "gradient", "How the gradient estimate h_i is initialised.", starts);
 
     /// <summary>h ← h + (1/N) Σ_S Δ_i, then x ← x − γh with the new h.</summary>
     internal EstimateState Step(VectorSum sum, RoundContext ctx)

@@ -12,10 +12,17 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         "sequential_coding", "Sequential gradient coding", "Krishnan et al., ICLR 2023", AlgorithmKind.OneStep, CompressionUse.None,
         [
             Option.Choice(
-                "scheme", "sr", "SR-SGC repeats the tasks of stragglers; M-SGC keeps apart what nobody else computes.", "sr", "m"),
-            Option.Count("burst", null, "B: the rounds in which one worker straggles lie within so many in a row.") with { Example = "1" },
-            Option.Count("window", null, "W: that goes for any so many rounds in a row.") with { Max = 128, Example = "2" },
-            Option.Count("distinct", null, "λ: most different stragglers in them.", min: 0) with { Example = "1" },
+                "scheme", "sr",
+                "The coding scheme: SR-SGC (sr) repeats the tasks of stragglers, and M-SGC (m) also has tasks that only one worker "
+                    + "computes.",
+                "sr", "m"),
+            Option.Count(
+                "burst", null,
+                "Burst length B: in a window, a worker straggles only within B consecutive rounds.") with { Example = "1" },
+            Option.Count(
+                "window", null,
+                "Window length W: the limits burst and distinct hold in any W consecutive rounds.") with { Max = 128, Example = "2" },
+            Option.Count("distinct", null, "Maximum number λ of distinct stragglers in a window.", min: 0) with { Example = "1" },
         ],
         (o, s) => FederatedRuntime.Of(new SequentialCoding(SchemeOf(o, s.Problem.Clients)), s))
     {
@@ -24,15 +31,17 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         HasUnevenWork = true,
         NeedsSharedData = true,
         Implementation = typeof(SequentialCoding),
-        Messages = "down 4d(T + 1) and the tasks, up 4d for each of its results: T = B and one with sr, T = W − 2 + B and T + 1 with m",
+        Messages = "down 4d(T + 1) plus the task list, up 4d per result; sr: T = B, one result; m: T = W − 2 + B, T + 1 results",
         Verified = "an independent implementation, whose tasks are those of the authors' code; "
             + "identity: full gradient descent of each model",
         Details =
         [
-            "T + 1 models take turns, all from x₀, and a run of R rounds makes R − T steps. The model that moved last is evaluated.",
-            "Every step is one of full gradient descent, whatever `local.batch_size` says. Where a job cannot be decoded, its model stays.",
-            "Give `schedule.tolerate` the same `burst`, `window` and `distinct`: then every job can be decoded.",
-            "Clients from outside must all hold the same samples in the same order, which nobody checks.",
+            "T + 1 models, all starting from x₀, are trained in turn, and a run of R rounds takes R − T steps. The most recently updated "
+                + "model is evaluated.",
+            "Every step uses the full-batch gradient, regardless of `local.batch_size`. If a job cannot be decoded, its model does not "
+                + "change.",
+            "Set the same `burst`, `window` and `distinct` in `schedule.tolerate` to ensure that every job can be decoded.",
+            "All external clients must hold the same samples in the same order. Starling does not check this.",
         ],
     };
 
@@ -63,7 +72,7 @@ internal sealed class SequentialCoding(CodingScheme scheme)
     {
         var results = upload.Message.Results;
         if (results.Length != scheme.Slots)
-            throw new CodecException($"A message of sequential_coding has {scheme.Slots} results, and not {results.Length}.");
+            throw new CodecException($"A sequential_coding message must contain {scheme.Slots} results, but it contains {results.Length}.");
         return upload.Staleness > 0 ? new([], []) : new([.. Enumerable.Range(upload.Client * scheme.Slots, scheme.Slots)], results);
     }
 
@@ -102,16 +111,16 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         var (isMultiplexed, distinct) = (o.Text("scheme") == "m", o.Integer("distinct"));
         var (burst, window) = (o.Integer("burst"), o.Integer("window"));
         if (window < burst)
-            throw new InputException($"algorithm.window: {window} rounds cannot hold a burst of {burst}; use as many or more.");
+            throw new InputException($"algorithm.window: a window of {window} rounds is too short for the burst; use at least {burst}.");
         if (!isMultiplexed && (window - 1) % burst != 0)
         {
             var next = ((window - 1 + burst - 1) / burst * burst) + 1;
-            throw new InputException($"algorithm.window: sr needs a multiple of burst and 1 more; use {next}.");
+            throw new InputException($"algorithm.window: scheme sr needs a window that is a multiple of burst plus 1; use {next}.");
         }
 
         var tolerated = isMultiplexed ? distinct : ((burst * distinct) + window - 2 + burst) / (window - 1 + burst);
         if (distinct > workers || tolerated >= workers)
-            throw new InputException($"algorithm.distinct: {distinct} of {workers} workers are too many stragglers; use fewer.");
+            throw new InputException($"algorithm.distinct: {distinct} stragglers are too many for {workers} workers; use fewer.");
         var code = new CyclicCode(workers, tolerated, "algorithm.distinct", "fewer");
         return isMultiplexed ? new MultiplexedScheme(code, burst, window) : new RepeatingScheme(code, burst);
     }

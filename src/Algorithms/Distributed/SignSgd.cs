@@ -18,7 +18,7 @@ internal sealed class SignSgd : IFederatedAlgorithm<SignSgd.Server, SignSgd.Work
         Verified = "algebra: votes counted by hand",
         Details =
         [
-            "A vote that ends in a draw counts as +, and so does a gradient of 0.",
+            "A tied vote counts as positive, and so does a gradient of 0.",
         ],
     };
 

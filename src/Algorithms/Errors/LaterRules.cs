@@ -36,7 +36,7 @@ internal sealed class LaterRules
     {
         if (!IsStored)
             throw new InputException(fault);
-        var note = $"A new run would be refused: {fault}";
+        var note = $"A new run would be rejected: {fault}";
         lock (_notes)
         {
             if (!_notes.Contains(note))

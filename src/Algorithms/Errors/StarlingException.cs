@@ -1,30 +1,30 @@
 namespace Starling.Algorithms.Errors;
 
-/// <summary>A failure whose message is meant for the user: it names the thing, the place and the remedy.</summary>
+/// <summary>An error whose message is meant for the user. It says what is wrong, where, and how to fix it.</summary>
 public class StarlingException : Exception
 {
-    /// <summary>Creates the failure with its message.</summary>
+    /// <summary>Creates the exception with a message.</summary>
     public StarlingException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Creates the failure with its message and the exception that caused it.</summary>
+    /// <summary>Creates the exception with a message and its cause.</summary>
     public StarlingException(string message, Exception inner)
         : base(message, inner)
     {
     }
 }
 
-/// <summary>Bytes that do not have the form that their reader expects; nothing was taken from them.</summary>
+/// <summary>Encoded data does not have the expected format. None of it was used.</summary>
 /// <param name="message">What was expected, what was found, and where.</param>
 public sealed class CodecException(string message) : StarlingException(message);
 
-/// <summary>Something the user gave cannot be used: a file, a value, or a pair that does not fit. Nothing has been written.</summary>
-/// <param name="faults">One message per fault, each with place and remedy.</param>
+/// <summary>The user's input is invalid: a file, a value, or an incompatible combination. Nothing has been written.</summary>
+/// <param name="faults">One message per problem, each with its location and a remedy.</param>
 public class InputException(params IReadOnlyList<string> faults) : StarlingException(string.Join(Environment.NewLine, faults))
 {
-    /// <summary>One message per fault.</summary>
+    /// <summary>One message per problem.</summary>
     public IReadOnlyList<string> Faults { get; } = faults;
 }
 
@@ -33,7 +33,7 @@ public class InputException(params IReadOnlyList<string> faults) : StarlingExcep
 /// <param name="client">Client or node, or null for the server.</param>
 /// <param name="round">Round, 1-based.</param>
 /// <param name="step">Local step, 1-based, or null outside a local solver.</param>
-/// <param name="remedy">What usually helps, as a sentence; null for the general advice.</param>
+/// <param name="remedy">A sentence of advice, or null to show the general advice.</param>
 public sealed class DivergedException(string what, int? client, int round, int? step, string? remedy = null)
     : StarlingException(Describe(what, client, round, step, remedy))
 {

@@ -14,8 +14,9 @@ internal sealed class Apfl(double alpha, bool isAdaptive, Weighting weighting)
     public static AlgorithmEntry Entry { get; } = new(
         "apfl", "APFL", "Deng et al., 2020", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Fraction("alpha", 0.5, "Share a of the client's own parameters in its personal model."),
-            Option.Flag("adaptive", false, "Whether each client learns its share, after the first step of a round."),
+            Option.Fraction("alpha", 0.5, "Mixing weight a of the client's own parameters v in its personal model."),
+            Option.Flag(
+                "adaptive", false, "Whether each client learns its mixing weight, which it updates after the first step of each round."),
             Option.Weighting("samples"),
         ],
         (o, s) => FederatedRuntime.Of(new Apfl(o.Number("alpha"), o.Flag("adaptive"), o.Choice<Weighting>("weighting")), s))
@@ -23,13 +24,14 @@ internal sealed class Apfl(double alpha, bool isAdaptive, Weighting weighting)
         Passes = 2,
         Implementation = typeof(Apfl),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors; identity: the common model is that of FedAvg",
+        Verified = "an independent implementation, compared with functions of the authors' code; identity: the common model is that of "
+            + "FedAvg",
         Details =
         [
-            "The personal model is a v + (1 − a) y as it was after the client's last round. The authors' code mixes outputs, which is "
-                + "the same for linear models alone.",
-            "The share moves as in the authors' code, with the factor a² + (1 − a)² and the decay 0.02 a.",
-            "Momentum and weight decay are those of the common model; v has none.",
+            "The personal model is a v + (1 − a) y, as of the last round in which the client participated. The authors' code mixes outputs "
+                + "instead of parameters, which is equivalent only for linear models.",
+            "The mixing weight is updated as in the authors' code, with the factor a² + (1 − a)² and the decay term 0.02 a.",
+            "Momentum and weight decay apply to the global model only, not to v.",
         ],
     };
 

@@ -19,10 +19,11 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         "diloco", "DiLoCo", "Douillard et al., 2023 and 2025", AlgorithmKind.Federated, CompressionUse.Optional,
         [
             Option.ServerRate(0.7),
-            Option.Decay("momentum", 0.9, "Nesterov momentum μ of the server."),
-            Option.Count("fragments", 1, "P: a round exchanges one of so many equal parts of the model, in turn."),
-            Option.Count("delay", 0, "τ: so many of the last local steps of a round come too late for its update.", min: 0),
-            Option.Fraction("alpha", 0, "α: how much of its own part a client keeps when the merged one comes."),
+            Option.Decay("momentum", 0.9, "Nesterov momentum μ of the server (outer) optimiser."),
+            Option.Count("fragments", 1, "Number P of equal fragments of the model. Each round exchanges one of them, in turn."),
+            Option.Count(
+                "delay", 0, "Delay τ: the number of local steps at the end of a round that are too late for that round's update.", min: 0),
+            Option.Fraction("alpha", 0, "Weight α of the client's own fragment when it is mixed with the merged fragment from the server."),
             Option.Weighting("uniform"),
         ],
         Create)
@@ -36,14 +37,16 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         FullParticipationOptions = ["fragments", "delay", "alpha"],
         Implementation = typeof(DiLoCo),
         Messages = "down 4d, up 4d; with fragments 4d/P each, after a first model of 4d",
-        Verified = "code of torchft, six replicas with fragments, delay and mixing; identity: fedopt with nesterov, to the bit",
+        Verified = "an independent implementation, compared with torchft (six replicas with fragments, delay and mixing); identity: fedopt "
+            + "with nesterov, to the bit",
         Details =
         [
-            "Without `fragments`, `delay` and `alpha` it is `fedopt` with `optimizer: { kind: nesterov }`, to the bit.",
-            "Clients keep the state of `local.optimizer` between rounds, unless `keep_state: false` is given.",
-            "Parts are of equal length, where the paper cuts between layers. With P of them, `local.steps` is the paper's H/P.",
-            "`compression.up` applies to each part by itself: `k` and `fraction` count its numbers.",
-            "With `delay` and `alpha: 0`, what the last steps did to the exchanged part is lost.",
+            "Without `fragments`, `delay` and `alpha`, results are bit-identical to `fedopt` with `optimizer: { kind: nesterov }`.",
+            "Clients keep the state of `local.optimizer` between rounds unless you set `keep_state: false`.",
+            "Fragments have equal length, whereas the paper splits the model at layer boundaries. With P fragments, `local.steps` "
+                + "corresponds to the paper's H/P.",
+            "`compression.up` is applied to each fragment separately, so `k` and `fraction` refer to the elements of one fragment.",
+            "With `delay` and `alpha: 0`, the changes that the last τ steps made to the exchanged fragment are discarded.",
         ],
     };
 
@@ -113,19 +116,22 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
     {
         var (fragments, delay, dim) = (o.Integer("fragments"), o.Integer("delay"), settings.Problem.X0.Length);
         if (fragments > dim)
-            throw new InputException($"algorithm.fragments: it is {fragments}, but the model has {dim} parameters; use at most {dim}.");
+            throw new InputException(
+                $"algorithm.fragments: {fragments} fragments are too many for a model with {dim} parameters; use at most {dim}.");
         if (delay > 0 && settings.Local.Steps is null)
-            throw new InputException("algorithm.delay: it counts steps of a round, which are as many for all clients; give local.steps.");
+            throw new InputException(
+                "algorithm.delay: a delay requires all clients to take the same number of steps per round; set local.steps.");
         if (delay >= settings.Local.Steps)
         {
             throw new InputException(
-                $"algorithm.delay is {delay}, and a round has {settings.Local.Steps} steps; at most {settings.Local.Steps - 1}.");
+                $"algorithm.delay is {delay}, but a round has only {settings.Local.Steps} steps; use at most {settings.Local.Steps - 1}.");
         }
 
         if (fragments > 1 && settings.Down.Compressor is not null)
-            throw new InputException("compression.down: merged fragments are sent as they are; use fragments: 1, or remove it.");
+            throw new InputException(
+                "compression.down: merged fragments cannot be compressed; use fragments: 1, or remove compression.down.");
         if (fragments > 1 && settings.Attack is not null)
-            throw new InputException("attack: attackers send whole updates, and fragments only parts of them; use fragments: 1.");
+            throw new InputException("attack: attacks need whole updates, but fragments are partial updates; use fragments: 1.");
         var (eta, mu, alpha, weighting) =
             (o.Number("server_learning_rate"), o.Number("momentum"), o.Number("alpha"), o.Choice<Weighting>("weighting"));
         var up = fragments == 1 ? settings.Up : Fragments.Over(settings.Up, fragments, settings.Problem.Layout);

@@ -15,9 +15,10 @@ internal sealed class Ditto(double lambda, int personalSteps, double personalRat
     public static AlgorithmEntry Entry { get; } = new(
         "ditto", "Ditto", "Li et al., ICML 2021", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.NonNegative("lambda", 1, "Pull λ of the personal model towards the common one."),
-            Option.Count("personal_steps", 5, "Steps of the personal model in a round, after those of the common one."),
-            Option.Positive("personal_learning_rate", null, "Their learning rate η_p.") with { Example = "0.05" },
+            Option.NonNegative("lambda", 1, "Weight λ of the proximal term that pulls the personal model towards the global model."),
+            Option.Count(
+                "personal_steps", 5, "Number of steps on the personal model per round, taken after the steps on the global model."),
+            Option.Positive("personal_learning_rate", null, "Learning rate η_p of the personal model.") with { Example = "0.05" },
             Option.Weighting("uniform"),
         ],
         (o, s) => FederatedRuntime.Of(
@@ -31,7 +32,8 @@ internal sealed class Ditto(double lambda, int personalSteps, double personalRat
         Verified = "an independent implementation; identity: the common model is that of FedAvg",
         Details =
         [
-            "The personal model's batches follow those of the common one, and its pull is towards the model as received.",
+            "The personal model trains on the batches that follow those of the global model. Its proximal term is centred on the global "
+                + "model as it was received.",
         ],
     };
 

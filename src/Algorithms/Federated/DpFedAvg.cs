@@ -15,7 +15,7 @@ internal sealed class DpFedAvg(double clip, double sigma, PrivacyNoise noise, Op
     public static AlgorithmEntry Entry { get; } = new(
         "dp_fedavg", "DP-FedAvg (client level)", "McMahan et al., ICLR 2018", AlgorithmKind.Federated, CompressionUse.None,
         [
-            Option.Positive("clip", null, "Largest norm S of an update.") with { Example = "0.5" },
+            Option.Positive("clip", null, "Clipping norm S: the maximum L2 norm of an update.") with { Example = "0.5" },
             .. PrivacyOptions.All,
             Option.ServerRate(1),
             Optimizer.Key with
@@ -39,9 +39,10 @@ internal sealed class DpFedAvg(double clip, double sigma, PrivacyNoise noise, Op
         Verified = "an independent implementation, with stored noise",
         Details =
         [
-            "The sum is divided by qN, however many took part, so that their number does not show.",
-            "A round without participants adds noise like every other.",
-            "The server clips what it receives, so that no client can exceed the bound; weights are 1.",
+            "The sum is divided by the expected number of participants qN, not the actual number, so that the actual number is not "
+                + "revealed.",
+            "Noise is added in every round, including rounds without participants.",
+            "The server clips the updates that it receives, so no client can exceed the bound. Every update has weight 1.",
         ],
     };
 

@@ -17,13 +17,18 @@ internal sealed class FZooS(
     public static AlgorithmEntry Entry { get; } = new(
         "fzoos", "FZooS", "Shu et al., 2023", AlgorithmKind.Federated, CompressionUse.None,
         [
-            Option.Count("features", 500, "Random features M, in which clients tell the server what they have learned."),
-            Option.Positive("length_scale", 10, "Distance ℓ over which the loss changes: a few times the way to the minimum."),
-            Option.Count("history", 150, "Values H that a client keeps and learns from.", min: 2) with { Max = byte.MaxValue },
-            Option.Count("extra", 5, "Points e near the model whose loss a step asks for, too.", min: 0),
-            Option.Positive("radius", 0.1, "How far from the model these are, r, in each parameter."),
-            Option.Positive("noise", 1e-6, "Variance σ² of the values, of which they have 1."),
-            Option.NonNegative("correction", 1, "Weight c of what other clients have learned; 0: they send none of it."),
+            Option.Count("features", 500, "Number M of random features with which clients send their surrogate model to the server."),
+            Option.Positive(
+                "length_scale", 10,
+                "Kernel length scale ℓ, the distance over which the loss changes. Use a few times the distance to the minimum."),
+            Option.Count(
+                "history", 150, "Number H of loss values that a client keeps to fit its surrogate.", min: 2) with { Max = byte.MaxValue },
+            Option.Count("extra", 5, "Number e of extra points near the model at which each step also evaluates the loss.", min: 0),
+            Option.Positive("radius", 0.1, "Maximum distance r of the extra points from the model, per parameter."),
+            Option.Positive("noise", 1e-6, "Noise variance σ² of the loss values, relative to a signal variance of 1."),
+            Option.NonNegative(
+                "correction", 1,
+                "Weight c of the correction from the other clients' surrogates. With 0, clients do not send their surrogates."),
             Option.Weighting("uniform"),
         ],
         (o, s) => FederatedRuntime.Of(
@@ -44,12 +49,13 @@ internal sealed class FZooS(
             + "identity: a single client needs no correction",
         Details =
         [
-            "A round asks for K(1 + e) losses of each participant, and nothing beside them.",
-            "The kernel is a Gaussian of fixed length. The authors' code has a Matérn kernel whose length every fit finds anew, learns "
-                + "from the nearest values and not the last ones, and chooses further points where it is least certain.",
-            "A client is corrected by the difference between what all have learned in the last round, and it itself when it last took "
-                + "part.",
-            "Values are scaled by the range of those that a client keeps.",
+            "Each participant evaluates the loss K(1 + e) times per round and computes no gradients.",
+            "The kernel is Gaussian with a fixed length scale. The authors' code differs in three ways: it uses a Matérn kernel whose "
+                + "length scale is estimated in every fit, it fits the nearest values instead of the most recent ones, and it chooses the "
+                + "extra points where uncertainty is highest.",
+            "A client's correction is the difference between the global surrogate of the previous round and its own surrogate from the "
+                + "last round in which it participated.",
+            "Loss values are scaled by the range of the values that the client keeps.",
         ],
     };
 
@@ -87,7 +93,7 @@ internal sealed class FZooS(
     {
         var (w, delta) = upload.Message;
         if (w.Length != (features?.Value.Count ?? 0) || !Array.TrueForAll(w, float.IsFinite))
-            throw new CodecException($"A message of fzoos has {features?.Value.Count ?? 0} weights of features, all of them finite.");
+            throw new CodecException($"A fzoos message must contain {features?.Value.Count ?? 0} feature weights, all of them finite.");
         var sum = weighting.Part(upload, delta.Value);
         return new(sum, Array.ConvertAll(w, weight => sum.Weight * weight));
     }
@@ -108,7 +114,8 @@ internal sealed class FZooS(
         var (history, fit) = (o.Integer("history"), WireBuffer.MostBytes / (4 * (s.Problem.X0.Length + 2L)));
         var asked = (1.0 + o.Integer("extra")) * s.Local.StepsFor(1) * s.Problem.Rounds;
         return Math.Min(history, asked) <= fit ? history : throw new InputException(
-            $"algorithm.history: a client can store {fit} points of this model, and not {history}; use fewer, or a smaller model.");
+            $"algorithm.history: {history} points are too many, because a client can store only {fit} for this model; use fewer points or "
+                + "a smaller model.");
     }
 
     private static float[] Drawn(float[] offset, RandomStream random)

@@ -11,18 +11,20 @@ internal sealed class FedAcg(double beta, double mu) : IFederatedAlgorithm<FedAc
     public static AlgorithmEntry Entry { get; } = new(
         "fedacg", "FedACG", "Kim et al., CVPR 2024", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Decay("momentum", 0.85, "Momentum β of the server."),
-            Option.NonNegative("mu", 0.002, "Weight μ of the proximal term, μ/2 times the squared distance from the model received."),
+            Option.Decay("momentum", 0.85, "Server momentum β."),
+            Option.NonNegative(
+                "mu", 0.002, "Weight μ of the proximal term, which is μ/2 times the squared distance from the received model."),
         ],
         (o, s) => FederatedRuntime.Of(new FedAcg(o.Number("momentum"), o.Number("mu")), s))
     {
         Implementation = typeof(FedAcg),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors; identity: FedProx at momentum 0",
+        Verified = "an independent implementation, compared with the server and the loss of the authors' code; identity: FedProx at "
+            + "momentum 0",
         Details =
         [
-            "The authors' weight of 0.001 stands before the squared distance without ½: that is μ = 0.002.",
-            "Clients receive x + βm; x is evaluated and saved.",
+            "The authors multiply the squared distance by 0.001 without the factor ½, which corresponds to μ = 0.002.",
+            "Clients receive the look-ahead model x + βm, but x is the model that is evaluated and saved.",
         ],
     };
 

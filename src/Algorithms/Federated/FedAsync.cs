@@ -11,8 +11,8 @@ internal sealed class FedAsync(double alpha, double mu) : IFederatedAlgorithm<Mo
     public static AlgorithmEntry Entry { get; } = new(
         "fedasync", "FedAsync", "Xie et al., OPT 2019", AlgorithmKind.Federated, CompressionUse.None,
         [
-            Option.Positive("alpha", 0.6, "Mixing weight α of a fresh model.") with { Max = 1 },
-            Option.NonNegative("mu", 0, "Weight μ of the proximal pull towards the model received; the paper's ρ."),
+            Option.Positive("alpha", 0.6, "Mixing weight α of a client model with staleness 0.") with { Max = 1 },
+            Option.NonNegative("mu", 0, "Weight μ of the proximal term, centred on the received model (ρ in the paper)."),
         ],
         (o, s) => FederatedRuntime.Of(new FedAsync(o.Number("alpha"), o.Number("mu")), s, dampsItself: true))
     {
@@ -22,7 +22,7 @@ internal sealed class FedAsync(double alpha, double mu) : IFederatedAlgorithm<Mo
         Verified = "an independent implementation; identities: FedAvg with one client, the last model with alpha 1",
         Details =
         [
-            "Clients send their model and not the difference; its weight is α times the damping of `schedule.staleness`.",
+            "Clients send their model, not a difference. Its mixing weight is α times the damping factor from `schedule.staleness`.",
         ],
     };
 

@@ -1,15 +1,15 @@
 namespace Starling.Algorithms.Federated;
 
 /// <summary>
-/// FedAU: Wang, Ji, "A lightweight method for tackling unknown participation statistics in federated averaging", ICLR 2024,
-/// Algorithms 1 and 2: an update is weighted by ω_i, the mean interval between the client's participations so far, which
-/// estimates the inverse of its participation probability.
+/// FedAU: Wang, Ji, "A lightweight method for tackling unknown participation statistics in federated averaging", ICLR 2024, Algorithms 1
+/// and 2. Each update is weighted by ω_i, the mean interval between the client's past participations, which estimates the inverse of its
+/// participation probability.
 /// </summary>
 /// <remarks>
-/// All rounds up to the end of the last collected interval lie in one of the M intervals, so ω = that round / M, and a
-/// client's memory moves only when it takes part. The interval that ends now does not enter the weight used now.
+/// The M completed intervals cover all rounds up to the end of the last one, so ω is that round divided by M. The client state therefore
+/// changes only when the client participates. The interval that ends in the current round is not part of the current weight.
 /// </remarks>
-/// <param name="cutoff">K: an interval is collected after so many rounds of absence; null: never.</param>
+/// <param name="cutoff">Cut-off K: an interval ends after K rounds of absence. Null disables the cut-off.</param>
 /// <param name="serverRate">Server learning rate η_g.</param>
 internal sealed class FedAu(int? cutoff, double serverRate)
     : IFederatedAlgorithm<ModelState, FedAu.Client, ModelMessage, DeltaMessage, WeightedSum>
@@ -17,7 +17,8 @@ internal sealed class FedAu(int? cutoff, double serverRate)
     public static AlgorithmEntry Entry { get; } = new(
         "fedau", "FedAU", "Wang, Ji, ICLR 2024", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Count("interval_cutoff", 50, "K: an interval is collected after so many rounds of absence; null: never.")
+            Option.Count(
+                "interval_cutoff", 50, "Cut-off K: a participation interval ends after K rounds of absence. null disables the cut-off.")
                 with { Nullable = true },
             Option.ServerRate(1),
         ],
@@ -29,9 +30,10 @@ internal sealed class FedAu(int? cutoff, double serverRate)
         Verified = "authors' code",
         Details =
         [
-            "A round's weight ω_i is the mean of the intervals before it; the one that ends now is not in it.",
-            "A client that comes for the first time has ω_i = 1, unless intervals were cut off while it was away.",
-            "The sum is divided by N, never by the participants.",
+            "A client's weight ω_i is the mean length of its earlier participation intervals. It excludes the interval that ends in the "
+                + "current round.",
+            "A client that participates for the first time has ω_i = 1, unless the cut-off has already ended intervals during its absence.",
+            "The sum is divided by the total number of clients N, not by the number of participants.",
         ],
     };
 
@@ -57,7 +59,7 @@ internal sealed class FedAu(int? cutoff, double serverRate)
 
     public Vector Model(ModelState server) => server.X;
 
-    /// <summary>M and ω before a round, from the rounds before it.</summary>
+    /// <summary>Returns the number of completed intervals M and their mean length ω at the start of a round.</summary>
     private (int Count, double Mean) Intervals(Client state, int round)
     {
         var absent = round - 1 - state.Last;
@@ -67,7 +69,7 @@ internal sealed class FedAu(int? cutoff, double serverRate)
     }
 
     /// <summary>Client state.</summary>
-    /// <param name="M">Intervals collected.</param>
-    /// <param name="Last">Round of the last participation, 0 for none.</param>
+    /// <param name="M">Number of completed intervals.</param>
+    /// <param name="Last">The last round in which the client participated, or 0 if it has not yet.</param>
     public sealed record Client(int M, int Last);
 }

@@ -1,11 +1,11 @@
 namespace Starling.Algorithms.Federated;
 
 /// <summary>
-/// FedAvg: McMahan, Moore, Ramage, Hampson, Agüera y Arcas, "Communication-efficient learning of deep networks from
-/// decentralized data", AISTATS 2017, Algorithm 1.
+/// FedAvg: McMahan, Moore, Ramage, Hampson, Agüera y Arcas, "Communication-efficient learning of deep networks from decentralized data",
+/// AISTATS 2017, Algorithm 1. Each participant trains a copy of the global model, and the server applies the weighted mean of the updates.
 /// </summary>
-/// <param name="weighting">How p_i is formed.</param>
-/// <param name="serverRate">Server learning rate η_g; 1 gives the paper's average of models.</param>
+/// <param name="weighting">How the aggregation weights p_i are chosen.</param>
+/// <param name="serverRate">Server learning rate η_g. With 1, the server averages the client models, as in the paper.</param>
 internal sealed class FedAvg(Weighting weighting, double serverRate)
     : IFederatedAlgorithm<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>
 {
@@ -24,8 +24,9 @@ internal sealed class FedAvg(Weighting weighting, double serverRate)
             + "an independent implementation (samples)",
         Details =
         [
-            "`weighting` decides which FedAvg it is: p_i is n_i/Σ_S n_j, 1/S, 1/N or 1/(N π_i), and the literature has all four.",
-            "A round without participants leaves the model as it is, and counts.",
+            "`weighting` selects the variant of FedAvg: p_i is n_i/Σ_S n_j (`samples`), 1/S (`uniform`), 1/N (`uniform_all`) or 1/(N π_i) "
+                + "(`inverse_probability`). All four appear in the literature.",
+            "A round without participants leaves the model unchanged but still counts as a round.",
         ],
     };
 
@@ -45,7 +46,7 @@ internal sealed class FedAvg(Weighting weighting, double serverRate)
 
     public Vector Model(ModelState server) => server.X;
 
-    /// <summary>The local update Δ_i = y − x_t of plain SGD, which several algorithms share.</summary>
+    /// <summary>Runs the local steps and returns the update Δ_i = y − x_t. Several other algorithms reuse this method.</summary>
     internal static Vector Update(Vector x, IObjective f, LocalContext ctx)
     {
         var y = x.Clone();

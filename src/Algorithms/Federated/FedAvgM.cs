@@ -23,7 +23,7 @@ internal sealed class FedAvgM(double serverRate, double beta, Weighting weightin
         Implementation = typeof(FedAvgM),
         Messages = "down 4d, up 4d",
         Verified = "identity: FedAvg at beta1 0; algebra: two rounds worked by hand",
-        Details = ["m ← βm + Δ̄, without a factor 1 − β on the new update."],
+        Details = ["The momentum update is m ← βm + Δ̄, without a factor 1 − β on the new update."],
     };
 
     public Server Init(Problem problem) => new(problem.X0, problem.X0.ZerosLike());

@@ -9,7 +9,7 @@ internal sealed class FedCm(double alpha) : IFederatedAlgorithm<FedCm.Server, No
 {
     /// <summary>Option <c>alpha</c>.</summary>
     internal static Option OwnGradient =>
-        Option.Positive("alpha", 0.1, "Weight α of the client's own gradient; 1 − α goes to the momentum.") with { Max = 1 };
+        Option.Positive("alpha", 0.1, "Weight α of the client's own gradient. The momentum has weight 1 − α.") with { Max = 1 };
 
     public static AlgorithmEntry Entry { get; } = new(
         "fedcm", "FedCM", "Xu et al., 2021", AlgorithmKind.Federated, CompressionUse.Optional,
@@ -21,8 +21,9 @@ internal sealed class FedCm(double alpha) : IFederatedAlgorithm<FedCm.Server, No
         Verified = "code of FedSpeed's authors, which holds FedCM; identity: FedAvg at alpha 1",
         Details =
         [
-            "Γ is in units of a gradient, −mean_S Δ_i/(K_i η), with the learning rate of the round that made it; 0 in round 1.",
-            "With `local.momentum`, K_i is what its steps add up to, as in FedNova, so that Γ stays a gradient.",
+            "The momentum Γ = −mean_S Δ_i/(K_i η) is in units of a gradient and uses the learning rate of the round that produced it. It "
+                + "is 0 in round 1.",
+            "With `local.momentum`, K_i is the effective number of steps, as in FedNova, so that Γ remains in units of a gradient.",
             "Weight decay is not scaled by α.",
         ],
     };

@@ -17,8 +17,8 @@ internal sealed class FedDyn(double alpha) : IFederatedAlgorithm<FedDyn.Server, 
         Verified = "code of FedSpeed's authors, which holds FedDyn; identity: its paper's form",
         Details =
         [
-            "h_i is the dual in the scaled form of the authors of FedSpeed; that of the paper is −α h_i.",
-            "The server adds the mean dual of all N clients, also of those that are absent.",
+            "The dual variable h_i has the scaled form that the FedSpeed authors use. The paper's dual variable is −α h_i.",
+            "The server adds the mean dual variable of all N clients, including those that do not participate.",
         ],
     };
 

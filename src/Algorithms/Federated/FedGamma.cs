@@ -17,11 +17,12 @@ internal sealed class FedGamma(double rho, double serverRate)
         Passes = 2,
         Implementation = typeof(FedGamma),
         Messages = "down 8d, up 8d",
-        Verified = "code of FedSpeed's authors, which holds FedGAMMA; identity: SCAFFOLD at rho 0",
+        Verified = "an independent implementation, compared with the FedGAMMA in the code of FedSpeed's authors; identity: SCAFFOLD at rho "
+            + "0",
         Details =
         [
-            "The perturbation follows the gradient alone, without the controls.",
-            "`local.clip_norm` bounds the gradient of the loss; the published code clips at 10 with the controls inside.",
+            "The perturbation is computed from the gradient only, without the control variates.",
+            "`local.clip_norm` clips the loss gradient. The published code clips at norm 10 after adding the control variates.",
         ],
     };
 

@@ -11,7 +11,8 @@ internal sealed class FedGdaGt : IFederatedAlgorithm<FedGdaGt.Server, FedGdaGt.C
         [],
         (_, s) => s.Local.Curriculum is null
             ? FederatedRuntime.Of(new FedGdaGt(), s)
-            : throw new InputException("local.curriculum: fedgda_gt needs the operator on all samples of a client; remove it."))
+            : throw new InputException(
+                "local.curriculum: fedgda_gt evaluates the operator on all of a client's samples; remove the curriculum."))
     {
         HasOwnSteps = true,
         HasUnevenWork = true,
@@ -19,14 +20,14 @@ internal sealed class FedGdaGt : IFederatedAlgorithm<FedGdaGt.Server, FedGdaGt.C
         NeedsRounds = true,
         Implementation = typeof(FedGdaGt),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors of ProxSkip-VIP, which holds it; "
-            + "identity: gradient descent ascent on the mean operator with one step",
+        Verified = "an independent implementation; identity: gradient descent ascent on the mean operator with one step",
         Details =
         [
-            "Rounds go in pairs: in the first the model stays where it is, and clients send F_i(z) on all of their samples; "
-                + "in the second they make their steps.",
-            "The learning rate, its decay and its schedule count pairs: a schedule that is to end with the last round has half as many.",
-            "The mean is over clients, whatever the number of their samples.",
+            "Rounds come in pairs. In the first round, the model does not change, and each client sends F_i(z) evaluated on all of its "
+                + "samples. In the second round, the clients take their local steps.",
+            "The learning rate, its decay and its schedule advance once per pair. For a schedule to end with the last round, give it half "
+                + "the number of rounds.",
+            "The mean over clients is uniform, regardless of how many samples each client has.",
         ],
     };
 

@@ -32,11 +32,14 @@ internal sealed class FedHyper(HyperServer server)
         "fedhyper", "FedHyper", "Wang et al., ICLR 2024", AlgorithmKind.Federated, CompressionUse.Optional,
         [
             Option.Choice(
-                "variant", "global", "Which learning rates move.", "global", "global_momentum", "server_local", "client_local", "full"),
-            Option.Choice("form", "released", "The bounds and rules of the authors' code, or of the paper.", "released", "paper"),
-            Bound("gamma_alpha", 3, "Bound γ_α of the server's rate; without effect in released."),
-            Bound("gamma_beta", 10, "Bound γ_β of the clients' rates; without effect in released."),
-            Option.Decay("momentum", 0.9, "Momentum of global_momentum and full."),
+                "variant", "global", "Which learning rates are adapted.",
+                "global", "global_momentum", "server_local", "client_local", "full"),
+            Option.Choice(
+                "form", "released",
+                "Whether the bounds and update rules follow the authors' released code or the paper.", "released", "paper"),
+            Bound("gamma_alpha", 3, "Bound γ_α on the server learning rate. Ignored with form: released."),
+            Bound("gamma_beta", 10, "Bound γ_β on the client learning rates. Ignored with form: released."),
+            Option.Decay("momentum", 0.9, "Server momentum of the variants global_momentum and full."),
             Option.Weighting("uniform"),
         ],
         Create)
@@ -45,12 +48,13 @@ internal sealed class FedHyper(HyperServer server)
         RateColumn = "alpha",
         Implementation = typeof(FedHyper),
         Messages = "down 4d, up 4d; server_local down 4d + 8, client_local and full down 8d + 4 (paper: 8d)",
-        Verified = "the authors' code; the paper's form: an independent implementation",
+        Verified = "the authors' code; the paper's form and server_local: an independent implementation",
         Details =
         [
-            "The inner product is that of unscaled mean updates Δ̄, never of α Δ̄.",
-            "`form: released` has the fixed bounds of the authors' code, 0.2 to 5 for the server; those of the paper are uncertain.",
-            "Inner products are not free of scale: a loss c times as large moves the rate c² times as much.",
+            "The inner product is taken between the unscaled mean updates Δ̄, not between the scaled updates α Δ̄.",
+            "`form: released` uses the fixed bounds of the authors' code, which are 0.2 to 5 for the server. The bounds of `form: paper` "
+                + "have not been confirmed.",
+            "The inner products are not scale-invariant: multiplying the loss by c changes the learning rate c² times as fast.",
         ],
     };
 
@@ -95,15 +99,17 @@ internal sealed class FedHyper(HyperServer server)
         var variant = options.Choice<HyperVariant>("variant");
         var (isPaper, eta) = (options.Text("form") == "paper", settings.Local.LearningRate);
         if (isPaper && variant is HyperVariant.GlobalMomentum or HyperVariant.Full)
-            throw new InputException($"algorithm.form: the paper has no {options.Text("variant")}; use released.");
+            throw new InputException(
+                $"algorithm.form: the paper does not define the variant {options.Text("variant")}; use form: released.");
         if (variant is not (HyperVariant.Global or HyperVariant.GlobalMomentum) && settings.Local.LearningRateDecay != 1)
-            throw new InputException("local.learning_rate_decay: fedhyper moves the clients' learning rate itself; remove it.");
+            throw new InputException("local.learning_rate_decay: fedhyper adapts the client learning rate itself; remove this key.");
         if (variant is not (HyperVariant.Global or HyperVariant.GlobalMomentum) && settings.Local is not { Optimizer: null, Rates: null })
-            throw new InputException("local: fedhyper moves the clients' learning rate itself; remove optimizer and schedule.");
+            throw new InputException("local: fedhyper adapts the client learning rate itself; remove optimizer and schedule.");
         if (variant == HyperVariant.ServerLocal && !isPaper && eta is < HyperServer.Lowest or > HyperServer.Highest)
         {
             throw new InputException(
-                $"local.learning_rate: {eta} is not between {HyperServer.Lowest} and {HyperServer.Highest}, the bounds of form: released.");
+                $"local.learning_rate: {eta} is out of range; form: released needs a value from {HyperServer.Lowest} to "
+                    + $"{HyperServer.Highest}.");
         }
 
         var server = new HyperServer(variant, isPaper, options, eta);

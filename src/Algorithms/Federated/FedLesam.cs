@@ -12,31 +12,36 @@ internal static class FedLesam
         "fedlesam", "FedLESAM", "Fan et al., ICML 2024", AlgorithmKind.Federated, CompressionUse.Optional,
         [
             Option.Rho(0.1),
-            Option.Choice("variant", "plain", "What it is built on: FedAvg, SCAFFOLD or FedDyn.", "plain", "scaffold", "dynamic"),
+            Option.Choice(
+                "variant", "plain",
+                "The base algorithm: FedAvg (plain), SCAFFOLD (scaffold) or FedDyn (dynamic).", "plain", "scaffold", "dynamic"),
             Option.Choice(
                 "direction", "received",
-                "Uphill is towards the model that the client received last, against the server's last step, or as in the authors' code.",
+                "Direction of the perturbation: towards the previous model that the client received (received), opposite to the server's "
+                    + "last step (last_round), or as in the authors' code (released).",
                 "received", "last_round", "released"),
-            Option.Positive("alpha", Alpha, "Weight α of the regulariser of variant dynamic."),
+            Option.Positive("alpha", Alpha, "Weight α of the dynamic regulariser. Only for variant: dynamic."),
         ],
         (o, s) => o.Text("variant") switch
         {
             "dynamic" => On(new FedDyn(o.Number("alpha")), down => down.X, o, s),
-            _ when o.Number("alpha") != Alpha => throw new InputException("algorithm.alpha: it belongs to variant: dynamic; remove it."),
+            _ when o.Number("alpha") != Alpha => throw new InputException(
+                "algorithm.alpha: this key applies only to variant: dynamic; remove it."),
             "scaffold" => On(new Scaffold(serverRate: 1), down => down.X, o, s),
             _ => On(new FedAvg(Weighting.Uniform, serverRate: 1), down => down.X, o, s),
         })
     {
         Implementation = typeof(FedLesam<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors; identities: FedAvg in round 1, received is last_round where everybody takes part",
+        Verified = "an independent implementation, compared with the authors' code (whose norm differs); identities: FedAvg in round 1, "
+            + "received is last_round where everybody takes part",
         Details =
         [
-            "`received` is the paper's rule; a client that takes part for the first time has no perturbation.",
-            "The authors' code takes the first numbers of the server's step for its tensors, so that each tensor is shifted by one "
-                + "number, and by far more than ρ in all. Tables that were made with it have `released`.",
-            "`last_round` and `released` send 4d more down, `scaffold` 4d more each way.",
-            "`scaffold` adds all of c − c_i to the gradient; the authors' code adds a tenth.",
+            "`received` is the rule from the paper. A client that participates for the first time applies no perturbation.",
+            "The authors' code uses the first elements of the server's step in place of its tensors. As a result, each tensor is shifted "
+                + "by a single scalar, and the total shift is much larger than ρ. Use `released` to reproduce results from that code.",
+            "`last_round` and `released` add 4d bytes to the download. `scaffold` adds 4d bytes in each direction.",
+            "`scaffold` adds the full correction c − c_i to the gradient, whereas the authors' code adds one tenth of it.",
         ],
     };
 

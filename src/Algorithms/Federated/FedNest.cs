@@ -14,7 +14,8 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
     : IFederatedAlgorithm<FedNest.Server, None, ModelMessage, DeltaMessage, WeightedSum>
 {
     private const string Series =
-        "From u = 0, A rounds make η Σ_{k<A} (I − ηH)^k ∇_y f, the truncated series of the paper with the learning rate as its step.";
+        "Starting from u = 0, A adjoint rounds compute η Σ_{k<A} (I − ηH)^k ∇_y f. This is the paper's truncated Neumann series, with the "
+            + "learning rate as its step size.";
 
     private readonly int _lower = isCorrected ? 2 * innerRounds : innerRounds;
 
@@ -47,13 +48,14 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
         Verified = "an independent implementation, whose lower level and hypergradient are those of the authors' classes",
         Details =
         [
-            "A step of y takes two rounds: in the first, clients send their direction on all samples; in the second they correct their "
-                + "steps by the mean of it. If nobody was there in the first, the steps are plain.",
-            "With p parameters x, q parameters y and d = p + 2q, an exchange takes 4(p + q) bytes down and 4q up, corrected steps and the "
-                + "adjoint 4d and 4q, the upper level 4d and 4p.",
+            "An update of y takes two rounds. In the first, clients send their direction computed on all samples. In the second, they "
+                + "correct their local steps with the mean of these directions. If the first round had no participants, the steps are not "
+                + "corrected.",
+            "Let x have p parameters and y have q, and let d = p + 2q. The exchange of directions takes 4(p + q) bytes down and 4q up. "
+                + "Corrected steps and adjoint rounds take 4d down and 4q up. The upper level takes 4d down and 4p up.",
             Series,
-            "Whoever takes part is chosen anew for every factor of the series. In the authors' code the same clients stay, and each "
-                + "applies powers of its own factor, which is right for one term alone.",
+            "Participants are sampled again for every factor of the series. The authors' code keeps the same clients, and each applies "
+                + "powers of its own factor, which is correct only for a series with one term.",
         ],
     };
 
@@ -71,19 +73,20 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
         Details =
         [
             Series,
-            "Whoever takes part is chosen anew for every factor of the series, and the server forms the mean after each. The paper sends "
-                + "several vectors from client to client instead, each with a random number of factors: the mean is the same, with more "
-                + "variance.",
-            "With p parameters x, q parameters y and d = p + 2q, steps take 4(p + q) bytes down and 4q up, the adjoint 4d and 4q, the "
-                + "upper level 4d and 4p.",
+            "Participants are sampled again for every factor of the series, and the server averages after each factor. The paper instead "
+                + "passes several vectors from client to client, each with a random number of factors. That has the same expectation but a "
+                + "higher variance.",
+            "Let x have p parameters and y have q, and let d = p + 2q. Lower-level steps take 4(p + q) bytes down and 4q up. Adjoint "
+                + "rounds take 4d down and 4q up. The upper level takes 4d down and 4p up.",
         ],
     };
 
     private static IReadOnlyList<Option> Options =>
     [
-        Option.Count("inner_rounds", 3, "Rounds T of steps of the lower level in a cycle.") with { Max = 100_000_000 },
-        Option.Count("adjoint_rounds", 5, "Rounds A of the adjoint in a cycle: terms of the series.") with { Max = 100_000_000 },
-        Option.Flag("warm_start", false, "Whether the adjoint goes on from the last cycle, and not from 0."),
+        Option.Count("inner_rounds", 3, "Number T of lower-level rounds per cycle.") with { Max = 100_000_000 },
+        Option.Count(
+            "adjoint_rounds", 5, "Number A of adjoint rounds per cycle, one for each term of the series.") with { Max = 100_000_000 },
+        Option.Flag("warm_start", false, "Whether the adjoint starts from its value in the previous cycle instead of 0."),
         Option.Weighting("uniform"),
     ];
 

@@ -19,7 +19,8 @@ internal sealed class FedNova(double serverRate, Weighting weighting)
         Verified = "an independent implementation; identity: FedAvg where all clients make as many steps",
         Details =
         [
-            "a_i is what K_i steps with momentum ρ, which starts at zero in every round, add up to; without momentum K_i.",
+            "The normalisation factor a_i is the effective number of steps: the total weight of the gradients in K_i steps with momentum "
+                + "ρ. The momentum buffer is reset in every round. Without momentum, a_i = K_i.",
         ],
     };
 

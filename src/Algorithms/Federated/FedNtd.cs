@@ -13,8 +13,8 @@ internal sealed class FedNtd(double beta, double tau, Weighting weighting)
     public static AlgorithmEntry Entry { get; } = new(
         "fedntd", "FedNTD", "Lee et al., NeurIPS 2022", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.NonNegative("beta", 1, "Weight β of the distillation."),
-            Option.Positive("temperature", 1, "Temperature τ, by which outputs are divided."),
+            Option.NonNegative("beta", 1, "Weight β of the distillation loss."),
+            Option.Positive("temperature", 1, "Softmax temperature τ, by which the logits are divided."),
             Option.Weighting("samples"),
         ],
         (o, s) => FederatedRuntime.Of(new FedNtd(o.Number("beta"), o.Number("temperature"), o.Choice<Weighting>("weighting")), s))
@@ -22,12 +22,13 @@ internal sealed class FedNtd(double beta, double tau, Weighting weighting)
         NeedsLayer = Layer.Outputs,
         Implementation = typeof(FedNtd),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors; identity: FedAvg at beta 0",
+        Verified = "an independent implementation, compared with the loss of the authors' code; identity: FedAvg at beta 0",
         Details =
         [
-            "It needs `model.loss: cross_entropy`. Of two classes one is wrong, and there is nothing to keep: then it is FedAvg.",
-            "The model received sees a sample once in a round, with `data.augment` every picture of a step. Simulated time does not "
-                + "count that.",
+            "FedNTD requires `model.loss: cross_entropy`. With two classes there is only one not-true class and nothing to distil, so it "
+                + "reduces to FedAvg.",
+            "The received model is evaluated once per sample and round or, with `data.augment`, on every image of every step. Simulated "
+                + "time does not include this work.",
         ],
     };
 

@@ -31,10 +31,10 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
     internal static IReadOnlyList<Option> Options =>
     [
         Option.ServerRate(0.1),
-        Option.Decay("beta1", 0.9, "Momentum β₁ of the server."),
-        Option.Decay("beta2", 0.99, "Decay β₂ of the second moment; without effect in fedadagrad and fedavgm."),
-        Option.Positive("epsilon", 1e-3, "τ, added to √v; without effect in fedavgm."),
-        Option.NonNegative("initial_second_moment", 0, "Every element of v before round 1; without effect in fedavgm."),
+        Option.Decay("beta1", 0.9, "Server momentum β₁."),
+        Option.Decay("beta2", 0.99, "Decay rate β₂ of the second moment. Ignored by fedadagrad and fedavgm."),
+        Option.Positive("epsilon", 1e-3, "Constant τ that is added to √v. Ignored by fedavgm."),
+        Option.NonNegative("initial_second_moment", 0, "Initial value of every element of the second moment v. Ignored by fedavgm."),
         Option.Weighting("uniform"),
     ];
 
@@ -85,8 +85,9 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
         Verified = "algebra: two rounds worked by hand",
         Details =
         [
-            "No bias correction. v starts at `initial_second_moment`, 0 here and τ² in the paper; τ stands outside the root.",
-            "β₁ acts in all three; the paper's FedAdagrad has none.",
+            "There is no bias correction. v starts at `initial_second_moment`, which defaults to 0; the paper uses τ². τ is added outside "
+                + "the square root.",
+            "β₁ applies to FedAdam, FedYogi and FedAdagrad. The paper's FedAdagrad has no momentum.",
         ],
     };
 

@@ -13,9 +13,10 @@ internal sealed class FedPca(bool euclidean, double rho)
         "fedpca", "Federated PCA", "Nguyen et al., INFOCOM 2023", AlgorithmKind.Federated, CompressionUse.None,
         [
             Option.Choice(
-                "geometry", "grassmann", "FedPG, whose columns are made orthonormal after every step, or FedPE, which pulls them there.",
+                "geometry", "grassmann",
+                "grassmann (FedPG) orthonormalises the columns after every step. euclidean (FedPE) pulls them towards orthonormality.",
                 "grassmann", "euclidean"),
-            Option.NonNegative("rho", 1, "Weight ρ of what holds the clients' subspaces together."),
+            Option.NonNegative("rho", 1, "Weight ρ of the consensus penalty between the clients' subspaces."),
         ],
         (o, s) => FederatedRuntime.Of(new FedPca(o.Text("geometry") == "euclidean", o.Number("rho")), s))
     {
@@ -26,9 +27,11 @@ internal sealed class FedPca(bool euclidean, double rho)
         Verified = "an independent implementation of the corrected rule of the authors' code; identity: ordinary PCA with one client",
         Details =
         [
-            "Clients go on from their own U_i, which the server's Z does not replace; multipliers move before the steps, with the new Z.",
-            "The server's Z is the mean over participants by samples, and is not made orthonormal.",
-            "Signs are fixed: the factorisation has a positive diagonal, without which an odd number of steps would turn columns round.",
+            "Each client continues from its own U_i, which the server's Z does not replace. The multipliers are updated before the local "
+                + "steps, using the new Z.",
+            "The server's Z is the mean over the participants, weighted by their sample counts. It is not orthonormalised.",
+            "Signs are fixed by giving the QR factorisation a positive diagonal. Otherwise, an odd number of steps would flip the signs of "
+                + "columns.",
         ],
     };
 
@@ -76,7 +79,8 @@ internal sealed class FedPca(bool euclidean, double rho)
     public Vector Model(ModelState server) => server.X;
 
     public string? Remedy(int round) => euclidean
-        ? "FedPE needs columns of about length 1 in model.init, and drawn ones are far longer; geometry: grassmann starts anywhere."
+        ? "FedPE needs columns of roughly unit length in model.init, but random columns are much longer; geometry: grassmann works from "
+            + "any starting point."
         : null;
 
     private Vector Start(Problem problem) => euclidean ? problem.X0 : Orthonormal(problem.X0, Columns(problem));

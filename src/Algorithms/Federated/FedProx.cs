@@ -23,8 +23,9 @@ internal sealed class FedProx(double mu, Weighting weighting)
         Verified = "code of FedSpeed's authors, which holds FedProx; identity: FedAvg at mu 0",
         Details =
         [
-            "The term is (μ/2)‖y − x_t‖², so that μ(y − x_t) joins the gradient, after its clipping.",
-            "Clients count equally unless `weighting` says otherwise; `fedavg` weighs them by their samples. To compare the two, set both.",
+            "The proximal term is (μ/2)‖y − x_t‖², so μ(y − x_t) is added to the gradient. It is added after gradient clipping.",
+            "By default, all clients have equal weight, whereas `fedavg` weights them by sample count. To compare the two, set the same "
+                + "`weighting` for both.",
         ],
     };
 

@@ -20,7 +20,7 @@ internal sealed class FedSam(double rho, Weighting weighting)
         Verified = "code of FedSpeed's authors, which holds FedSAM; identity: FedAvg at rho 0",
         Details =
         [
-            "The perturbation is ρ g/(‖g‖ + 1e-7), with one norm over all parameters and on the same batch.",
+            "The perturbation is ρ g/(‖g‖ + 1e-7), with the norm taken over all parameters. Both gradients use the same batch.",
         ],
     };
 

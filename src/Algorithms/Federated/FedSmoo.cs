@@ -17,12 +17,12 @@ internal sealed class FedSmoo(double alpha, double rho)
         Passes = 2,
         Implementation = typeof(FedSmoo),
         Messages = "down 8d, up 8d",
-        Verified = "code of the authors; identity: FedDyn at rho 0",
+        Verified = "an independent implementation, compared with the authors' code; identity: FedDyn at rho 0",
         Details =
         [
-            "μ_i changes in every step, between its two gradients, and is kept from round to round.",
-            "The common perturbation s follows the mean of μ_i over participants, as in the authors' code; it is 0 in round 1.",
-            "`local.clip_norm` bounds the gradient of the loss; the authors clip at 10 with the corrections inside.",
+            "μ_i is updated in every step, between the step's two gradients, and is kept across rounds.",
+            "The global perturbation s is derived from the mean of μ_i over the participants, as in the authors' code. It is 0 in round 1.",
+            "`local.clip_norm` clips the loss gradient. The authors clip at norm 10 after adding the corrections.",
         ],
     };
 

@@ -1,26 +1,32 @@
 namespace Starling.Algorithms.Federated;
 
 /// <summary>
-/// FedSpeed: Sun, Shen, Huang, Ding, Tao, "FedSpeed: larger local interval, less communication round, and higher
-/// generalization accuracy", ICLR 2023, Algorithm 1, with h_i = −λĝ_i for the paper's prox-correction ĝ_i.
+/// FedSpeed: Sun, Shen, Huang, Ding, Tao, "FedSpeed: larger local interval, less communication round, and higher generalization accuracy",
+/// ICLR 2023, Algorithm 1. It combines a prox-correction term with a sharpness-aware quasi-gradient. This code stores the dual variable
+/// h_i = −λĝ_i, where ĝ_i is the paper's prox-correction.
 /// </summary>
-/// <param name="lambda">λ; 1/λ multiplies the proximal term.</param>
+/// <param name="lambda">Proximal parameter λ. The proximal term has weight 1/λ.</param>
 /// <param name="rho">Radius ρ of the perturbation.</param>
 /// <param name="alpha">Weight α of the perturbed gradient in the quasi-gradient.</param>
-/// <param name="dual">Whose duals the server averages.</param>
-/// <param name="clip">What <c>clip_norm</c> bounds.</param>
+/// <param name="dual">Which clients' dual variables the server averages.</param>
+/// <param name="clip">Which quantity <c>clip_norm</c> clips.</param>
 internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAverage dual, DualClip clip)
     : IFederatedAlgorithm<FedDyn.Server, FedDyn.Client, ModelMessage, DeltaMessage, WeightedSum>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "fedspeed", "FedSpeed", "Sun et al., ICLR 2023", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Positive("lambda", 10, "λ; 1/λ multiplies the proximal term."),
+            Option.Positive("lambda", 10, "Proximal parameter λ. The proximal term has weight 1/λ."),
             Option.Rho(0.1),
             Option.Fraction("alpha", 1, "Weight α of the perturbed gradient in the quasi-gradient."),
-            Option.Choice("dual_average", "all", "Whose duals the server averages: as the authors' code, or the paper's.", "all", "active"),
             Option.Choice(
-                "clip", "loss_gradient", "What local.clip_norm bounds: g̃, or what the authors' code clips.", "loss_gradient", "official"),
+                "dual_average", "all",
+                "Whether the server averages the dual variables of all clients (authors' code) or of the participants (paper).",
+                "all", "active"),
+            Option.Choice(
+                "clip", "loss_gradient",
+                "What local.clip_norm clips: the quasi-gradient g̃ (loss_gradient), or the same quantity as the authors' code (official).",
+                "loss_gradient", "official"),
         ],
         (o, s) => FederatedRuntime.Of(
             new FedSpeed(
@@ -38,11 +44,11 @@ internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAver
             + "an independent implementation (dual_average active, alpha below 1); identity: FedDyn at rho 0",
         Details =
         [
-            "The perturbation is ρ g₁/(‖g₁‖ + 1e-7), with one norm over all parameters and on the same batch.",
-            "`dual_average: all` is what the authors run. `active` is printed in the paper, and needs a decaying learning rate when "
-                + "clients are absent.",
-            "`local.clip_norm` bounds g̃ before the proximal term; with `clip: official` what their code bounds, which has half of "
-                + "that term in it.",
+            "The perturbation is ρ g₁/(‖g₁‖ + 1e-7), with the norm taken over all parameters. Both gradients use the same batch.",
+            "`dual_average: all` matches the authors' code. `active` matches the paper, and needs a decaying learning rate under partial "
+                + "participation.",
+            "`local.clip_norm` clips g̃ before the proximal term is added. With `clip: official`, it clips g̃ + (1/λ)(h_i − x_t) as the "
+                + "authors' code does, and the rest of the proximal term is added afterwards.",
         ],
     };
 
@@ -64,8 +70,8 @@ internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAver
         foreach (var batch in ctx.Batches(f))
         {
             var g = QuasiGradient(f, y, batch);
-            g.Add(1 / lambda, early);                                   // inside the clip, or
-            sgd.Step(y, g, 1 / lambda, centre);                         // outside: y ← y − η(g̃ + (1/λ)(y − x_t + h_i))
+            g.Add(1 / lambda, early);                                   // the part of the proximal term that is clipped
+            sgd.Step(y, g, 1 / lambda, centre);                         // y ← y − η(g̃ + (1/λ)(y − x_t + h_i))
         }
 
         var delta = y - x;
@@ -82,7 +88,9 @@ internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAver
 
     public Vector Model(FedDyn.Server server) => server.X;
 
-    /// <summary>g̃ = (1 − α) g₁ + α g₂, with g₂ at the perturbed point on the same batch.</summary>
+    /// <summary>
+    /// Returns g̃ = (1 − α) g₁ + α g₂, where g₁ is the gradient at y and g₂ the gradient at the perturbed point, on the same batch.
+    /// </summary>
     private Vector QuasiGradient(IObjective f, Vector y, Batch batch)
     {
         var (g1, g2) = (y.Empty(), y.Empty());

@@ -1,21 +1,21 @@
 namespace Starling.Algorithms.Federated;
 
-/// <summary>Whose duals the server of FedSpeed averages.</summary>
+/// <summary>Which clients' dual variables the FedSpeed server averages.</summary>
 public enum DualAverage
 {
-    /// <summary>All N clients', as the authors' code does.</summary>
+    /// <summary>Those of all N clients, as in the authors' code.</summary>
     All,
 
-    /// <summary>The participants', as in the paper.</summary>
+    /// <summary>Those of the participants, as in the paper.</summary>
     Active,
 }
 
-/// <summary>What <c>clip_norm</c> bounds in FedSpeed.</summary>
+/// <summary>Which quantity <c>clip_norm</c> clips in FedSpeed.</summary>
 public enum DualClip
 {
     /// <summary>The quasi-gradient g̃.</summary>
     LossGradient,
 
-    /// <summary>g̃ + (1/λ)(h_i − x_t), as the authors' code does.</summary>
+    /// <summary>g̃ + (1/λ)(h_i − x_t), as in the authors' code.</summary>
     Official,
 }

@@ -19,7 +19,7 @@ internal sealed class FedVarp(double serverRate) : IFederatedAlgorithm<Mifa.Serv
         Verified = "code of FedAU's authors, which holds FedVARP; identity: FedAvg in full participation",
         Details =
         [
-            "x moves by ȳ + mean_S (Δ_i − y_i) with the ȳ and y_i of before the round.",
+            "The server step is ȳ + mean_S (Δ_i − y_i), using the values of ȳ and y_i from before the round.",
         ],
     };
 

@@ -14,28 +14,34 @@ internal sealed class FedWmSam(double alpha, double rho, bool isReleased)
     public static AlgorithmEntry Entry { get; } = new(
         "fedwmsam", "FedWMSAM", "NeurIPS 2025", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Decay("alpha", 0.1, "Weight a of the client's own gradient at first; 1 − a goes to the momentum.") with
+            Option.Decay("alpha", 0.1, "Initial weight a of the client's own gradient. The momentum has weight 1 − a.") with
             {
                 MinExclusive = true,
             },
             Option.Rho(0.01),
-            Option.Choice("direction", "vector", "The perturbation is along y − z, or as in the authors' code.", "vector", "released"),
+            Option.Choice(
+                "direction", "vector",
+                "Direction of the perturbation: along y − z (vector), or as in the authors' code (released).", "vector", "released"),
         ],
         (o, s) => s.Local is { Curriculum: not null, Steps: null }
-            ? throw new InputException("local.epochs: under a curriculum the server of fedwmsam cannot count their steps; use steps.")
+            ? throw new InputException(
+                "local.epochs: with a curriculum, the fedwmsam server cannot derive the number of steps from epochs; use local.steps.")
             : FederatedRuntime.Of(new FedWmSam(o.Number("alpha"), o.Number("rho"), o.Text("direction") == "released"), s))
     {
         Implementation = typeof(FedWmSam),
         Messages = "down 12d + 8, up 4d + 8",
-        Verified = "code of the authors; identity: the server's control is the mean of the clients'",
+        Verified = "an independent implementation, compared with the authors' code (whose norm differs); identity: the server's control is "
+            + "the mean of the clients'",
         Details =
         [
-            "Round 1 moves by aη alone, and a grows slowly if at all: compare after hundreds of rounds.",
-            "The authors' code shifts each tensor by one number, as that of `fedlesam` does: `released`.",
-            "K_i is each client's own number of steps. The authors' code has that of client 0, and a further factor "
-                + "`learning_rate_decay` in Γ.",
+            "The effective learning rate in round 1 is only aη, and a grows slowly, if at all. Run hundreds of rounds before you compare "
+                + "it with other algorithms.",
+            "The authors' code shifts each tensor by a single scalar, as the code of `fedlesam` does. `direction: released` reproduces "
+                + "this.",
+            "K_i is each client's own number of steps. The authors' code uses the number of client 0 for all clients, and has an extra "
+                + "factor `learning_rate_decay` in Γ.",
             "Weight decay is not scaled by a.",
-            "Of an update that is late, the server takes c and η of the round that adds it up.",
+            "For a stale update, the server uses c and η of the round in which the update is aggregated.",
         ],
     };
 
@@ -70,7 +76,8 @@ internal sealed class FedWmSam(double alpha, double rho, bool isReleased)
     {
         var (q, delta) = (upload.Message.Q, upload.Message.Delta.Value);
         if (q is not (>= 0 and <= 2))
-            throw new CodecException($"A message of fedwmsam has 1 and a cosine, a number from 0 to 2, and not {q}.");
+            throw new CodecException(
+                $"A fedwmsam message must contain 1 plus a cosine, which is a number from 0 to 2, but it contains {q}.");
         return new(delta, delta / ctx.Local.LengthOf(ctx.Local.StepsFor(upload.Samples)), q);
     }
 

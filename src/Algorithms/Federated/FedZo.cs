@@ -15,9 +15,9 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
     public static AlgorithmEntry Entry { get; } = new(
         "fedzo", "FedZO", "Fang et al., IEEE TSP 2022", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Count("directions", 20, "Directions q in which a step looks; it asks for q + 1 losses."),
-            Option.Positive("mu", 0.01, "How far μ a step looks."),
-            Option.Flag("orthonormal", true, "Whether the directions of a step are made orthonormal."),
+            Option.Count("directions", 20, "Number q of random directions per step. Each step evaluates the loss q + 1 times."),
+            Option.Positive("mu", 0.01, "Step size μ of the finite differences."),
+            Option.Flag("orthonormal", true, "Whether the directions of a step are orthonormalised."),
             Option.Weighting("uniform"), Option.ServerRate(1),
         ],
         (o, s) => FederatedRuntime.Of(
@@ -35,9 +35,9 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
             + "identities: the gradient over d where there are d orthonormal directions",
         Details =
         [
-            "There is no factor d: with orthonormal directions a step is along ∇f/d in the mean, so that rates are about d times those of "
-                + "SGD.",
-            "All losses of a step are those of the same batch.",
+            "The gradient estimate is not multiplied by d. With orthonormal directions its expectation is ∇f/d, so use learning rates "
+                + "about d times as large as for SGD.",
+            "All loss evaluations of a step use the same batch.",
         ],
     };
 
@@ -72,7 +72,7 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
 
     private static int DirectionsOf(OptionValues o, int dim) => o.Integer("directions") is var q && (q <= dim || !o.Flag("orthonormal"))
         ? q
-        : throw new InputException($"algorithm.directions: {q} orthonormal directions do not fit {dim} parameters; use fewer.");
+        : throw new InputException($"algorithm.directions: {q} orthonormal directions are too many for {dim} parameters; use fewer.");
 
     // ĝ = (1/q) Σ_l (f(w + μ u_l) − f(w))/μ · u_l, shape (d).
     private Vector Estimate(IObjective f, Vector w, Batch batch, double[][] u)

@@ -22,10 +22,12 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
         Verified = "an independent implementation",
         Details =
         [
-            "d is the shared part of the model: A and B of every adapter, and other shared tensors, which are averaged.",
-            "All clients have the same rank, and both factors get the root of the singular values.",
-            "Where the mean has a lower rank, the other columns of B are 0 and their rows of A stay, so that they can learn again.",
-            "Where the p_i of a round do not add up to 1, the rest is the weight of what the server had.",
+            "Here d is the size of the shared part of the model: A and B of every adapter, plus any other shared tensors, which are "
+                + "averaged.",
+            "All clients use the same rank. Each of the two factors is scaled by the square roots of the singular values.",
+            "If the mean has a lower rank, the remaining columns of B are set to 0 and the matching rows of A are kept, so that they can "
+                + "still be trained.",
+            "If the weights p_i of a round do not sum to 1, the server's previous value gets the remaining weight.",
         ],
     };
 
@@ -76,7 +78,7 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
            let factors = (A: parts!.Shared.Find(adapter.A), B: parts.Shared.Find(adapter.B))
            where factors is not (null, null)
            select factors is ({ } a, { } b) ? adapter with { A = a, B = b } : throw new InputException(
-               $"model.parts: flexlora needs both of {adapter.A.Name} and {adapter.B.Name}; share them, or use fedavg."),
+               $"model.parts: flexlora needs both {adapter.A.Name} and {adapter.B.Name} to be shared; share them, or use fedavg."),
     ];
 
     // weight·B·A of one adapter after the other, row by row.

@@ -22,8 +22,8 @@ internal sealed class Mifa(double serverRate) : IFederatedAlgorithm<Mifa.Server,
         Verified = "code of FedAU's authors, which holds MIFA; identity: FedAvg in full participation",
         Details =
         [
-            "Clients keep their last update and send what it changes by, so that the server needs no table of N updates.",
-            "Who was never there counts with zeros; the paper waits until everybody was.",
+            "Each client stores its last update and sends the difference from it, so the server does not need a table of N updates.",
+            "A client that has not participated yet counts as a zero update. The paper instead waits until every client has participated.",
         ],
     };
 

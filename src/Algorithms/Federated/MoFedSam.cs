@@ -19,7 +19,7 @@ internal sealed class MoFedSam(double alpha, double rho) : IFederatedAlgorithm<F
         Verified = "identities: FedCM at rho 0, FedSAM at alpha 1",
         Details =
         [
-            "Only the perturbed gradient is weighted with the momentum Γ, which is that of `fedcm`.",
+            "Only the perturbed gradient is mixed with the momentum Γ, which is defined as in `fedcm`.",
         ],
     };
 

@@ -14,7 +14,7 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
         "moon", "MOON", "Li et al., CVPR 2021", AlgorithmKind.Federated, CompressionUse.Optional,
         [
             Option.NonNegative("mu", 1, "Weight μ of the contrastive loss."),
-            Option.Positive("temperature", 0.5, "Temperature τ, by which its cosines are divided."),
+            Option.Positive("temperature", 0.5, "Temperature τ of the contrastive loss, by which the cosine similarities are divided."),
             Option.Weighting("samples"),
         ],
         (o, s) => FederatedRuntime.Of(new Moon(o.Number("mu"), o.Number("temperature"), o.Choice<Weighting>("weighting")), s))
@@ -23,15 +23,17 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
         NeedsLayer = Layer.Representation,
         Implementation = typeof(Moon),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors; identities: FedAvg in round 1, and at mu 0",
+        Verified = "an independent implementation, compared with the authors' code (without momentum or projection head); identities: "
+            + "FedAvg in round 1, and at mu 0",
         Details =
         [
-            "The representation is what the last layer takes in; `linear` has none. The authors' networks end in a projection of two "
-                + "layers without ReLU after it: for their numbers, give a module of your own that returns `(outputs, representation)`.",
-            "Before its first round, a client's last model is the initial one.",
-            "The two other models see a sample once in a round, with `data.augment` every picture of a step. Together they count as a "
-                + "second gradient.",
-            "A narrow representation with a large μ makes it unstable.",
+            "The representation is the input of the last layer, so the `linear` model has none. The authors' networks end in a two-layer "
+                + "projection head without a final ReLU. To reproduce their results, supply your own module that returns "
+                + "`(outputs, representation)`.",
+            "In a client's first round, its previous model is the initial model.",
+            "The global model and the previous model are evaluated once per sample and round or, with `data.augment`, on every image of "
+                + "every step. Together, these forward passes are counted as a second gradient.",
+            "Training is unstable with a narrow representation and a large μ.",
         ],
     };
 

@@ -20,9 +20,11 @@ internal sealed class MultiBlock(Weighting weighting)
         Verified = "an independent implementation; identity: FedAvg with one client",
         Details =
         [
-            "All blocks move in every local step, x too. A client that was away goes on from its own y_i and u_i with the x it receives.",
-            "The server's y and u stay as they began, so that `train_loss` and the test columns, which are theirs, say nothing.",
-            "There is no reduction of variance: it takes twice the gradients per step.",
+            "Every local step updates all blocks, including x. After an absence, a client continues from its own y_i and u_i with the x "
+                + "that it receives.",
+            "The server's y and u keep their initial values. `train_loss` and the test columns are computed from them, so they are not "
+                + "meaningful.",
+            "Variance reduction is not implemented, because it would double the number of gradients per step.",
         ],
     };
 

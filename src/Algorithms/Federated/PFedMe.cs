@@ -17,10 +17,10 @@ internal sealed class PFedMe(double lambda, int innerSteps, double personalRate,
     public static AlgorithmEntry Entry { get; } = new(
         "pfedme", "pFedMe", "Dinh et al., NeurIPS 2020", AlgorithmKind.Federated, CompressionUse.Optional,
         [
-            Option.Positive("lambda", 15, "Pull λ of the personal model towards the common one."),
-            Option.Count("inner_steps", 5, "Steps K of the personal model on each batch."),
-            Option.Positive("personal_learning_rate", 0.05, "Their learning rate η_p."),
-            Option.NonNegative("inner_weight_decay", 0, "Their weight decay μ."),
+            Option.Positive("lambda", 15, "Weight λ of the proximal term that pulls the personal model towards the global model."),
+            Option.Count("inner_steps", 5, "Number K of steps on the personal model per batch."),
+            Option.Positive("personal_learning_rate", 0.05, "Learning rate η_p of the personal model."),
+            Option.NonNegative("inner_weight_decay", 0, "Weight decay μ of the personal model."),
             Option.Positive("beta", 1, "Server learning rate β."),
             Option.Weighting("uniform"),
         ],
@@ -37,9 +37,9 @@ internal sealed class PFedMe(double lambda, int innerSteps, double personalRate,
         Verified = "the authors' code, with the personal models before it overwrites them",
         Details =
         [
-            "θ_i starts from the received model in every round, and goes on from batch to batch within it.",
+            "θ_i is reset to the received model at the start of every round and carries over from batch to batch within the round.",
             "The personal model is θ_i. The authors' code overwrites it and reports w_i.",
-            "Only participants train, as in the paper; the authors' code lets everybody, with the same common model.",
+            "Only participants train, as in the paper. The authors' code trains all clients, which gives the same global model.",
         ],
     };
 

@@ -11,7 +11,7 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "per_fedavg", "Per-FedAvg (first order)", "Fallah et al., NeurIPS 2020", AlgorithmKind.Federated, CompressionUse.Optional,
-        [Option.Positive("alpha", 0.01, "Learning rate α of the step to a personal model."), Option.Weighting("uniform")],
+        [Option.Positive("alpha", 0.01, "Learning rate α of the personalisation step."), Option.Weighting("uniform")],
         (o, s) => FederatedRuntime.Of(new PerFedAvg(o.Number("alpha"), o.Choice<Weighting>("weighting")), s))
     {
         Passes = 2,
@@ -23,8 +23,9 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
         Verified = "code of the authors of pFedMe, which holds it",
         Details =
         [
-            "First order: no Hessian. A step takes two batches, one for each of its gradients.",
-            "A client's own model is one step on all of its training samples; adapting on test samples would flatter it.",
+            "This is the first-order variant, which uses no Hessian. Each step takes two batches, one for each of its two gradients.",
+            "A client's personal model is obtained by one step on all of its training samples. Adapting on test samples would overstate "
+                + "its quality.",
         ],
     };
 

@@ -13,14 +13,18 @@ internal sealed class ProxSkipVip(double p, double? q)
     public static AlgorithmEntry Entry { get; } = new(
         "proxskip_vip", "ProxSkip-VIP", "Zhang et al., ICLR 2024", AlgorithmKind.Federated, CompressionUse.None,
         [
-            Option.Positive("probability", null, "Probability p of communication after a step: 1/p steps in the mean.") with { Max = 1 },
-            Option.Positive("reference_probability", null, "Probability q of a new reference point, against the noise of batches.") with
+            Option.Positive(
+                "probability", null, "Probability p of communicating after a step. A round has 1/p steps on average.") with { Max = 1 },
+            Option.Positive(
+                "reference_probability", null,
+                "Probability q of updating the reference point, which reduces the variance of mini-batches.") with
             {
                 Max = 1, Required = false, DefaultText = "none",
             },
         ],
         (o, s) => o["reference_probability"] is not null && s.Local.Curriculum is not null
-            ? throw new InputException("local.curriculum: a reference point needs the operator on all samples of a client; remove it.")
+            ? throw new InputException(
+                "local.curriculum: a reference point needs the operator on all of a client's samples; remove the curriculum.")
             : FederatedRuntime.Of(new ProxSkipVip(o.Number("probability"), o.NumberOrNull("reference_probability")), s))
     {
         HasOwnSteps = true,
@@ -30,13 +34,15 @@ internal sealed class ProxSkipVip(double p, double? q)
         NeedsSingleStep = true,
         Implementation = typeof(ProxSkipVip),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors; identity: gradient descent ascent on the mean operator at probability 1",
+        Verified = "an independent implementation, compared with the authors' code; identity: gradient descent ascent on the mean operator "
+            + "at probability 1",
         Details =
         [
-            "A round lasts until the coin says that clients communicate: at least one step, and as many for every client.",
-            "Where the learning rate moves, h_i takes that of the round in which the steps were made.",
-            "A new reference point is the model before the step. It begins as the initial model; in the authors' code it follows the "
-                + "model until the first communication.",
+            "A round lasts until a shared coin flip triggers communication. It has at least one step, and all clients take the same number "
+                + "of steps.",
+            "If the learning rate changes over time, the update of h_i uses the rate of the round in which the steps were taken.",
+            "A new reference point is the model before the step. The first reference point is the initial model, whereas in the authors' "
+                + "code it follows the model until the first communication.",
         ],
     };
 

@@ -19,9 +19,10 @@ internal sealed class Scaffold(double serverRate)
             + "identities: FedAvg in round 1, the server's control is the mean of the clients'",
         Details =
         [
-            "Option II: c_i⁺ = c_i − c − Δ_i/(Kη), with the number of steps K of this very client.",
-            "With `local.momentum`, K is what its steps add up to, as in FedNova, so that c_i stays a gradient.",
-            "The server's c moves by (1/N) Σ_S (c_i⁺ − c_i): divided by all clients, not by the participants.",
+            "Control variates use option II of the paper: c_i⁺ = c_i − c − Δ_i/(Kη), where K is the client's own number of steps.",
+            "With `local.momentum`, K is the effective number of steps, as in FedNova, so that c_i remains in units of a gradient.",
+            "The server adds (1/N) Σ_S (c_i⁺ − c_i) to c. The sum is divided by the total number of clients, not by the number of "
+                + "participants.",
         ],
     };
 

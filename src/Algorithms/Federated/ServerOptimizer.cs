@@ -15,7 +15,7 @@ internal sealed class ServerOptimizer(Optimizer optimizer, RateSchedule rate, We
         [
             Option.Positive("server_learning_rate", null, "Server learning rate η_g.") with
             {
-                Required = false, DefaultText = "1 for sgd, dog and prodigy, else 0.1",
+                Required = false, DefaultText = "1 for sgd, dog and prodigy, otherwise 0.1",
             },
             Optimizer.Key with { Example = "{ kind: adam }" },
             RateSchedule.Key,
@@ -32,8 +32,9 @@ internal sealed class ServerOptimizer(Optimizer optimizer, RateSchedule rate, We
         Verified = "torch.optim and its schedules, code of the authors of DoG, Prodigy, AdEMAMix, AdaBelief, Cautious, Grams and Lookahead",
         Details =
         [
-            "The gradient is −Δ̄. A round without participants makes no step and keeps the moments, and the schedule goes on.",
-            "Rates are formed in double, then divided by bias corrections, then rounded once.",
+            "The pseudo-gradient is −Δ̄. In a round without participants, the optimiser takes no step and keeps its moments, but the "
+                + "schedule advances.",
+            "Learning rates are computed in double precision, divided by the bias corrections, and then rounded once.",
         ],
     };
 

@@ -11,7 +11,7 @@ internal sealed class AdPsgd : IGossipAlgorithm<AdPsgd.Node, NodeMessage>
     public static AlgorithmEntry Entry { get; } = new(
         "ad_psgd", "AD-PSGD", "Lian et al., ICML 2018", AlgorithmKind.Gossip, CompressionUse.None,
         [
-            Option.Count("events_per_round", null, "Events that count as a round: an exchange and a step each.") with
+            Option.Count("events_per_round", null, "Number of events that count as one round. An event is one exchange and one step.") with
             {
                 Required = false, Max = 100_000_000, DefaultText = "one per node",
             },
@@ -28,11 +28,14 @@ internal sealed class AdPsgd : IGossipAlgorithm<AdPsgd.Node, NodeMessage>
         Verified = "an independent implementation",
         Details =
         [
-            "Nodes have no rounds: a node's k-th step has the batch, the learning rate and its decay of round k, whatever the others do.",
-            "Without `devices`, every node has a Poisson clock that ticks once a second in the mean, and `simulated_seconds` is its time. "
-                + "With them, an event takes the node's work and the slower of both messages; the other node does not wait.",
-            "The neighbour is drawn, all alike. First both nodes take the mean of their models, then the one whose event it is steps.",
-            "The gradient is that of the model after the node's last step: what it exchanged since is not in it.",
+            "Nodes do not synchronise. A node's k-th step uses the batch, learning rate and decay of round k, regardless of the other "
+                + "nodes' progress.",
+            "Without `devices`, every node has a Poisson clock with a mean rate of one tick per second, and `simulated_seconds` reports "
+                + "the time on these clocks. With `devices`, an event lasts for the node's computation and the slower of the two messages. "
+                + "The other node does not wait.",
+            "The neighbour is chosen uniformly at random. The two nodes first average their models, and then the node that started the "
+                + "event takes a step.",
+            "The gradient is evaluated at the node's model right after its previous step, so it does not reflect later exchanges.",
         ],
     };
 

@@ -11,19 +11,19 @@ internal sealed class Beer(double gamma, ICompressor compressor) : IGossipAlgori
 {
     public static AlgorithmEntry Entry { get; } = new(
         "beer", "BEER", "Zhao et al., NeurIPS 2022", AlgorithmKind.Gossip, CompressionUse.Own,
-        [Option.Positive("consensus_step", null, "Consensus step γ.") with { Max = 1, Example = "0.3" }],
+        [Option.Positive("consensus_step", null, "Consensus step size γ.") with { Max = 1, Example = "0.3" }],
         (o, s) => Of(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
     {
         NeedsSingleStep = true,
         NeedsFullParticipation = true,
         NeedsFixedTopology = true,
         Implementation = typeof(Beer),
-        Messages = "twice what the compressor makes of 4d, to each neighbour",
-        Verified = "the authors' code; algebra: the trackers' mean is the gradients' mean",
+        Messages = "2C to each neighbour",
+        Verified = "an independent implementation, compared with the authors' code; algebra: the trackers' mean is the gradients' mean",
         Details =
         [
-            "Mixing uses the copies of the round before, unlike `choco_sgd` and `cdproxsgt`.",
-            "What is subtracted is the stored gradient of the last batch.",
+            "Mixing uses the copies from the previous round, unlike in `choco_sgd` and `cdproxsgt`.",
+            "The tracker update subtracts the stored gradient of the previous batch.",
         ],
     };
 

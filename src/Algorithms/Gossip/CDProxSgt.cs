@@ -15,8 +15,8 @@ internal sealed class CDProxSgt(double l1, double gammaX, double gammaY, ICompre
         "cdproxsgt", "CDProxSGT", "Yan et al., ICML 2023", AlgorithmKind.Gossip, CompressionUse.Own,
         [
             Proximal.L1,
-            Option.Positive("gamma_x", null, "Consensus step γ_x of the models.") with { Max = 1, Example = "0.3" },
-            Option.Positive("gamma_y", null, "Consensus step γ_y of the trackers.") with { Max = 1, Example = "0.3" },
+            Option.Positive("gamma_x", null, "Consensus step size γ_x for the models.") with { Max = 1, Example = "0.3" },
+            Option.Positive("gamma_y", null, "Consensus step size γ_y for the gradient trackers.") with { Max = 1, Example = "0.3" },
         ],
         (o, s) => Of(o, s, s.Up.Compressor ?? new Identity()))
     {
@@ -24,13 +24,13 @@ internal sealed class CDProxSgt(double l1, double gammaX, double gammaY, ICompre
         NeedsFullParticipation = true,
         NeedsFixedTopology = true,
         Implementation = typeof(CDProxSgt),
-        Messages = "twice what the compressor makes of 4d, to each neighbour",
-        Verified = "the authors' code on the ring, an independent implementation on the exponential graph; identity: DProxSGT without "
-            + "compression at gamma 1",
+        Messages = "2C to each neighbour",
+        Verified = "an independent implementation, compared on the ring with the authors' code (with its proximal step added); identity: "
+            + "DProxSGT without compression at gamma 1",
         Details =
         [
-            "Mixing uses the copies as just updated, and starts from the half steps.",
-            "With γ = 1 and without compression it is `dproxsgt`.",
+            "Mixing starts from the half-step iterates and uses the copies that have just been updated.",
+            "With γ = 1 and no compression, it reduces to `dproxsgt`.",
         ],
     };
 

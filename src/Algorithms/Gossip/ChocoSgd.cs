@@ -11,16 +11,16 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
 {
     public static AlgorithmEntry Entry { get; } = new(
         "choco_sgd", "CHOCO-SGD", "Koloskova et al., ICML 2019", AlgorithmKind.Gossip, CompressionUse.Own,
-        [Option.Positive("consensus_step", null, "Consensus step ζ.") with { Max = 1, Example = "0.3" }],
+        [Option.Positive("consensus_step", null, "Consensus step size ζ.") with { Max = 1, Example = "0.3" }],
         (o, s) => Of(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
     {
         NeedsFixedTopology = true,
         Implementation = typeof(ChocoSgd),
-        Messages = "what the compressor makes of 4d, to each neighbour",
+        Messages = "C to each neighbour",
         Verified = "identity: DFedAvg without compression at consensus_step 1; algebra: neighbours' sums equal their copies",
         Details =
         [
-            "Copies x̂ start at 0, not at x₀, and are updated before the mixing that uses them.",
+            "The copies x̂ start at 0, not at x₀, and are updated before the gossip step that uses them.",
         ],
     };
 

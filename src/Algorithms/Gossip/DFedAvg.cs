@@ -18,7 +18,8 @@ internal sealed class DFedAvg(int gossipSteps) : IGossipAlgorithm<NodeState, Nod
         Verified = "identity: FedAvg on the complete graph; algebra: one round written out, step before mix",
         Details =
         [
-            "Nodes train, then mix (adapt, then combine). Models are added up by ascending sender, the own one among them.",
+            "Nodes train first and then mix (adapt-then-combine). Models, including the node's own, are summed in ascending order of "
+                + "sender.",
         ],
     };
 

@@ -17,7 +17,7 @@ internal sealed class DFedAvgM(double theta, int gossipSteps) : IGossipAlgorithm
         Verified = "identity: DFedAvg at theta 0; algebra: heavy-ball steps written out",
         Details =
         [
-            "The heavy ball θ(y_k − y_{k−1}) starts anew in every round.",
+            "The heavy-ball term θ(y_k − y_{k−1}) is reset in every round.",
         ],
     };
 

@@ -1,28 +1,29 @@
 namespace Starling.Algorithms.Gossip;
 
-/// <summary>Whether a node trains before or after the mixings of a round.</summary>
+/// <summary>Whether a node trains before or after the gossip steps of a round.</summary>
 public enum GossipOrder
 {
-    /// <summary>Train, then mix: the paper's order.</summary>
+    /// <summary>Train, then mix, as in the paper.</summary>
     AdaptThenCombine,
 
-    /// <summary>Mix, then train: the order of some published code.</summary>
+    /// <summary>Mix, then train, as in some published code.</summary>
     CombineThenAdapt,
 }
 
 /// <summary>
-/// DFedSAM and DFedSAM-MGS: Shi, Shen, Wei, Sun, Yuan, Wang, Tao, "Improving the model consistency of decentralized
-/// federated learning", ICML 2023, Algorithm 1: sharpness-aware local steps, then Q mixings.
+/// DFedSAM and DFedSAM-MGS: Shi, Shen, Wei, Sun, Yuan, Wang, Tao, "Improving the model consistency of decentralized federated learning",
+/// ICML 2023, Algorithm 1. In each round, every node takes local steps with sharpness-aware minimisation (SAM) and then averages its model
+/// with its neighbours in Q gossip steps.
 /// </summary>
-/// <param name="rho">Radius ρ of the perturbation, at least 0; 0 gives DFedAvg.</param>
-/// <param name="gossipSteps">Mixings Q per round, at least 1; more than 1 is MGS.</param>
-/// <param name="order">Whether training comes before the mixings.</param>
+/// <param name="rho">Radius ρ of the SAM perturbation, at least 0. With 0, this is DFedAvg.</param>
+/// <param name="gossipSteps">Number of gossip steps Q per round, at least 1. With more than 1, this is DFedSAM-MGS.</param>
+/// <param name="order">Whether nodes train before or after the gossip steps.</param>
 internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : IGossipAlgorithm<NodeState, NodeMessage>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "dfedsam", "DFedSAM, DFedSAM-MGS", "Shi et al., ICML 2023", AlgorithmKind.Gossip, CompressionUse.None,
         [
-            Option.NonNegative("rho", 0.01, "Radius ρ of the perturbation."),
+            Option.NonNegative("rho", 0.01, "Radius ρ of the SAM perturbation."),
             Mixing.Steps,
             Option.Choice(
                 "order", "adapt_then_combine", "Whether nodes train before or after mixing.", "adapt_then_combine", "combine_then_adapt"),
@@ -36,8 +37,8 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
             + "identities: DFedAvg at rho 0, FedSAM on the complete graph",
         Details =
         [
-            "The perturbation is ρ g/(‖g‖ + 1e-12), with one norm over all parameters and on the same batch.",
-            "`gossip_steps` above 1 is DFedSAM-MGS: as many times the bytes.",
+            "The perturbation is ρ g/(‖g‖ + 1e-12), with the norm taken over all parameters. Both gradients use the same batch.",
+            "With `gossip_steps` greater than 1, this is DFedSAM-MGS. Communication grows in proportion to the number of gossip steps.",
         ],
     };
 

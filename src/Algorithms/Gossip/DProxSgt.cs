@@ -12,7 +12,9 @@ internal sealed class DProxSgt(double l1) : IGossipAlgorithm<TrackingState, Node
         [
             Proximal.L1,
             Option.Choice(
-                "step", "mixed", "Whether nodes step along the mixed tracker, as in the paper, or along their own.", "mixed", "unmixed"),
+                "step", "mixed",
+                "Whether nodes step along the mixed gradient tracker, as in the paper, or along their own unmixed tracker.",
+                "mixed", "unmixed"),
         ],
         (o, s) => o.Text("step") == "mixed"
             ? GossipRuntime.Of(new DProxSgt(o.Number("l1")), s)
@@ -22,12 +24,15 @@ internal sealed class DProxSgt(double l1) : IGossipAlgorithm<TrackingState, Node
         NeedsFullParticipation = true,
         Implementation = typeof(DProxSgt),
         Messages = "8d to each neighbour",
-        Verified = "the authors' code on the ring, an independent implementation on the exponential graph",
+        Verified = "an independent implementation, compared on the ring with the authors' code (for step mixed, with its proximal step "
+            + "added)",
         Details =
         [
-            "The threshold is ηλ₁, before mixing, and on every parameter, biases too; models are dense after mixing.",
-            "The first tracker is mixed, unlike that of `gradient_tracking`.",
-            "`step: unmixed` is the rule of one of the two copies of the loop in the authors' repository.",
+            "Soft thresholding with threshold ηλ₁ is applied before mixing, to every parameter including biases. Models are therefore "
+                + "dense after mixing.",
+            "The initial tracker is mixed, unlike in `gradient_tracking`.",
+            "The authors' repository contains two versions of the training loop. `step: unmixed` reproduces the one that steps before the "
+                + "tracker is mixed.",
         ],
     };
 

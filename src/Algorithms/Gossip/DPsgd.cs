@@ -17,7 +17,8 @@ internal sealed class DPsgd : IGossipAlgorithm<NodeState, NodeMessage>
         Verified = "algebra: one round written out, mix before step",
         Details =
         [
-            "The gradient is taken at the model before mixing. `dfedavg` with one step trains first and mixes then: other digits.",
+            "The gradient is evaluated at the model before mixing. `dfedavg` with one local step trains first and then mixes, so its "
+                + "results differ.",
         ],
     };
 

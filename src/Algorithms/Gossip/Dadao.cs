@@ -17,11 +17,12 @@ internal sealed class Dadao(double mu, double gamma) : IGossipAlgorithm<Dadao.No
     public static AlgorithmEntry Entry { get; } = new(
         "dadao", "DADAO", "Nabli and Oyallon, ICML 2023", AlgorithmKind.Gossip, CompressionUse.None,
         [
-            Option.Positive("mu", null, "Strong convexity μ of every node's loss, a ridge in model.regulariser included.") with
+            Option.Positive(
+                "mu", null, "Strong convexity constant μ of every node's loss, including any ridge term in model.regulariser.") with
             {
                 Example = "0.01",
             },
-            Option.Count("events_per_round", null, "Events that count as a round: steps and exchanges.") with
+            Option.Count("events_per_round", null, "Number of events that count as one round. Both steps and exchanges are events.") with
             {
                 Required = false, Max = 100_000_000, DefaultText = "one per node",
             },
@@ -36,13 +37,15 @@ internal sealed class Dadao(double mu, double gamma) : IGossipAlgorithm<Dadao.No
         ExchangeRate = graph => graph.Connectivity.Rate,
         Implementation = typeof(Dadao),
         Messages = "4d to one neighbour per exchange",
-        Verified = "code of the authors",
+        Verified = "an independent implementation, compared with the authors' code",
         Details =
         [
-            "`local.learning_rate` is 1/(4L) for gradients that are L-Lipschitz, and stays as it is. Too small an L diverges.",
-            "Nodes step once a second in the mean; together they exchange √(2χ₁χ₂) times a second, as their graph asks for.",
-            "x̃ starts at 0 although x does not, as in the authors' code.",
-            "A node is evaluated as it was after its last event.",
+            "Set `local.learning_rate` to 1/(4L), where L is the Lipschitz constant of the gradients. It stays constant. Training diverges "
+                + "if L is too small.",
+            "Each node takes one step per second on average. The whole network makes √(2χ₁χ₂) exchanges per second, where χ₁ and χ₂ depend "
+                + "on the graph.",
+            "As in the authors' code, x̃ starts at 0 even though x does not.",
+            "Each node is evaluated in its state after its most recent event.",
         ],
     };
 
@@ -105,8 +108,9 @@ internal sealed class Dadao(double mu, double gamma) : IGossipAlgorithm<Dadao.No
 
     private static double RateOf(LocalOptions local) => local switch
     {
-        { Schedule: not null } => throw new InputException("local.schedule: dadao has one rate; remove it."),
-        { LearningRateDecay: not 1 } => throw new InputException("local.learning_rate_decay: dadao has one rate; remove it."),
+        { Schedule: not null } => throw new InputException("local.schedule: dadao uses a constant learning rate; remove this key."),
+        { LearningRateDecay: not 1 } => throw new InputException(
+            "local.learning_rate_decay: dadao uses a constant learning rate; remove this key."),
         _ => local.LearningRate,
     };
 

@@ -24,7 +24,9 @@ internal sealed class GradientTracking(bool stepsFirst) : IGossipAlgorithm<Track
         "gradient_tracking", "Gradient tracking (DSGT)", "Pu and Nedić, Math. Programming 2021", AlgorithmKind.Gossip, CompressionUse.None,
         [
             Option.Choice(
-                "form", "diging", "Step after the mixing, before it, or before it with trackers that are mixed at once.",
+                "form", "diging",
+                "When nodes take their step: after mixing (diging), before mixing (pu_nedic), or before mixing with trackers that are "
+                    + "mixed first (atc).",
                 "diging", "pu_nedic", "atc") with
             {
                 IsLater = true,
@@ -37,13 +39,14 @@ internal sealed class GradientTracking(bool stepsFirst) : IGossipAlgorithm<Track
         NeedsSingleStep = true,
         Implementation = typeof(GradientTracking),
         Messages = "8d to each neighbour",
-        Verified = "code of Li (DIGing form) and an independent implementation; algebra: the trackers' mean is the gradients' mean",
+        Verified = "an independent implementation (forms pu_nedic and atc); algebra: the trackers' mean is the gradients' mean",
         Details =
         [
-            "The forms have the same limit and different digits: `diging` steps after mixing, `pu_nedic` before it, `atc` mixes "
-                + "trackers at once.",
-            "What is subtracted is the stored gradient of the last batch at the last model; it is not computed again.",
-            "The first tracker is the gradient at x₀, not mixed.",
+            "The three forms converge to the same limit along different trajectories. `diging` steps after mixing, `pu_nedic` steps before "
+                + "mixing, and `atc` also mixes each new tracker before using it.",
+            "The tracker update subtracts the stored gradient of the previous batch at the previous model. That gradient is not "
+                + "recomputed.",
+            "The initial tracker is the gradient at x₀ and is not mixed.",
         ],
     };
 

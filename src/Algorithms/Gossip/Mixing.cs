@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Gossip;
 public static class Mixing
 {
     /// <summary>Option <c>gossip_steps</c>.</summary>
-    public static Option Steps => Option.Count("gossip_steps", 1, "Mixings Q per round.") with { Max = 1024 };
+    public static Option Steps => Option.Count("gossip_steps", 1, "Number Q of gossip steps per round.") with { Max = 1024 };
 
     /// <summary>Σ_l w_il z_l, added up in ascending order of senders.</summary>
     /// <param name="inbox">What a node received, its own message included; at least one message.</param>

@@ -19,11 +19,11 @@ internal sealed class NoLoCo(double eta, double mu) : IGossipAlgorithm<NoLoCo.No
         NeedsPairs = true,
         Implementation = typeof(NoLoCo),
         Messages = "8d to the partner",
-        Verified = "the authors' code, with six replicas",
+        Verified = "an independent implementation, compared with the authors' code (six replicas)",
         Details =
         [
-            "Nodes keep the state of `local.optimizer` between rounds, unless `keep_state: false` is given.",
-            "The momentum points where the model goes, against the sign that it has in the paper.",
+            "Nodes keep the state of `local.optimizer` between rounds unless you set `keep_state: false`.",
+            "The momentum points in the direction in which the model moves, which is the opposite of the paper's sign convention.",
         ],
     };
 

@@ -4,7 +4,8 @@ namespace Starling.Algorithms.Gossip;
 internal static class Proximal
 {
     /// <summary>Option <c>l1</c>.</summary>
-    public static Option L1 => Option.NonNegative("l1", 0, "Weight λ₁ of ‖x‖₁, which is part of what is minimised and not of train_loss.");
+    public static Option L1 => Option.NonNegative(
+        "l1", 0, "Weight λ₁ of the L1 penalty ‖x‖₁. It is part of the objective but is not included in train_loss.");
 
     /// <summary>Soft thresholding: v_j − τ above τ, v_j + τ below −τ, else 0.</summary>
     /// <param name="v">Shape (d).</param>

@@ -18,16 +18,19 @@ internal sealed class Curriculum
         (_section, _pacing, _scores) = (section, new Pacing(section.Section("pacing")!, rounds), scores);
 
     /// <summary>Option <c>curriculum</c>.</summary>
-    public static Option Key { get; } = new("curriculum", OptionKind.Section, "Clients learn from a part of their samples that grows.")
+    public static Option Key { get; } = new(
+        "curriculum", OptionKind.Section, "Curriculum learning: each client trains on a growing subset of its samples.")
     {
         Nullable = true,
         Section = new(
         [
-            new("score", OptionKind.WordOrFile, "Difficulty of a sample: its loss at the model received, or numbers of a file.")
+            new(
+                "score", OptionKind.WordOrFile,
+                "The difficulty score of a sample: its loss under the received model, or a value from a file.")
             {
                 Words = ["global_loss"], Default = "global_loss", Format = FileFormat.Scores,
             },
-            Option.Choice("order", "easy_first", "Which samples come first.", "easy_first", "hard_first", "random"),
+            Option.Choice("order", "easy_first", "Which samples are used first.", "easy_first", "hard_first", "random"),
             Pacing.Key,
         ]),
     };
@@ -108,14 +111,14 @@ internal sealed class Curriculum
 internal sealed class Pacing(OptionValues section, int rounds)
 {
     /// <summary>Option <c>pacing</c>.</summary>
-    public static Option Key { get; } = new("pacing", OptionKind.Section, "How the part grows.")
+    public static Option Key { get; } = new("pacing", OptionKind.Section, "The pacing function, which sets how fast the subset grows.")
     {
         DefaultText = "{ kind: linear, a: 0.8, b: 0.2 }",
         Section = new(
         [
-            Option.Choice("kind", "linear", "Shape of the growth.", "linear", "quadratic", "root", "step", "exp", "log"),
-            Option.Positive("a", 0.8, "Share of the rounds after which all are used.") with { Max = 1 },
-            Option.Positive("b", 0.2, "Share of the samples at the start.") with { Max = 1 },
+            Option.Choice("kind", "linear", "Shape of the pacing function.", "linear", "quadratic", "root", "step", "exp", "log"),
+            Option.Positive("a", 0.8, "Fraction of the rounds after which the whole set is used.") with { Max = 1 },
+            Option.Positive("b", 0.2, "Fraction of the set that is used at the start.") with { Max = 1 },
         ]),
     };
 

@@ -1,12 +1,12 @@
 namespace Starling.Algorithms.Local;
 
 /// <summary>
-/// The parts of a local rule that are not the algorithm's: clipping, weight decay, momentum. One object serves one round
-/// of one client.
+/// Takes local steps with the configured clipping, weight decay and momentum, which are independent of the algorithm. Use one instance per
+/// client and round.
 /// </summary>
 /// <remarks>
-/// Order of the terms: the loss gradient is clipped; weight decay, proximal pull and drift are added; momentum
-/// m ← βm + (all of that); y ← y − ηm. Momentum is PyTorch's SGD without dampening, its buffer zero at the start.
+/// First, the loss gradient is clipped. Then weight decay, the proximal term and the drift are added, giving g. Finally, m ← βm + g and y ←
+/// y − ηm. Momentum follows PyTorch's SGD without dampening, and its buffer starts at zero.
 /// </remarks>
 public sealed class LocalSolver(LocalOptions options, double rate)
 {
@@ -15,18 +15,18 @@ public sealed class LocalSolver(LocalOptions options, double rate)
     private Optimizer? _optimizer;
     private PrivateGradient? _private;
 
-    /// <summary>The call whose steps are made; null where options need none.</summary>
+    /// <summary>The context of the current call. It may be null if the options do not need it.</summary>
     public LocalContext? Context { get; init; }
 
     /// <summary>Learning rate η of the next step.</summary>
     public double Rate { get; set; } = rate;
 
-    /// <summary>y ← y − η(clip(∇f(y)) + wd·y + μ(y − anchor) + drift), with momentum.</summary>
-    /// <param name="f">The local problem.</param>
+    /// <summary>Takes the step y ← y − η(clip(∇f(y)) + wd·y + μ(y − anchor) + drift), with momentum.</summary>
+    /// <param name="f">The local objective.</param>
     /// <param name="y">Local parameters, shape (d), changed in place.</param>
     /// <param name="batch">The mini-batch of this step.</param>
-    /// <param name="mu">Weight μ of the proximal pull.</param>
-    /// <param name="anchor">Centre of the pull, shape (d), or null.</param>
+    /// <param name="mu">Weight μ of the proximal term.</param>
+    /// <param name="anchor">Centre of the proximal term, shape (d), or null.</param>
     /// <param name="drift">Correction added to the gradient, shape (d), or null.</param>
     public void Descend(IObjective f, Vector y, Batch batch, double mu = 0, Vector? anchor = null, Vector? drift = null)
     {
@@ -56,11 +56,11 @@ public sealed class LocalSolver(LocalOptions options, double rate)
         Step(y, g, mu, anchor, drift);
     }
 
-    /// <summary>The same step with a gradient already formed, which is clipped in place.</summary>
+    /// <summary>Takes a step with a precomputed gradient, which is clipped in place.</summary>
     /// <param name="y">Local parameters, shape (d), changed in place.</param>
     /// <param name="gradient">Loss gradient, shape (d), changed in place.</param>
-    /// <param name="mu">Weight μ of the proximal pull.</param>
-    /// <param name="anchor">Centre of the pull, shape (d), or null.</param>
+    /// <param name="mu">Weight μ of the proximal term.</param>
+    /// <param name="anchor">Centre of the proximal term, shape (d), or null.</param>
     /// <param name="drift">Correction added to the gradient, shape (d), or null.</param>
     public void Step(Vector y, Vector gradient, double mu = 0, Vector? anchor = null, Vector? drift = null)
     {
@@ -68,7 +68,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
         StepUnclipped(y, gradient, mu, anchor, drift);
     }
 
-    /// <summary>The same step with a gradient that is not to be clipped, or already is.</summary>
+    /// <summary>Takes a step with a precomputed gradient, without clipping it.</summary>
     /// <inheritdoc cref="Step" path="/param"/>
     public void StepUnclipped(Vector y, Vector gradient, double mu = 0, Vector? anchor = null, Vector? drift = null)
     {
@@ -94,7 +94,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
         y.Add(-Rate, Momentum(y));
     }
 
-    /// <summary>g ← g·min(1, c/(‖g‖ + 1e-6)), where <c>clip_norm</c> is set.</summary>
+    /// <summary>Clips a gradient if <c>clip_norm</c> is set: g ← g·min(1, c/(‖g‖ + 1e-6)).</summary>
     /// <param name="gradient">Shape (d), changed in place.</param>
     public void Clip(Vector gradient)
     {
@@ -102,7 +102,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             gradient.Scale(scale);
     }
 
-    /// <summary>Makes the buffer of the momentum in the present scope, for steps that are made in other ones.</summary>
+    /// <summary>Allocates the momentum buffer in the current scope, so that it survives steps that run in other scopes.</summary>
     /// <param name="y">The parameters.</param>
     /// <returns>This solver.</returns>
     internal LocalSolver WithMomentumFor(Vector y)

@@ -29,7 +29,7 @@ internal sealed class Perturbation
         if (_isRound && deviations.Distinct().Count() > 1)
         {
             throw new InputException(
-                $"{key}.norm: data.normalise divides features by different deviations, after which a ball is none; use linf.");
+                $"{key}.norm: data.normalise scales each feature differently, which distorts an l2 ball; use linf.");
         }
 
         _ranges = [.. means.Zip(deviations, (mean, deviation) => Range.Of(section, (float)mean, (float)deviation))];
@@ -40,12 +40,12 @@ internal sealed class Perturbation
 
     /// <summary>The section for training, key <c>local.adversarial</c>.</summary>
     public static Option Key { get; } = KeyOf(
-        "Clients train on inputs that are moved against their model.",
-        Option.Flag("random_start", false, "Whether inputs are first moved at random within the radius."));
+        "Adversarial training: clients train on adversarial examples for their current model.",
+        Option.Flag("random_start", false, "Whether the attack starts from a random point within the radius."));
 
     /// <summary>The section for evaluation, key <c>evaluation.adversarial</c>.</summary>
     public static Option EvaluationKey { get; } =
-        KeyOf("Loss and accuracy are measured on test inputs that are moved against the model, too.");
+        KeyOf("Also measures loss and accuracy on adversarial examples generated from the test data.");
 
     /// <summary>inputs ← x̃.</summary>
     /// <param name="inputs">Inputs x, shape (rows, features), changed in place.</param>
@@ -119,13 +119,16 @@ internal sealed class Perturbation
         IsLater = true,
         Section = new(
         [
-            Option.Choice("norm", "linf", "What the radius bounds: each feature, or the length of the way.", "linf", "l2"),
-            Option.Positive("radius", null, "How far an input is moved at most, ρ."),
-            Option.Count("steps", 1, "Steps along the gradient by the inputs: 1 is FGSM, more are PGD."),
-            Option.Positive("step", null, "Length of a step.") with { Required = false, DefaultText = "radius" },
+            Option.Choice(
+                "norm", "linf",
+                "The norm that the radius bounds: the change of each feature (linf) or the Euclidean length of the perturbation (l2).",
+                "linf", "l2"),
+            Option.Positive("radius", null, "Maximum size ρ of the perturbation."),
+            Option.Count("steps", 1, "Number of gradient steps on the inputs. One step is FGSM; more steps are PGD."),
+            Option.Positive("step", null, "Step size of the attack.") with { Required = false, DefaultText = "radius" },
             .. more,
-            Bound("lower", "Least value of a feature, such as 0 for pixels; only with `upper`."),
-            Bound("upper", "Largest value of a feature; only with `lower`."),
+            Bound("lower", "Minimum value of a feature, such as 0 for pixels. Requires `upper`."),
+            Bound("upper", "Maximum value of a feature. Requires `lower`."),
         ]),
     };
 

@@ -10,21 +10,22 @@ internal static class AdamRules
             "adamw", "Adam with decoupled weight decay (Loshchilov and Hutter, ICLR 2019).", Options(1e-8, true, 0),
             o => Rule(o, 2, Squares) with { IsDecoupled = true }, weightDecay: 0.01),
         OptimizerRules.Of(
-            "amsgrad", "Adam whose denominator never falls (Reddi et al., ICLR 2018).", Options(1e-8, true, 0),
+            "amsgrad", "Adam with a non-decreasing denominator (Reddi et al., ICLR 2018).", Options(1e-8, true, 0),
             o => Rule(o, 3, (s, beta2) =>
             {
                 Squares(s, beta2);
                 s.Vectors[2].Set(Vector.Max(s.Vectors[2], s.Vectors[1]));               // v̄ ← max(v̄, v)
             })),
         OptimizerRules.Of(
-            "yogi", "Adam whose second moment moves by steps of one size (Zaheer et al., NeurIPS 2018).", Options(1e-3, false, 1e-6),
+            "yogi",
+            "Adam with an additive, sign-based update of the second moment (Zaheer et al., NeurIPS 2018).", Options(1e-3, false, 1e-6),
             o => Rule(o, 2, (s, beta2) =>
             {
                 var squares = s.G * s.G;
                 s.Vectors[1].Add(-1, squares * (s.Vectors[1] - squares).Sign(1 - beta2)); // v ← v − (1 − β₂)g² sgn(v − g²)
             })),
         OptimizerRules.Of(
-            "adabelief", "Adam that divides by the gradient's surprise (Zhuang et al., NeurIPS 2020).",
+            "adabelief", "Adam whose second moment tracks the gradient's deviation from the momentum (Zhuang et al., NeurIPS 2020).",
             [OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), OptimizerRules.Epsilon(1e-16)],
             o => Rule(o, 2, (s, beta2) =>
             {
@@ -35,9 +36,9 @@ internal static class AdamRules
         OptimizerRules.Of(
             "ademamix", "Adam with a second, slow momentum (Pagliardini et al., 2024).",
             [
-                OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), Option.Decay("beta3", 0.9999, "Decay β₃ of the slow momentum."),
+                OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), Option.Decay("beta3", 0.9999, "Decay rate β₃ of the slow momentum."),
                 Option.NonNegative("alpha", 2, "Weight α of the slow momentum."), OptimizerRules.Epsilon(1e-8),
-                Option.Count("warmup", 0, "Steps until α and β₃ are reached; 0: none.", min: 0),
+                Option.Count("warmup", 0, "Number of warm-up steps until α and β₃ reach their values. 0 disables the warm-up.", min: 0),
             ],
             Mix),
     ];
@@ -45,7 +46,7 @@ internal static class AdamRules
     private static IReadOnlyList<Option> Options(double epsilon, bool corrects, double squares) =>
     [
         OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), OptimizerRules.Epsilon(epsilon),
-        Option.Flag("bias_correction", corrects, "Whether moments are divided by 1 − β^t."), OptimizerRules.FirstSquares(squares),
+        Option.Flag("bias_correction", corrects, "Whether the moments are divided by 1 − β^t."), OptimizerRules.FirstSquares(squares),
     ];
 
     // v ← β₂v + (1 − β₂)g²

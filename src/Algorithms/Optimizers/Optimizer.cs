@@ -29,31 +29,36 @@ internal sealed class Optimizer
         _lookahead = section.Section("lookahead") is { } lookahead ? (lookahead.Integer("steps"), lookahead.Number("alpha")) : null;
         (_isCautious, _isGrams) = (section.Flag("cautious"), section.Flag("grams"));
         if (_isCautious && !_rule.CanBeCautious)
-            throw new InputException($"optimizer.cautious: it is not for {kind.Name}; use false.");
+            throw new InputException($"optimizer.cautious: {kind.Name} does not support this option; use false.");
         if (_isGrams && !_rule.CanBeGrams)
-            throw new InputException($"optimizer.grams: it is not for {kind.Name}; use false.");
+            throw new InputException($"optimizer.grams: {kind.Name} does not support this option; use false.");
         if (_isCautious && _isGrams)
-            throw new InputException("optimizer.grams: it excludes cautious; use one of the two.");
+            throw new InputException("optimizer.grams: grams and cautious cannot be combined; use only one of them.");
     }
 
     /// <summary>Option <c>optimizer</c>.</summary>
-    public static Option Key { get; } = new("optimizer", OptionKind.Section, "Which rule makes the steps.")
+    public static Option Key { get; } = new("optimizer", OptionKind.Section, "The optimiser and its hyperparameters.")
     {
         Required = true,
         Section = new(
         [
-            new("lookahead", OptionKind.Section, "Every few steps back to a slow average (Zhang et al., NeurIPS 2019).")
+            new(
+                "lookahead", OptionKind.Section,
+                "Lookahead: every few steps, the weights are reset to a slow average (Zhang et al., NeurIPS 2019).")
             {
                 Nullable = true,
                 Section = new(
                 [
-                    Option.Count("steps", 5, "Steps k between two returns."),
-                    Option.Fraction("alpha", 0.5, "How far the average follows, α."),
+                    Option.Count("steps", 5, "Number k of steps between resets."),
+                    Option.Fraction("alpha", 0.5, "Step size α of the slow average."),
                 ]),
             },
-            Option.Flag("cautious", false, "Whether only coordinates move whose step agrees with the gradient (Liang et al., 2024)."),
             Option.Flag(
-                "grams", false, "Whether the gradient decides the direction of a coordinate, the rule its length (Cao et al., 2024)."),
+                "cautious", false,
+                "Whether to update only the coordinates whose step agrees in sign with the gradient (Liang et al., 2024)."),
+            Option.Flag(
+                "grams", false,
+                "Whether each coordinate's step takes its sign from the gradient and its magnitude from the optimiser (Cao et al., 2024)."),
         ])
         {
             Selector = "kind",

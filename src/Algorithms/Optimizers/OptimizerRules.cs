@@ -55,24 +55,27 @@ internal static class OptimizerRules
 {
     public static IReadOnlyList<Kind<OptimizerRule, ParameterLayout>> Kinds { get; } =
     [
-        Of("sgd", "θ ← θ − ηg.", [], _ => new(Zeros(0), s => s.G.Clone()) { CanBeCautious = false, CanBeGrams = false }),
-        Of("momentum", "Heavy ball.", [MomentumKey], o => new(Zeros(1), s => Ball(s).Clone())
+        Of("sgd", "Plain SGD: θ ← θ − ηg.", [], _ => new(Zeros(0), s => s.G.Clone()) { CanBeCautious = false, CanBeGrams = false }),
+        Of("momentum", "SGD with heavy-ball momentum.", [MomentumKey], o => new(Zeros(1), s => Ball(s).Clone())
         {
             Momentum = o.Number("momentum"), First = 0,
         }),
-        Of("nesterov", "Heavy ball with a look ahead.", [MomentumKey], o => new(Zeros(1), s => Vector.Combine(1, s.G, s.Momentum, Ball(s)))
+        Of("nesterov", "SGD with Nesterov momentum.", [MomentumKey], o => new(Zeros(1), s => Vector.Combine(1, s.G, s.Momentum, Ball(s)))
         {
             Momentum = o.Number("momentum"), First = 0, CanBeGrams = false,
         }),
         Of(
             ServerOnly,
-            "For a server whose updates come one by one: each moves the model, and so many of them the momentum once (Liu et al., 2024).",
+            "For a server that receives updates one at a time: every update changes the model, but the momentum is updated only once per "
+                + "buffer of updates (Liu et al., 2024).",
             [
-                MomentumKey, Option.Count("buffer", null, "n: updates that move the momentum once, usually the number of clients."),
-                Option.Fraction("activation", 0, "c: share of the momentum's step that each update but the last makes, at most 1/n."),
+                MomentumKey, Option.Count("buffer", null, "Number n of updates per momentum update, usually the number of clients."),
+                Option.Fraction(
+                    "activation", 0,
+                    "Fraction c of the momentum step that is applied with each update except the last of a buffer. At most 1/n."),
             ],
             DelayedNesterov),
-        Of("adagrad", "Divides by the root of all squares.", [Epsilon(1e-10), FirstSquares(0)], o => new(
+        Of("adagrad", "Divides by the root of the sum of squared gradients.", [Epsilon(1e-10), FirstSquares(0)], o => new(
             Squares(o), s =>
             {
                 s.Vectors[0].Add(s.G * s.G);                                            // v ← v + g²
@@ -81,7 +84,7 @@ internal static class OptimizerRules
         {
             Second = 0, CanBeCautious = false, CanBeGrams = false,
         }),
-        Of("rmsprop", "Divides by the root of late squares.", [Beta2(0.99), Epsilon(1e-8)], o => new(
+        Of("rmsprop", "Divides by the root mean square of recent gradients.", [Beta2(0.99), Epsilon(1e-8)], o => new(
             Zeros(1), s =>
             {
                 s.Vectors[0].Blend(o.Number("beta2"), 1 - o.Number("beta2"), s.G * s.G);
@@ -91,7 +94,7 @@ internal static class OptimizerRules
             Second = 0, CanBeCautious = false, CanBeGrams = false,
         }),
         .. AdamRules.Kinds,
-        Of("lion", "The sign of a momentum (Chen et al., NeurIPS 2023).", [Beta1, Beta2(0.99)], o => new(
+        Of("lion", "Lion: steps along the sign of the momentum (Chen et al., NeurIPS 2023).", [Beta1, Beta2(0.99)], o => new(
             Zeros(1), s =>
             {
                 var c = Vector.Combine(s.Momentum, s.Vectors[0], 1 - s.Momentum, s.G);
@@ -102,24 +105,24 @@ internal static class OptimizerRules
             Momentum = o.Number("beta1"), First = 0, IsDecoupled = true, CanBeGrams = false,
         }),
         Of(
-            "dog", "Distance over gradients, without a rate to be found (Ivgi et al., ICML 2023).",
-            [Option.Positive("relative_start", 1e-6, "First movement r_ε, relative to 1 + ‖θ₀‖."), Epsilon(1e-8)], Dog),
+            "dog", "Distance over Gradients, which needs no learning rate tuning (Ivgi et al., ICML 2023).",
+            [Option.Positive("relative_start", 1e-6, "Size r_ε of the initial step, relative to 1 + ‖θ₀‖."), Epsilon(1e-8)], Dog),
         Prodigy.Kind,
     ];
 
     /// <summary>The kind that is for servers alone.</summary>
     public const string ServerOnly = "delayed_nesterov";
 
-    public static Option Beta1 => Option.Decay("beta1", 0.9, "Decay β₁ of the first moment.");
+    public static Option Beta1 => Option.Decay("beta1", 0.9, "Decay rate β₁ of the first moment.");
 
     private static Option MomentumKey => Option.Decay("momentum", 0.9, "Momentum μ.");
 
-    public static Option Beta2(double value) => Option.Decay("beta2", value, "Decay β₂ of the second moment.");
+    public static Option Beta2(double value) => Option.Decay("beta2", value, "Decay rate β₂ of the second moment.");
 
-    public static Option Epsilon(double value) => Option.Positive("epsilon", value, "ε, added to the denominator.");
+    public static Option Epsilon(double value) => Option.Positive("epsilon", value, "Constant ε that is added to the denominator.");
 
     public static Option FirstSquares(double value) =>
-        Option.NonNegative("initial_second_moment", value, "Every element of the second moment at first.");
+        Option.NonNegative("initial_second_moment", value, "Initial value of every element of the second moment.");
 
     /// <summary>sgn(x) with sgn(0) = 0.</summary>
     public static Vector Sign(Vector x) => 0.5 * (x.Sign() - (-x).Sign());
@@ -148,7 +151,7 @@ internal static class OptimizerRules
         if (c > 1.0 / n)
         {
             throw new InputException(
-                $"algorithm.optimizer.activation: it is {c}, and {n} updates share the momentum's step; use at most {1.0 / n}.");
+                $"algorithm.optimizer.activation: {c} is too large, because {n} updates share one momentum step; use at most {1.0 / n}.");
         }
 
         return new(Zeros(2), s =>

@@ -8,16 +8,17 @@ internal static class Prodigy
 {
     public static Kind<OptimizerRule, ParameterLayout> Kind { get; } = OptimizerRules.Of(
         "prodigy",
-        "Adam that finds its rate (Mishchenko and Defazio, ICML 2024).",
+        "Adam that estimates its own learning rate (Mishchenko and Defazio, ICML 2024).",
         [
             OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), OptimizerRules.Epsilon(1e-8),
-            Option.Positive("d0", 1e-6, "First estimate d₀ of the distance."), Option.Positive("d_coef", 1, "Factor on the estimate."),
-            Option.Positive("growth_rate", null, "Largest growth of the estimate in a step.") with
+            Option.Positive("d0", 1e-6, "Initial estimate d₀ of the distance to the solution."),
+            Option.Positive("d_coef", 1, "Multiplier of the distance estimate."),
+            Option.Positive("growth_rate", null, "Maximum factor by which the distance estimate grows per step.") with
             {
                 Required = false, Min = 1, MinExclusive = false, DefaultText = "any",
             },
-            Option.Flag("bias_correction", false, "Whether moments are divided by 1 − β^t."),
-            Option.Flag("safeguard_warmup", false, "Whether the learning rate is left out of the estimate."),
+            Option.Flag("bias_correction", false, "Whether the moments are divided by 1 − β^t."),
+            Option.Flag("safeguard_warmup", false, "Whether the learning rate is left out of the denominator of the distance estimate."),
         ],
         o => new(
             x => new([0, 0, o.Number("d0"), o.Number("d0")], [x.ZerosLike(), x.ZerosLike(), x.ZerosLike(), x.Clone()]), s => Next(o, s))

@@ -7,36 +7,38 @@ internal sealed record RateSchedule(Func<int, double> Rate)
     /// <summary>The kinds.</summary>
     public static IReadOnlyList<Kind<RateSchedule, RateTask>> Kinds { get; } =
     [
-        Of("constant", "Always the same.", [], (_, eta, _) => _ => eta),
+        Of("constant", "A constant learning rate.", [], (_, eta, _) => _ => eta),
         Of(
-            "step", "Times gamma after every step_size rounds.",
-            [Option.Count("step_size", null, "Rounds with the same rate."), Gamma(0.1)],
+            "step", "Multiplies the learning rate by gamma every step_size rounds.",
+            [Option.Count("step_size", null, "Number of rounds between changes of the learning rate."), Gamma(0.1)],
             (o, eta, _) => t => eta * PortableMath.Pow(o.Number("gamma"), t / o.Integer("step_size"))),
         Of(
-            "multistep", "Times gamma at every milestone.",
+            "multistep", "Multiplies the learning rate by gamma at each milestone.",
             [
-                new("milestones", OptionKind.Integers, "Rounds, 0-based, from which on the rate is lower.") { Required = true, Min = 0 },
+                new(
+                    "milestones", OptionKind.Integers,
+                    "The rounds (0-based) at which the learning rate changes.") { Required = true, Min = 0 },
                 Gamma(0.1),
             ],
             (o, eta, _) => t => eta * PortableMath.Pow(o.Number("gamma"), o.List<int>("milestones")!.Count(milestone => milestone <= t))),
         Of(
-            "exponential", "Times gamma after every round.", [Gamma(null)],
+            "exponential", "Multiplies the learning rate by gamma after every round.", [Gamma(null)],
             (o, eta, _) => t => eta * PortableMath.Pow(o.Number("gamma"), t)),
         Of(
-            "linear", "Falls evenly to the minimum.", [Minimum, Total],
+            "linear", "Linear decay to the minimum.", [Minimum, Total],
             (o, eta, total) => t => Between(o, eta, 1 - (Math.Min(t, total) / (double)total))),
         Of(
-            "polynomial", "Falls to the minimum by a power of the rounds that are left.",
-            [Option.Positive("power", 1, "Power p."), Minimum, Total],
+            "polynomial", "Polynomial decay to the minimum.",
+            [Option.Positive("power", 1, "Exponent p of the polynomial."), Minimum, Total],
             (o, eta, total) => t => Between(o, eta, PortableMath.Pow(1 - (Math.Min(t, total) / (double)total), o.Number("power")))),
         Of(
-            "cosine", "Falls to the minimum by half a cosine.", [Minimum, Total],
+            "cosine", "Cosine annealing to the minimum.", [Minimum, Total],
             (o, eta, total) => t => Between(o, eta, Cosine(Math.Min(t, total), total))),
         Of(
-            "sgdr", "Cosines that start again (Loshchilov and Hutter, ICLR 2017).",
+            "sgdr", "Cosine annealing with warm restarts (Loshchilov and Hutter, ICLR 2017).",
             [
-                Option.Count("period", null, "Rounds of the first cycle."),
-                Option.Count("multiplier", 1, "How much longer each cycle is."), Minimum,
+                Option.Count("period", null, "Length of the first cycle, in rounds."),
+                Option.Count("multiplier", 1, "Factor by which each cycle is longer than the previous one."), Minimum,
             ],
             (o, eta, _) => t =>
             {
@@ -46,29 +48,30 @@ internal sealed record RateSchedule(Func<int, double> Rate)
                 return Between(o, eta, Cosine(left, period));
             }),
         Of(
-            "cyclic", "Up and down between the minimum and the rate (Smith, WACV 2017).",
+            "cyclic", "Cycles between the minimum and the configured learning rate (Smith, WACV 2017).",
             [
-                Option.Count("half_period", null, "Rounds from the minimum to the rate."),
-                Option.Choice("mode", "triangular", "How the peaks fall.", "triangular", "triangular2", "exp_range"),
-                Option.Positive("gamma", 1, "Factor of exp_range per round."),
+                Option.Count("half_period", null, "Number of rounds from the minimum to the peak."),
+                Option.Choice("mode", "triangular", "How the peaks decay from cycle to cycle.", "triangular", "triangular2", "exp_range"),
+                Option.Positive("gamma", 1, "Decay factor per round for mode exp_range."),
                 Minimum,
             ],
             Cyclic),
         Of(
-            "inverse_sqrt", "η/√(1 + t/timescale).", [Option.Positive("timescale", 1, "Rounds τ until it falls.")],
+            "inverse_sqrt",
+            "Inverse square root decay: η/√(1 + t/timescale).", [Option.Positive("timescale", 1, "Time scale τ of the decay, in rounds.")],
             (o, eta, _) => t => eta / Math.Sqrt(1 + (t / o.Number("timescale")))),
         Of(
-            "inverse_power", "η(1 + t/timescale)^(−exponent).",
+            "inverse_power", "Inverse power decay: η(1 + t/timescale)^(−exponent).",
             [
-                Option.Positive("exponent", null, "Power with which it falls."),
-                Option.Positive("timescale", 1, "Rounds τ until it falls."),
+                Option.Positive("exponent", null, "Exponent of the decay."),
+                Option.Positive("timescale", 1, "Time scale τ of the decay, in rounds."),
             ],
             (o, eta, _) => t => eta * PortableMath.Pow(1 + (t / o.Number("timescale")), -o.Number("exponent"))),
         Of(
-            "wsd", "Constant, then a decay at the end (warm-up, stable, decay).",
+            "wsd", "Warm-up, stable, decay: a constant learning rate followed by a final decay.",
             [
-                Option.Positive("decay", 0.1, "Rounds of the decay; below 1: their share."),
-                Option.Choice("shape", "linear", "How it decays.", "linear", "sqrt", "cosine"),
+                Option.Positive("decay", 0.1, "Length of the decay, in rounds. A value below 1 is a fraction of the rounds."),
+                Option.Choice("shape", "linear", "Shape of the decay.", "linear", "sqrt", "cosine"),
                 Minimum, Total,
             ],
             StableDecay),
@@ -79,7 +82,7 @@ internal sealed record RateSchedule(Func<int, double> Rate)
     public Func<int, double>? Momentum { get; init; }
 
     /// <summary>Option <c>schedule</c>.</summary>
-    public static Option Key { get; } = new("schedule", OptionKind.Section, "How the learning rate moves over the rounds.")
+    public static Option Key { get; } = new("schedule", OptionKind.Section, "The learning rate schedule over rounds.")
     {
         Section = new([]) { Selector = "kind", DefaultKind = "constant", Kinds = Kinds },
         DefaultText = "constant",
@@ -95,15 +98,16 @@ internal sealed record RateSchedule(Func<int, double> Rate)
 
     private static double Cosine(long t, long total) => (1 + PortableMath.Cos(Math.PI * t / total)) / 2;
 
-    private static Option Minimum => Option.NonNegative("minimum", 0, "Smallest rate η_m.");
+    private static Option Minimum => Option.NonNegative("minimum", 0, "Minimum learning rate η_m.");
 
-    private static Option Total => Option.Count("total", null, "Rounds T after which the rate stays as it is.") with
+    private static Option Total => Option.Count(
+        "total", null, "Length T of the schedule, in rounds. The learning rate is constant afterwards.") with
     {
         Required = false,
         DefaultText = "all",
     };
 
-    private static Option Gamma(double? value) => Option.Positive("gamma", value, "Factor γ.");
+    private static Option Gamma(double? value) => Option.Positive("gamma", value, "Decay factor γ.");
 
     private static Func<int, double> Cyclic(OptionValues o, double eta, int total) => t =>
     {
@@ -137,14 +141,16 @@ internal sealed record RateSchedule(Func<int, double> Rate)
     private static Kind<RateSchedule, RateTask> Of(
         string name, string summary, IReadOnlyList<Option> options, Func<OptionValues, double, int, Func<int, double>> rate)
     {
-        var warmUp = Option.Count("warmup", 0, "Rounds in which the rate grows to its first value.", min: 0);
+        var warmUp = Option.Count("warmup", 0, "Number of warm-up rounds, in which the learning rate rises to its initial value.", min: 0);
         return new(name, summary, [.. options, warmUp], (o, task) =>
         {
             var (n, total) = (o.Integer("warmup"), o.IntegerOrNull("total") ?? task.Rounds);
             if (total <= n)
-                throw new InputException($"schedule.warmup: {n} rounds of warm-up leave none of {total} for {name}; lower it.");
+                throw new InputException(
+                    $"schedule.warmup: {n} warm-up rounds leave none of the {total} rounds for the {name} schedule; use fewer.");
             if (o["minimum"] is double minimum && minimum > task.Rate)
-                throw new InputException($"schedule.minimum: {minimum} is above the learning rate {task.Rate}; lower it.");
+                throw new InputException(
+                    $"schedule.minimum: {minimum} is greater than the learning rate {task.Rate}; use a smaller value.");
             var after = rate(o, task.Rate, total - n);
             return new(t => t < n ? task.Rate * (t + 1) / n : after(t - n));
         });
@@ -164,17 +170,23 @@ internal static class OneCycle
 {
     public static Kind<RateSchedule, RateTask> Kind { get; } = new(
         "one_cycle",
-        "Up to the rate and far down, momentum the other way (Smith and Topin, 2018).",
+        "The 1cycle policy: the learning rate rises to its peak and then falls far below its initial value, while momentum does the "
+            + "opposite (Smith and Topin, 2018).",
         [
-            Option.Positive("pct_start", 0.3, "Share of the rounds until the rate is reached.") with { Max = 1 },
-            Option.Positive("div_factor", 25, "The rate by the first one."),
-            Option.Positive("final_div_factor", 1e4, "The first rate by the last one."),
-            Option.Choice("anneal", "cos", "How the rate moves.", "cos", "linear"),
-            Option.Flag("three_phase", false, "Whether it comes down as it went up, before the last phase."),
-            new("cycle_momentum", OptionKind.Boolean, "Whether momentum moves, too.") { DefaultText = "true where there is one" },
-            Option.Decay("base_momentum", 0.85, "Momentum at the highest rate."),
-            Option.Decay("max_momentum", 0.95, "Momentum at the beginning and the end."),
-            Option.Count("total", null, "Rounds T of the cycle.") with { Required = false, DefaultText = "all" },
+            Option.Positive("pct_start", 0.3, "Fraction of the rounds in which the learning rate rises.") with { Max = 1 },
+            Option.Positive("div_factor", 25, "Ratio of the peak learning rate to the initial one."),
+            Option.Positive("final_div_factor", 1e4, "Ratio of the initial learning rate to the final one."),
+            Option.Choice("anneal", "cos", "Shape of the annealing curve.", "cos", "linear"),
+            Option.Flag(
+                "three_phase", false,
+                "Whether the learning rate first falls symmetrically to its initial value, before a third and final phase."),
+            new("cycle_momentum", OptionKind.Boolean, "Whether momentum is also cycled.")
+            {
+                DefaultText = "true if the optimiser has momentum",
+            },
+            Option.Decay("base_momentum", 0.85, "Momentum at the peak learning rate."),
+            Option.Decay("max_momentum", 0.95, "Momentum at the start and end of the cycle."),
+            Option.Count("total", null, "Length T of the cycle, in rounds.") with { Required = false, DefaultText = "all" },
         ],
         Create);
 
@@ -183,9 +195,9 @@ internal static class OneCycle
         var total = o.IntegerOrNull("total") ?? task.Rounds;
         var first = (o.Number("pct_start") * total) - 1;
         if (first <= 0)
-            throw new InputException($"schedule.pct_start: {o["pct_start"]} of {total} rounds is not more than one; raise it.");
+            throw new InputException($"schedule.pct_start: {o["pct_start"]} of {total} rounds is at most one round; use a larger value.");
         if (o["cycle_momentum"] is true && !task.HasMomentum)
-            throw new InputException("schedule.cycle_momentum: this optimizer has no momentum; remove it.");
+            throw new InputException("schedule.cycle_momentum: this optimiser has no momentum; remove this key.");
         var (peak, begin) = (task.Rate, task.Rate / o.Number("div_factor"));
         var (end, low, high) = (begin / o.Number("final_div_factor"), o.Number("base_momentum"), o.Number("max_momentum"));
         (double End, double Rate, double Momentum)[] phases = o.Flag("three_phase")

@@ -9,22 +9,25 @@ internal static class Sharpness
     // As in the authors' code: what scales a weight is never 0.
     private const double LeastScale = 0.01;
 
-    public static Option Sam { get; } = new("sam", OptionKind.Section, "Gradients are taken at a point uphill (SAM, ASAM).")
+    public static Option Sam { get; } = new(
+        "sam", OptionKind.Section,
+        "Sharpness-aware minimisation (SAM, ASAM): gradients are evaluated at a point perturbed in the ascent direction.")
     {
         Nullable = true,
         Section = new(
         [
             Option.Rho(0.05),
-            Option.Flag("adaptive", false, "Whether the radius of a weight grows with its size (ASAM); rho 0.5 is usual then."),
+            Option.Flag(
+                "adaptive", false, "Whether each weight's perturbation scales with its magnitude (ASAM). A typical rho for ASAM is 0.5."),
         ]),
     };
 
     public static Option Extragradient { get; } = new(
-        "extragradient", OptionKind.Section, "Gradients are taken where a first step would lead, which the step itself does not make.")
+        "extragradient", OptionKind.Section, "Extragradient: each step uses the gradient at the point reached by a trial step.")
     {
         Nullable = true,
         IsLater = true,
-        Section = new([Option.Positive("rate", null, "Length γ of the first step; no schedule moves it.")]),
+        Section = new([Option.Positive("rate", null, "Step size γ of the trial step. The learning rate schedule does not affect it.")]),
     };
 
     /// <summary>The gradient at the second point that section <c>optimizer</c> asks for; null: it asks for none.</summary>

@@ -7,7 +7,7 @@ internal sealed class BernoulliParticipation(RandomKey key, IReadOnlyList<double
 {
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "bernoulli",
-        "Each client by its own coin.",
+        "Each client participates independently, with a given probability.",
         Chances.Options,
         (o, population) => new BernoulliParticipation(population.Key, Chances.Of(o, population)))
     {

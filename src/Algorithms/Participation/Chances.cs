@@ -7,11 +7,13 @@ internal static class Chances
 {
     public static IReadOnlyList<Option> Options { get; } =
     [
-        Share("probability", "Probability of every client."),
-        new("probabilities", OptionKind.Numbers, "Probability of each client.") { Min = 0, MinExclusive = true, Max = 1 },
-        Share("min", "Smallest probability, where they follow from the clients' label mix."),
-        Share("mean", "Mean probability, where they follow from the clients' label mix."),
-        Option.Positive("label_alpha", null, "Concentration of the class weights, where they follow from the clients' label mix.") with
+        Share("probability", "Participation probability, the same for all clients."),
+        new("probabilities", OptionKind.Numbers, "Participation probabilities, one per client.") { Min = 0, MinExclusive = true, Max = 1 },
+        Share("min", "Minimum probability, when probabilities are derived from the clients' label distributions."),
+        Share("mean", "Mean probability, when probabilities are derived from the clients' label distributions."),
+        Option.Positive(
+            "label_alpha", null,
+            "Concentration of the class weights, when probabilities are derived from the clients' label distributions.") with
         {
             Required = false,
         },
@@ -33,11 +35,12 @@ internal static class Chances
         {
             return each.Count == clients
                 ? each
-                : throw new InputException($"participation.probabilities: {each.Count} values for {clients} clients; give one per client.");
+                : throw new InputException(
+                    $"participation.probabilities: there are {each.Count} values for {clients} clients; give one per client.");
         }
 
         if (population.ClassCounts is not { } counts)
-            throw new InputException("participation.label_alpha: the data set has no class labels; use probability or probabilities.");
+            throw new InputException("participation.label_alpha: the dataset has no class labels; use probability or probabilities.");
         return LabelProbabilities.Draw(
             population.Key,
             [.. Enumerable.Range(0, clients).Select(counts)],

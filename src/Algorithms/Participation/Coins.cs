@@ -29,7 +29,7 @@ internal static class Coins
             if (!(probabilities[i] is > 0 and <= 1))
             {
                 throw new ArgumentOutOfRangeException(
-                    nameof(probabilities), probabilities[i], $"The participation probability of client {i} must be above 0 and at most 1.");
+                    nameof(probabilities), probabilities[i], $"The participation probability of client {i} must be > 0 and <= 1.");
             }
         }
 

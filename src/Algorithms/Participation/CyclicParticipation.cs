@@ -12,8 +12,8 @@ internal sealed class CyclicParticipation(RandomKey key, IReadOnlyList<double> p
 {
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "cyclic",
-        "Each client is on for a part of every period, at least a round and, with a probability below 1, never all of it.",
-        [.. Chances.Options, Option.Count("period", 100, "Rounds per cycle.")],
+        "Each client is active for part of every period: at least one round, and never the whole period if its probability is below 1.",
+        [.. Chances.Options, Option.Count("period", 100, "Length of the period, in rounds.")],
         (o, population) => new CyclicParticipation(population.Key, Chances.Of(o, population), o.Integer("period")))
     {
         ExactlyOne = Chances.ExactlyOne,

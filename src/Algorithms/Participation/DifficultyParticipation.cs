@@ -16,11 +16,12 @@ internal sealed class DifficultyParticipation(Population population, Pacing paci
 
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "difficulty",
-        "Those first on whose samples the model does well, or badly.",
+        "A curriculum over clients: clients are admitted gradually, in order of the model's loss on their samples.",
         [
-            Option.Choice("order", "easy_first", "Whether small losses or large ones come first.", "easy_first", "hard_first"),
+            Option.Choice(
+                "order", "easy_first", "Whether clients with small or large losses are admitted first.", "easy_first", "hard_first"),
             Pacing.Key,
-            new("then", OptionKind.Section, "Who of the admitted clients takes part.")
+            new("then", OptionKind.Section, "How participants are selected among the admitted clients.")
             {
                 Section = new([]) { Selector = "kind", Kinds = _among, DefaultKind = "full" },
             },

@@ -6,7 +6,7 @@ public sealed class FullParticipation(int clients) : IParticipation
 {
     /// <summary>What the catalogue says of it.</summary>
     public static Kind<IParticipation, Population> Kind { get; } =
-        new("full", "Every client in every round.", [], (_, population) => new FullParticipation(population.Clients));
+        new("full", "Every client participates in every round.", [], (_, population) => new FullParticipation(population.Clients));
 
     private readonly int[] _everybody = [.. Enumerable.Range(0, clients)];
 

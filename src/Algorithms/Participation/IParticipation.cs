@@ -1,21 +1,23 @@
 namespace Starling.Algorithms.Participation;
 
-/// <summary>Who takes part in which round: a pure function of the round, so that a run resumes at any round.</summary>
+/// <summary>
+/// Selects the participants of each round. The selection must be a pure function of the round, so that a run can resume at any round.
+/// </summary>
 public interface IParticipation
 {
-    /// <summary>The participants of a round, ascending; not to be changed.</summary>
+    /// <summary>Returns the participants of a round, in ascending order. Do not modify the result.</summary>
     /// <param name="round">Round t, 1-based.</param>
     int[] Participants(int round);
 
-    /// <summary>The participants of a round in which only some clients can take part.</summary>
+    /// <summary>Returns the participants of a round in which only some clients are available.</summary>
     /// <param name="round">Round t, 1-based.</param>
-    /// <param name="present">The clients that can, ascending; not changed.</param>
-    /// <param name="overSelection">Factor on the number of participants, at least 1, for kinds that draw a fixed number.</param>
-    /// <returns>Ascending, all of <paramref name="present"/>; not to be changed.</returns>
+    /// <param name="present">The available clients, in ascending order. They are not modified.</param>
+    /// <param name="overSelection">Multiplies the number of participants, for kinds that sample a fixed number. At least 1.</param>
+    /// <returns>A subset of <paramref name="present"/>, in ascending order. Do not modify it.</returns>
     int[] Participants(int round, int[] present, double overSelection) =>
         [.. Participants(round).Where(client => Array.BinarySearch(present, client) >= 0)];
 
-    /// <summary>The declared probability π_i that a client takes part in a round, NaN where none is declared.</summary>
+    /// <summary>Returns a client's declared participation probability π_i per round, or NaN if none is declared.</summary>
     /// <param name="client">Client, 0-based.</param>
     double Probability(int client);
 }

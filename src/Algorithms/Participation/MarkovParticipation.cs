@@ -12,8 +12,8 @@ internal sealed class MarkovParticipation(RandomKey key, IReadOnlyList<double> p
 {
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "markov",
-        "Each client switches on and off.",
-        [.. Chances.Options, Chances.Share("rate", "Probability to switch on.") with { Default = 0.05 }],
+        "Each client switches between active and inactive as a two-state Markov chain.",
+        [.. Chances.Options, Chances.Share("rate", "Probability that an inactive client becomes active.") with { Default = 0.05 }],
         (o, population) => new MarkovParticipation(population.Key, Chances.Of(o, population), o.Number("rate")))
     {
         ExactlyOne = Chances.ExactlyOne,

@@ -2,25 +2,26 @@ using Starling.Algorithms.Topology;
 
 namespace Starling.Algorithms.Participation;
 
-/// <summary>The clients whose participation is decided.</summary>
+/// <summary>The clients from which participants are selected.</summary>
 /// <param name="Clients">Number of clients N.</param>
 /// <param name="Rounds">
-/// Rounds of the experiment, for a kind that knows only so many and refuses more, as a trace does. Who takes part in a round must not
-/// depend on it: a run can go on beyond its end.
+/// Number of rounds in the experiment, so that a kind that covers a limited number of rounds, such as a trace, can reject longer runs. The
+/// selection must not depend on it, because a run can be extended.
 /// </param>
-/// <param name="Key">Random address of the experiment.</param>
+/// <param name="Key">The experiment's random key.</param>
 public sealed record Population(int Clients, int Rounds, RandomKey Key)
 {
     /// <summary>
-    /// Samples of each class that a client holds, by its number, shape (C); null where samples have no classes, or nobody knows them.
+    /// Returns a client's number of samples per class, shape (C), given its index. Null if the data has no classes or the counts are
+    /// unknown.
     /// </summary>
     public Func<int, IReadOnlyList<int>>? ClassCounts { get; init; }
 
     /// <summary>
-    /// Whether the algorithm weights updates by the clients' declared probabilities, so that there must be some. The default is false.
+    /// Whether the algorithm weights updates by participation probability, so that probabilities must be declared. The default is false.
     /// </summary>
     public bool NeedsProbabilities { get; init; }
 
-    /// <summary>Who is linked by section <c>topology</c>, where a kind goes by it; else null.</summary>
+    /// <summary>The graph from the <c>topology</c> section if the participation kind uses it; otherwise null.</summary>
     internal Graph? Graph { get; init; }
 }

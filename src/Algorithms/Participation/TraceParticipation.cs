@@ -16,7 +16,7 @@ internal sealed class TraceParticipation : IParticipation
         if (probabilities is not null && (probabilities.Length != clients || !probabilities.All(p => p is > 0 and <= 1)))
         {
             throw new InputException(
-                $"The trace's prob must hold a number above 0 and at most 1 for each of its {clients} clients.");
+                $"The trace's prob array must contain a number > 0 and <= 1 for each of its {clients} clients.");
         }
 
         _probabilities = probabilities;
@@ -27,7 +27,7 @@ internal sealed class TraceParticipation : IParticipation
     public int[] Participants(int round) => round <= _rounds.Length
         ? _rounds[round - 1]
         : throw new InputException(
-            $"The participation trace ends after round {_rounds.Length}; give a longer one, or set rounds to {_rounds.Length} at most.");
+            $"The participation trace ends after round {_rounds.Length}; use a longer trace, or set rounds to at most {_rounds.Length}.");
 
     public double Probability(int client) => _probabilities?[client] ?? double.NaN;
 }

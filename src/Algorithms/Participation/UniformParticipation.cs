@@ -8,10 +8,10 @@ internal sealed class UniformParticipation(RandomKey key, int clients, int count
 {
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "uniform",
-        "A fixed number, drawn without replacement.",
+        "A fixed number of clients, sampled uniformly without replacement.",
         [
-            Option.Count("count", null, "Clients per round.") with { Required = false },
-            Chances.Share("fraction", "Share of the clients per round."),
+            Option.Count("count", null, "Number of clients per round.") with { Required = false },
+            Chances.Share("fraction", "Fraction of the clients per round."),
         ],
         (o, population) => new UniformParticipation(population.Key, population.Clients, Count(o, population.Clients)))
     {
@@ -35,6 +35,6 @@ internal sealed class UniformParticipation(RandomKey key, int clients, int count
         null => Math.Max(1, (int)Math.Round(options.Number("fraction") * clients)),
         { } given when given <= clients => given,
         { } given => throw new InputException(
-            $"participation.count: {given} of {clients} clients cannot take part; use at most {clients}."),
+            $"participation.count: cannot sample {given} of {clients} clients; use at most {clients}."),
     };
 }

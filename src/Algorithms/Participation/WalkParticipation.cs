@@ -34,15 +34,15 @@ internal sealed class WalkParticipation : IParticipation
 
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "walk",
-        "One client at a time: the model walks over the graph of section topology, and avoids clients that it visited often.",
+        "One client per round: the model follows a random walk on the graph in the topology section and avoids frequently visited clients.",
         [
-            Option.NonNegative("repulsion", 0, "How much earlier visits repel, α."),
-            Option.Positive("decay", 0.8, "How fast old visits are forgotten: round n counts (n + 1)^-decay.") with { Max = 1 },
-            new("target", OptionKind.Numbers, "Share of the rounds that each client is to have; they sum to 1.")
+            Option.NonNegative("repulsion", 0, "Strength α with which earlier visits repel the walk."),
+            Option.Positive("decay", 0.8, "How fast old visits are forgotten: round n has weight (n + 1)^-decay.") with { Max = 1 },
+            new("target", OptionKind.Numbers, "Target fraction of the rounds for each client. The values must sum to 1.")
             {
                 Min = 0, MinExclusive = true, DefaultText = "1/N each",
             },
-            Option.Count("start", 0, "Client where the model is before round 1.", min: 0),
+            Option.Count("start", 0, "The client that holds the model before round 1.", min: 0),
         ],
         Create);
 
@@ -63,11 +63,12 @@ internal sealed class WalkParticipation : IParticipation
         var (n, start) = (population.Clients, o.Integer("start"));
         double[] target = o.List<double>("target") is { } given ? [.. given] : [.. Enumerable.Repeat(1.0 / n, n)];
         if (target.Length != n)
-            throw new InputException($"participation.target: {target.Length} shares for {n} clients; give one per client.");
+            throw new InputException($"participation.target: there are {target.Length} values for {n} clients; give one per client.");
         if (Math.Abs(target.Sum() - 1) > 1e-9)
-            throw new InputException($"participation.target: the shares sum to {target.Sum()}; they must sum to 1.");
+            throw new InputException($"participation.target: the values sum to {target.Sum()}; they must sum to 1.");
         if (start >= n)
-            throw new InputException($"participation.start: {start} is not one of {n} clients; use a number from 0 to {n - 1}.");
+            throw new InputException(
+                $"participation.start: client {start} does not exist among {n} clients; use an integer from 0 to {n - 1}.");
         return new(population.Graph!, target, o.Number("repulsion"), o.Number("decay"), start, population.Key);
     }
 

@@ -9,30 +9,38 @@ namespace Starling.Algorithms.Parts;
 internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> Adapters, Part Shared, Part Personal, Part Frozen)
 {
     /// <summary>Key <c>model.parts</c>.</summary>
-    public static Option Key { get; } = new("parts", OptionKind.Section, "Which parameters are shared, personal or frozen, and adapters.")
+    public static Option Key { get; } = new(
+        "parts", OptionKind.Section, "Which parameters are shared, personal or frozen, and which have LoRA adapters.")
     {
         Nullable = true,
         IsLater = true,
         Section = new(
         [
-            Tensors("shared", "What algorithms see and messages hold.") with { DefaultText = "the rest; with adapters, these" },
-            Tensors("personal", "What is trained and stays with its client.") with
+            Tensors("shared", "The tensors that the algorithm sees and that are sent in messages.") with
             {
-                DefaultText = "none; with `shared` and without adapters, the rest",
+                DefaultText = "all remaining tensors; with adapters, the adapters",
             },
-            Tensors("frozen", "What is neither trained nor sent.") with { DefaultText = "none; with adapters, the rest" },
-            Option.Count("personal_steps", null, "Steps of the personal part alone, before those of the algorithm.") with
+            Tensors("personal", "The tensors that are trained but never leave their client.") with
             {
-                Required = false, DefaultText = "both parts move together",
+                DefaultText = "none; with `shared` and without adapters, all remaining tensors",
             },
-            new("adapters", OptionKind.Section, "Factors A and B beside weights, which count as W + scale·B·A (LoRA).")
+            Tensors("frozen", "The tensors that are neither trained nor sent.") with
+            {
+                DefaultText = "none; with adapters, all remaining tensors",
+            },
+            Option.Count(
+                "personal_steps", null, "Number of steps that train only the personal part, before the algorithm's own steps.") with
+            {
+                Required = false, DefaultText = "both parts are trained together",
+            },
+            new("adapters", OptionKind.Section, "LoRA adapters: low-rank factors A and B that turn a weight W into W + scale·B·A.")
             {
                 Nullable = true,
                 Section = new(
                 [
-                    Option.Count("rank", null, "Rows of A, columns of B."),
-                    Option.Positive("scale", 1, "Factor of the product, PEFT's alpha/r."),
-                    Tensors("on", "The weights that get them; tensors with one axis get none.") with { Default = "*" },
+                    Option.Count("rank", null, "Rank of an adapter: the number of rows of A and columns of B."),
+                    Option.Positive("scale", 1, "Scale of the product B·A (alpha/r in PEFT)."),
+                    Tensors("on", "The weights that get adapters. One-dimensional tensors are skipped.") with { Default = "*" },
                 ]),
             },
         ]),
@@ -60,7 +68,8 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
             if (chosen.Where(named.ContainsKey).ToArray() is [var first, ..] twice)
             {
                 throw new InputException(
-                    $"model.parts.{role}: {TensorChoice.Names(twice)} cannot be {role} and {named[first]}; name each tensor once.");
+                    $"model.parts.{role}: {TensorChoice.Names(twice)} cannot be both {role} and {named[first]}; name each tensor only "
+                        + "once.");
             }
 
             Array.ForEach(chosen, tensor => named.Add(tensor, role));
@@ -70,7 +79,8 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
         var roles = all.Slots.ToLookup(tensor => named.GetValueOrDefault(tensor, tensor.Offset < model.Dim ? rest : "shared"));
         return roles.Contains("shared") || roles.Contains("personal")
             ? new(model, adapters, new(roles["shared"]), new(roles["personal"]), new(roles["frozen"]))
-            : throw new InputException($"model.parts.frozen: nothing is left to train of {TensorChoice.Names(all.Slots)}; freeze less.");
+            : throw new InputException(
+                $"model.parts.frozen: none of the tensors {TensorChoice.Names(all.Slots)} is left to train; freeze fewer tensors.");
     }
 
     private static Option Tensors(string name, string summary) => new(name, OptionKind.Tensors, summary) { Min = 1 };
@@ -82,6 +92,6 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
         var adapters = Array.ConvertAll(weights, weight => Adapter.Append(all, weight, section.Integer("rank"), section.Number("scale")));
         return all.Slots.CountBy(slot => slot.Name).FirstOrDefault(name => name.Value > 1).Key is not { } taken
             ? adapters
-            : throw new InputException($"model.parts.adapters: the model has a tensor {taken} already; use shared and frozen alone.");
+            : throw new InputException($"model.parts.adapters: the model already has a tensor named {taken}; use only shared and frozen.");
     }
 }

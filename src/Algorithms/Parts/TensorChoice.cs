@@ -19,7 +19,8 @@ internal static class TensorChoice
         // Layers may have tensors that cannot be chosen, beside others.
         return idle is null || (value is int && chosen.Length > 0)
             ? chosen
-            : throw new InputException($"model.parts.{key}: '{idle}' matches none of {Names(among)}; use these, and * for any characters.");
+            : throw new InputException(
+                $"model.parts.{key}: '{idle}' matches none of the tensors {Names(among)}; use these names, with * as a wildcard.");
     }
 
     /// <summary>The value as patterns: layers are the names of their tensors.</summary>
@@ -32,7 +33,8 @@ internal static class TensorChoice
         return count <= layers.Length
             ? [.. layers[^count..].SelectMany(layer => layer)]
             : throw new InputException(
-                $"model.parts.{key}: the model has no {count} layers, but {Names(model.Slots)}; use at most {layers.Length}.");
+                $"model.parts.{key}: the model has fewer than {count} layers (its tensors are {Names(model.Slots)}); use at most "
+                    + $"{layers.Length}.");
     }
 
     /// <summary>Names of tensors, for messages.</summary>

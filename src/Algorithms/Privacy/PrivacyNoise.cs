@@ -11,11 +11,13 @@ internal sealed class PrivacyNoise(float[]? stored)
 
     /// <summary>Option <c>noise</c>.</summary>
     public static Option Key { get; } =
-        new("noise", OptionKind.Section, "Stored noise in place of drawn, to compare runs; it protects nobody.")
+        new(
+            "noise", OptionKind.Section,
+            "Reads the noise from a file instead of sampling it, for comparing runs. This provides no privacy.")
         {
             Nullable = true,
             DefaultText = "drawn",
-            Section = new([Option.File("path", "Standard normal numbers.", FileFormat.Noise)]),
+            Section = new([Option.File("path", "A file of standard normal values.", FileFormat.Noise)]),
         };
 
     /// <summary>One vector z ~ N(0, I), shape (d).</summary>
@@ -36,6 +38,7 @@ internal sealed class PrivacyNoise(float[]? stored)
 
         return (place + 1) * d <= stored.Length
             ? like.Like(stored.AsSpan((int)(place * d), d))
-            : throw new InputException($"noise: the file has {stored.Length} numbers, and this run needs more; store as many as it uses.");
+            : throw new InputException(
+                $"noise: the file has only {stored.Length} values, but this run needs more; provide a file with enough values.");
     }
 }

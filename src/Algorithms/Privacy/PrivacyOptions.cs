@@ -6,19 +6,24 @@ internal static class PrivacyOptions
     /// <summary>The options.</summary>
     public static IReadOnlyList<Option> All { get; } =
     [
-        Option.NonNegative("noise_multiplier", null, "Standard deviation σ of the noise, in largest norms of a contribution.") with
+        Option.NonNegative(
+            "noise_multiplier", null, "Noise multiplier σ: the standard deviation of the noise divided by the clipping norm.") with
         {
             Required = false, DefaultText = "this or `target_epsilon`", Example = "0.1",
         },
-        Option.Positive("target_epsilon", null, "ε after the last round; the smallest noise multiplier that keeps it is found.") with
+        Option.Positive(
+            "target_epsilon", null, "Privacy budget ε for the whole run. Starling finds the smallest noise multiplier that meets it.") with
         {
             Required = false, DefaultText = "this or `noise_multiplier`",
         },
-        Option.Positive("delta", null, "δ of the guarantee (ε, δ); below one over the number of those it is for.") with
+        Option.Positive(
+            "delta", null,
+            "δ of the (ε, δ) guarantee. It should be less than 1 divided by the number of protected clients or samples.") with
         {
             Required = false, Max = 1, MaxExclusive = true, DefaultText = "required with accounting: rdp", Example = "0.001",
         },
-        Option.Choice("accounting", "rdp", "Whether the guarantee is computed.", "rdp", "none"),
+        Option.Choice(
+            "accounting", "rdp", "The privacy accountant: Rényi DP (rdp), or none to skip computing the guarantee.", "rdp", "none"),
     ];
 
     /// <summary>The groups of which exactly one must be given.</summary>

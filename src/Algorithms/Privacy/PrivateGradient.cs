@@ -10,15 +10,18 @@ namespace Starling.Algorithms.Privacy;
 internal sealed class PrivateGradient(LocalOptions options, LocalContext ctx)
 {
     /// <summary>Option <c>privacy</c>.</summary>
-    public static Option Key { get; } = new("privacy", OptionKind.Section, "Gradients of single samples are clipped, and noise is added.")
+    public static Option Key { get; } = new(
+        "privacy", OptionKind.Section, "Sample-level differential privacy: per-sample gradients are clipped, and noise is added.")
     {
         Nullable = true,
         Section = new(
         [
-            Option.Positive("clip", null, "Largest norm C of the gradient of a sample."),
+            Option.Positive("clip", null, "Clipping norm C: the maximum L2 norm of a per-sample gradient."),
             .. PrivacyOptions.All,
             Option.Choice(
-                "sampling", "poisson", "Batches with each sample by its own coin, or cut from a shuffled order.", "poisson", "shuffled"),
+                "sampling", "poisson",
+                "How batches are formed: by including each sample independently (poisson), or by splitting a shuffled order (shuffled).",
+                "poisson", "shuffled"),
             PrivacyNoise.Key,
         ])
         {
@@ -27,8 +30,8 @@ internal sealed class PrivateGradient(LocalOptions options, LocalContext ctx)
             [
                 new("dp_sgd", "DP-SGD (Abadi et al., CCS 2016).", []),
                 new(
-                    "dicesgd", "DiceSGD, which feeds back what clipping loses (Zhang et al., ICLR 2024).",
-                    [Option.NonNegative("error_clip", null, "Largest norm C₂ of what is fed back in a step.")]),
+                    "dicesgd", "DiceSGD, which adds error feedback to clipping (Zhang et al., ICLR 2024).",
+                    [Option.NonNegative("error_clip", null, "Clipping norm C₂ of the error that is fed back in each step.")]),
             ],
             ExactlyOne = PrivacyOptions.ExactlyOne,
         },

@@ -42,7 +42,7 @@ internal sealed class RdpAccountant(double q, double sigma)
         if (target <= least)
         {
             throw new InputException(
-                $"target_epsilon: {target} cannot be shown with delta {delta}, whatever the noise; use more than {least:0.####}.");
+                $"target_epsilon: no amount of noise can guarantee {target} with delta {delta}; use a value greater than {least:0.####}.");
         }
 
         bool IsEnough(long grains) => new RdpAccountant(q, grains * Grain).After(steps, delta).Epsilon <= target;

@@ -126,7 +126,7 @@ public sealed class RandomStream
     private double NextLogGamma(double shape)
     {
         if (!(shape > 0))
-            throw new ArgumentOutOfRangeException(nameof(shape), shape, "The shape of a Gamma distribution must be above 0.");
+            throw new ArgumentOutOfRangeException(nameof(shape), shape, "The shape of a Gamma distribution must be > 0.");
         if (shape < 1)
             return NextLogGamma(shape + 1) + (PortableMath.Log(1 - NextDouble()) / shape);
         var d = shape - (1.0 / 3);

@@ -6,22 +6,22 @@ public sealed record AttackRule
     /// <summary>The kinds that come with Starling.</summary>
     public static IReadOnlyList<Kind<AttackRule, Problem>> Kinds { get; } =
     [
-        new("label_flip", "Trains on labels C − 1 − y.", [], (_, _) => new() { FlipsLabels = true }),
+        new("label_flip", "Attackers train on flipped labels C − 1 − y.", [], (_, _) => new() { FlipsLabels = true }),
         new(
-            "sign_flip", "Sends its update with the opposite sign.",
-            [Option.Positive("scale", 1, "Times the update.")],
+            "sign_flip", "Attackers send their update with the opposite sign.",
+            [Option.Positive("scale", 1, "Factor by which the flipped update is multiplied.")],
             (o, _) => new() { Alone = (delta, _) => -o.Number("scale") * delta }),
         new(
-            "noise", "Adds normal noise to its update.",
-            [Option.NonNegative("sigma", null, "Standard deviation of the noise in each parameter.")],
+            "noise", "Attackers add Gaussian noise to their update.",
+            [Option.NonNegative("sigma", null, "Standard deviation of the noise per parameter.")],
             (o, _) => new() { Alone = (delta, random) => delta + (o.Number("sigma") * Normal(delta, random)) }),
         new(
-            "alie", "Sends what is z deviations below the mean of honest updates (Baruch et al., NeurIPS 2019).",
-            [Option.NonNegative("z", null, "Standard deviations z from the mean.")],
+            "alie", "Attackers send the mean of the honest updates minus z standard deviations (Baruch et al., NeurIPS 2019).",
+            [Option.NonNegative("z", null, "Number z of standard deviations from the mean.")],
             (o, _) => new() { Together = honest => Coordinates.Mean(honest) - (o.Number("z") * Coordinates.Deviation(honest)) }),
         new(
-            "ipm", "Sends the mean of honest updates with the opposite sign (Xie et al., UAI 2019).",
-            [Option.Positive("epsilon", 0.5, "Times the mean, ε.")],
+            "ipm", "Inner product manipulation: attackers send the negated mean of the honest updates (Xie et al., UAI 2019).",
+            [Option.Positive("epsilon", 0.5, "Factor ε by which the negated mean is multiplied.")],
             (o, _) => new() { Together = honest => -o.Number("epsilon") * Coordinates.Mean(honest) }),
     ];
 

@@ -10,8 +10,10 @@ internal sealed class CentredClipping(double radius, int iterations) : IAggregat
 {
     public static Kind<IAggregator, Problem> Kind { get; } = new(
         "centred_clipping",
-        "A mean of bounded steps from the last round's result (Karimireddy et al., ICML 2021).",
-        [Option.Positive("radius", null, "Longest step towards an update."), Option.Count("iterations", 3, "How often the mean is taken.")],
+        "Centred clipping: averages the updates after clipping their distance from the previous round's aggregate (Karimireddy et al., "
+            + "ICML 2021).",
+        [Option.Positive("radius", null, "Clipping radius around the centre."), Option.Count(
+            "iterations", 3, "Number of clipping iterations.")],
         (o, _) => new CentredClipping(o.Number("radius"), o.Integer("iterations")));
 
     public bool KeepsResult => true;

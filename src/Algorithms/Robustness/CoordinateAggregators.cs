@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Robustness;
 internal sealed class Mean : IAggregator
 {
     public static Kind<IAggregator, Problem> Kind { get; } =
-        new("mean", "The mean, as the algorithm weights it.", [], (_, _) => new Mean());
+        new("mean", "The mean, with the algorithm's own weighting.", [], (_, _) => new Mean());
 
     public Vector Of(IReadOnlyList<Vector> vectors, Vector last) => Coordinates.Mean(vectors);
 }
@@ -16,7 +16,7 @@ internal sealed class Mean : IAggregator
 internal sealed class Median : IAggregator
 {
     public static Kind<IAggregator, Problem> Kind { get; } =
-        new("median", "The median of each coordinate (Yin et al., ICML 2018).", [], (_, _) => new Median());
+        new("median", "The coordinate-wise median (Yin et al., ICML 2018).", [], (_, _) => new Median());
 
     public Vector Of(IReadOnlyList<Vector> vectors, Vector last) => Coordinates.TrimmedMean(vectors, (vectors.Count - 1) / 2);
 }
@@ -29,8 +29,9 @@ internal sealed class TrimmedMean(double beta) : IAggregator
 {
     public static Kind<IAggregator, Problem> Kind { get; } = new(
         "trimmed_mean",
-        "The mean of each coordinate without its extremes (Yin et al., ICML 2018).",
-        [Option.NonNegative("trim", null, "Share β that is left out at each end.") with { Max = 0.5, MaxExclusive = true }],
+        "The coordinate-wise trimmed mean (Yin et al., ICML 2018).",
+        [Option.NonNegative(
+            "trim", null, "Fraction β of the values that is discarded at each end.") with { Max = 0.5, MaxExclusive = true }],
         (o, _) => new TrimmedMean(o.Number("trim")));
 
     // A share such as 0.3 of 10 must leave out 3, whatever its last bit.

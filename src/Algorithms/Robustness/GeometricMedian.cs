@@ -10,10 +10,10 @@ internal sealed class GeometricMedian(int iterations, double epsilon) : IAggrega
 {
     public static Kind<IAggregator, Problem> Kind { get; } = new(
         "geometric_median",
-        "The point with the least sum of distances (Pillutla et al., TSP 2022).",
+        "The geometric median, which minimises the sum of distances to the updates (Pillutla et al., TSP 2022).",
         [
-            Option.Count("iterations", 10, "Iterations of Weiszfeld's algorithm."),
-            Option.Positive("epsilon", 1e-6, "Distance below which updates count as equally near."),
+            Option.Count("iterations", 10, "Number of iterations of Weiszfeld's algorithm."),
+            Option.Positive("epsilon", 1e-6, "Smoothing constant: smaller distances are rounded up to this value."),
         ],
         (o, _) => new GeometricMedian(o.Integer("iterations"), o.Number("epsilon")));
 

@@ -8,15 +8,15 @@ namespace Starling.Algorithms.Robustness;
 /// <param name="select">How many of the best are averaged, m.</param>
 internal sealed class Krum(int attackers, int select) : IAggregator
 {
-    private static readonly Option _attackers = Option.Count("attackers", null, "Wrong updates f that it stands.", min: 0);
+    private static readonly Option _attackers = Option.Count("attackers", null, "Number f of Byzantine updates to tolerate.", min: 0);
 
     public static Kind<IAggregator, Problem> Kind { get; } = new(
-        "krum", "The update that has the nearest others (Blanchard et al., NeurIPS 2017).", [_attackers],
+        "krum", "Krum: selects the update that is closest to its nearest neighbours (Blanchard et al., NeurIPS 2017).", [_attackers],
         (o, _) => new Krum(o.Integer("attackers"), 1));
 
     public static Kind<IAggregator, Problem> Multi { get; } = new(
-        "multi_krum", "The mean of the updates that have the nearest others (Blanchard et al., NeurIPS 2017).",
-        [_attackers, Option.Count("select", null, "How many are averaged, m.")],
+        "multi_krum", "Multi-Krum: averages the updates that are closest to their nearest neighbours (Blanchard et al., NeurIPS 2017).",
+        [_attackers, Option.Count("select", null, "Number m of updates to average.")],
         (o, _) => new Krum(o.Integer("attackers"), o.Integer("select")));
 
     public int Least => Math.Max((2 * attackers) + 3, select + attackers);
@@ -26,8 +26,8 @@ internal sealed class Krum(int attackers, int select) : IAggregator
         if (vectors.Count < Least)
         {
             throw new InputException(
-                $"aggregation: {attackers} attackers need at least {Least} updates in a round, and one has {vectors.Count}; lower "
-                + "aggregation.attackers, or let more clients take part.");
+                $"aggregation: tolerating {attackers} attackers requires at least {Least} updates per round, but a round has only "
+                    + $"{vectors.Count}; lower aggregation.attackers, or let more clients participate.");
         }
 
         var distances = Distances(vectors);

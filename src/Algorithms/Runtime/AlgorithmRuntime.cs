@@ -1,72 +1,74 @@
 namespace Starling.Algorithms.Runtime;
 
 /// <summary>
-/// An algorithm without its type parameters: states are opaque objects, messages are bytes. It keeps nothing between calls, so that any
-/// call may be made from any thread, and again with the same result.
+/// A type-erased algorithm: states are opaque objects and messages are bytes. The runtime is stateless, so any call can be made from any
+/// thread and repeated with the same result.
 /// </summary>
 public abstract class AlgorithmRuntime
 {
     private protected AlgorithmRuntime(RuntimeSettings settings) => Settings = settings;
 
-    /// <summary>What the algorithm was given of the experiment.</summary>
+    /// <summary>The experiment settings that the algorithm was created with.</summary>
     public RuntimeSettings Settings { get; }
 
-    /// <summary>The states ("rows") that clients or nodes keep between rounds.</summary>
+    /// <summary>The codec for the state that clients or nodes keep between rounds. This API calls such a state a "row".</summary>
     public abstract StateCodec Rows { get; }
 
-    /// <summary>Names and types of the fields of its states: what a checkpoint must agree with.</summary>
+    /// <summary>The names and types of the state fields. A checkpoint must have a matching layout.</summary>
     public abstract string Layout { get; }
 
-    /// <summary>Whether a checkpoint agrees with its states.</summary>
-    /// <param name="stored">The <see cref="Layout"/> that it was made with.</param>
+    /// <summary>Whether a checkpoint is compatible with the algorithm's state.</summary>
+    /// <param name="stored">The <see cref="Layout"/> that the checkpoint was written with.</param>
     internal virtual bool Continues(string stored) => stored == Layout;
 
-    /// <summary>What clients send, and what they get; of nodes, both are the message to a neighbour.</summary>
+    /// <summary>Describes the upload and the download. For nodes, both are the message to a neighbour.</summary>
     internal abstract (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields { get; }
 
-    /// <summary>What is stored or sent as a whole, with its length in bytes at least, which may be more than is possible.</summary>
+    /// <summary>
+    /// The minimum size in bytes of each state or message that is stored or sent in one piece. It may exceed the size limit.
+    /// </summary>
     internal abstract LeastSize[] LeastSizes { get; }
 
-    /// <summary>The row of a client or node before it first takes part.</summary>
+    /// <summary>Returns the state of a client or node before it first participates.</summary>
     /// <param name="owner">Client or node, 0-based.</param>
     public abstract object InitRow(int owner);
 
-    /// <summary>The same algorithm with other settings.</summary>
+    /// <summary>Returns the same algorithm with different settings.</summary>
     public abstract AlgorithmRuntime With(RuntimeSettings settings);
 
-    /// <summary>What usually helps where a run diverges in a round, as one sentence; null for the general advice.</summary>
+    /// <summary>Returns a sentence of advice for a run that diverges in this round, or null to show the general advice.</summary>
     /// <param name="round">Round, 1-based.</param>
     public virtual string? Remedy(int round) => null;
 }
 
-/// <summary>What the algorithm needs from the experiment.</summary>
+/// <summary>The settings that an algorithm needs from the experiment.</summary>
 /// <param name="Problem">Initial parameters, their layout, and the number of clients or nodes.</param>
 /// <param name="Seed">The experiment's seed.</param>
-/// <param name="Local">The clients' solver.</param>
+/// <param name="Local">The clients' solver options.</param>
 /// <param name="Up">Compression from clients to server.</param>
 /// <param name="Down">Compression from server to clients.</param>
 public sealed record RuntimeSettings(Problem Problem, ulong Seed, LocalOptions Local, Link Up, Link Down)
 {
-    /// <summary>What stands in place of the mean of updates or models; null: nothing.</summary>
+    /// <summary>The robust aggregator that replaces the mean of updates or models, or null for none.</summary>
     public RobustAggregation? Aggregation { get; init; }
 
-    /// <summary>Who sends wrong updates; null: nobody.</summary>
+    /// <summary>The simulated Byzantine attack, or null for none.</summary>
     public Attack? Attack { get; init; }
 }
 
-/// <summary>One direction of communication.</summary>
-/// <param name="Compressor">C, or null for dense vectors.</param>
-/// <param name="ErrorFeedback">Whether what C lost is added to the next vector.</param>
+/// <summary>The compression settings for one direction of communication.</summary>
+/// <param name="Compressor">The compressor C, or null for no compression.</param>
+/// <param name="ErrorFeedback">Whether the compression error is added to the next vector.</param>
 public sealed record Link(ICompressor? Compressor, bool ErrorFeedback)
 {
-    /// <summary>Dense vectors.</summary>
+    /// <summary>A link without compression.</summary>
     public static Link Dense { get; } = new(null, false);
 
-    /// <summary>Makes C for vectors of another layout; null: <see cref="Compressor"/> serves all.</summary>
+    /// <summary>Creates a compressor for vectors with another layout. If null, <see cref="Compressor"/> is used for all layouts.</summary>
     internal Func<ParameterLayout, ICompressor?>? For { get; init; }
 }
 
-/// <summary>Something that is stored or sent as a whole. A type of its own is compiled ahead, which tuples of others are not.</summary>
-/// <param name="What">Its name in messages.</param>
-/// <param name="Bytes">Its length at least.</param>
+/// <summary>The minimum size of a state or message. It is a named type because that is compiled ahead of time, unlike a tuple.</summary>
+/// <param name="What">Its name in error messages.</param>
+/// <param name="Bytes">Its minimum size in bytes.</param>
 internal readonly record struct LeastSize(string What, long Bytes);

@@ -1,8 +1,6 @@
 namespace Starling.Algorithms.Runtime;
 
-/// <summary>
-/// A federated algorithm without its type parameters. Every step of a round is one function; the caller keeps the states.
-/// </summary>
+/// <summary>A type-erased federated algorithm. Each stage of a round is one method, and the caller stores the states.</summary>
 public abstract class FederatedRuntime : AlgorithmRuntime
 {
     private protected FederatedRuntime(RuntimeSettings settings)
@@ -10,26 +8,30 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     {
     }
 
-    /// <summary>Whether clients keep anything between rounds. Where not, their rows are null.</summary>
+    /// <summary>Whether clients keep state between rounds. If not, their states ("rows") are null.</summary>
     public abstract bool KeepsClientState { get; }
 
-    /// <summary>The server's state.</summary>
+    /// <summary>The codec for the server state.</summary>
     public abstract StateCodec Server { get; }
 
-    /// <summary>Sums of uploads.</summary>
+    /// <summary>The codec for sums of contributions.</summary>
     public abstract StateCodec Sums { get; }
 
-    /// <summary>Vectors of shape (d) that the server keeps of every upload until the round is over; 0 where it adds them up.</summary>
+    /// <summary>
+    /// Number of vectors of shape (d) that the server keeps per upload until the round ends, or 0 if it sums uploads as they arrive.
+    /// </summary>
     internal abstract int KeptVectors { get; }
 
-    /// <summary>The type of what an upload adds.</summary>
+    /// <summary>The type of an upload's contribution.</summary>
     internal abstract Type PartType { get; }
 
-    /// <summary>Makes the runtime of an algorithm.</summary>
+    /// <summary>Creates the runtime of an algorithm. Call this from the factory of the algorithm's catalogue entry.</summary>
     /// <param name="algorithm">The algorithm.</param>
     /// <param name="settings">Problem, seed, local solver and compression.</param>
-    /// <param name="opensOwnPackets">Whether the algorithm brings its own compressor, and so opens its packets itself.</param>
-    /// <param name="dampsItself">Whether the algorithm makes something of its own of <see cref="Upload{TUp}.Damping"/>.</param>
+    /// <param name="opensOwnPackets">Whether the algorithm has its own compressor and therefore decodes its packets itself.</param>
+    /// <param name="dampsItself">
+    /// Whether the algorithm applies <see cref="Upload{TUp}.Damping"/> itself instead of leaving it to the runtime.
+    /// </param>
     public static FederatedRuntime Of<TServer, TClient, TDown, TUp, TPart>(
         IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> algorithm, RuntimeSettings settings, bool opensOwnPackets = false,
         bool dampsItself = false)
@@ -47,102 +49,106 @@ public abstract class FederatedRuntime : AlgorithmRuntime
             : Keeping(algorithm, settings, opensOwnPackets, dampsItself);
     }
 
-    /// <summary>The server's state before round 1.</summary>
+    /// <summary>Returns the server state before round 1.</summary>
     /// <exception cref="InputException">An option does not fit the model.</exception>
     public abstract object InitServer();
 
-    /// <summary>The parameters x in a server's state, shape (d).</summary>
+    /// <summary>Returns the model parameters x, shape (d), of a server state.</summary>
     public abstract Vector Model(object server);
 
-    /// <summary>The parameters that a client has of its own, shape (d); null where the algorithm has only the common ones.</summary>
-    /// <param name="row">The client's row; null: the initial one.</param>
+    /// <summary>Returns the parameters of a client's personal model, shape (d), or null if the algorithm has no personal models.</summary>
+    /// <param name="row">The client state, or null for the initial state.</param>
     /// <param name="client">Client, 0-based.</param>
     public abstract Vector? PersonalModel(object? row, int client);
 
-    /// <summary>The personal part of the model in a client's row, shape (p); null where there is none.</summary>
+    /// <summary>Returns the personal part of the model in a client state, shape (p), or null if there is none.</summary>
     internal abstract float[]? PersonalPart(object row);
 
-    /// <summary>A sentence on parameters that are finite but not to be trusted; null where there is nothing to say.</summary>
+    /// <summary>Returns a warning if the parameters are finite but unreliable; otherwise null.</summary>
     public abstract string? Remark(object server);
 
-    /// <summary>Whether the algorithm has arrays for state.npz.</summary>
+    /// <summary>Whether the algorithm reports arrays for state.npz.</summary>
     public abstract bool ReportsState { get; }
 
-    /// <summary>What the server keeps after a round, for state.npz.</summary>
+    /// <summary>Returns the server's values for state.npz after a round.</summary>
     /// <param name="server">The server's state.</param>
     /// <param name="round">Round, 1-based.</param>
     public abstract IReadOnlyList<StateValue> Report(object server, int round);
 
-    /// <summary>What there is to say of a client after a round, for state.npz.</summary>
+    /// <summary>Returns a client's values for state.npz after a round.</summary>
     /// <param name="server">The server's state.</param>
-    /// <param name="row">The client's row; null: the initial one.</param>
+    /// <param name="row">The client state, or null for the initial state.</param>
     /// <param name="client">Client, 0-based.</param>
-    /// <param name="f">The local problem.</param>
+    /// <param name="f">The local objective.</param>
     /// <param name="round">Round, 1-based.</param>
     public abstract IReadOnlyList<StateValue> Report(object server, object? row, int client, IObjective f, int round);
 
     /// <summary>Encodes the round's message to its participants.</summary>
-    /// <param name="server">The server's state; it is not changed.</param>
+    /// <param name="server">The server state, which is not modified.</param>
     /// <param name="round">Round, 1-based.</param>
-    /// <param name="who">The participants, ascending; at least one.</param>
-    /// <returns>The message, and the state that <see cref="Finish"/> starts from: it knows what clients hold once they have the
-    /// message.</returns>
+    /// <param name="who">The participants, in ascending order. There must be at least one.</param>
+    /// <returns>
+    /// The message, and the server state to pass to <see cref="Finish"/>. That state records what clients hold once they have received the
+    /// message.
+    /// </returns>
     public abstract (Broadcast Message, object Server) Broadcast(object server, int round, IReadOnlyList<int> who);
 
-    /// <summary>Bytes of the message that a client receives.</summary>
-    /// <param name="row">The client's row; null: the initial one.</param>
+    /// <summary>Returns the size in bytes of the message that a client receives.</summary>
+    /// <param name="row">The client state, or null for the initial state.</param>
     /// <param name="broadcast">The round's message.</param>
     public abstract int Received(object? row, Broadcast broadcast);
 
-    /// <summary>The broadcast's dense form as a client in step makes it of the difference; null for other clients.</summary>
-    /// <param name="row">The client's row before its work; null: the initial one.</param>
+    /// <summary>
+    /// Returns the dense broadcast as an up-to-date client reconstructs it from the difference, or null for other clients.
+    /// </summary>
+    /// <param name="row">The client state before local training, or null for the initial state.</param>
     /// <param name="broadcast">The round's message.</param>
     internal abstract WireBuffer? DenseInStep(object? row, Broadcast broadcast);
 
-    /// <summary>A participant's work.</summary>
-    /// <param name="row">The client's row, which is not changed; null: the initial one.</param>
+    /// <summary>Runs one participant's local training.</summary>
+    /// <param name="row">The client state, which is not modified, or null for the initial state.</param>
     /// <param name="broadcast">The round's message.</param>
     /// <param name="client">Client, 0-based.</param>
-    /// <param name="f">The local problem.</param>
-    /// <param name="cancellation">Observed before each local step.</param>
+    /// <param name="f">The local objective.</param>
+    /// <param name="cancellation">Checked before each local step.</param>
     /// <exception cref="DivergedException">A loss or the message is not finite.</exception>
     public abstract LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation);
 
-    /// <summary>The same with another way to make the packet of the update; null: that of <c>compression.up</c>.</summary>
+    /// <summary>Runs local training with a custom function that packs the update. If it is null, <c>compression.up</c> is used.</summary>
     internal abstract LocalReply Local(
         object? row, Broadcast broadcast, int client, IObjective f, Func<Vector, Packet>? pack, CancellationToken cancellation);
 
-    /// <summary>What an upload adds to the sum. It lasts as long as the caller's scope and the upload do.</summary>
+    /// <summary>Returns an upload's contribution to the sum. It is valid as long as both the caller's scope and the upload are.</summary>
     internal abstract object PartOf(Upload<WireBuffer> upload, int round);
 
-    /// <summary>Looks into an upload that came from outside, without adding it.</summary>
-    /// <param name="upload">The sender and its message, not trusted.</param>
+    /// <summary>Validates an external client's upload without aggregating it.</summary>
+    /// <param name="upload">The sender and its untrusted message.</param>
     /// <param name="round">Round, 1-based.</param>
-    /// <returns>The largest 2-norm of a vector in it.</returns>
-    /// <exception cref="CodecException">The bytes are no message of the algorithm, or a number is not finite.</exception>
+    /// <returns>The largest L2 norm of any vector in the message.</returns>
+    /// <exception cref="CodecException">The bytes are not a valid message for this algorithm, or a value is not finite.</exception>
     public abstract double Inspect(Upload<WireBuffer> upload, int round);
 
-    /// <summary>Adds an upload to the sum of its block; uploads come in ascending client id.</summary>
-    /// <param name="sum">The block's sum so far, which may be changed in place, or null.</param>
+    /// <summary>Adds an upload to the sum of its block of clients. Uploads must be added in ascending order of client id.</summary>
+    /// <param name="sum">The block's sum so far, which may be modified in place, or null for the first upload.</param>
     /// <param name="upload">The sender and its encoded message.</param>
     /// <param name="round">Round, 1-based.</param>
     /// <returns>The block's sum.</returns>
     public abstract object Add(object? sum, Upload<WireBuffer> upload, int round);
 
-    /// <summary>Merges two block sums; the first is changed in place, the second recycled.</summary>
+    /// <summary>Merges two block sums. The first is modified in place, and the second is recycled.</summary>
     public abstract object Merge(object left, object right);
 
-    /// <summary>The server's update.</summary>
-    /// <param name="server">The state that <see cref="Broadcast"/> gave; it is not changed.</param>
-    /// <param name="sum">Sum over all blocks; recycled.</param>
+    /// <summary>Applies the server update.</summary>
+    /// <param name="server">The state returned by <see cref="Broadcast"/>, which is not modified.</param>
+    /// <param name="sum">The sum over all blocks, which this call recycles.</param>
     /// <param name="round">Round, 1-based.</param>
-    /// <param name="who">Whose uploads are in the sum, ascending.</param>
+    /// <param name="who">The clients whose uploads are in the sum, in ascending order.</param>
     /// <returns>The server's next state.</returns>
     /// <exception cref="DivergedException">The parameters are not finite.</exception>
     public abstract object Finish(object server, object sum, int round, IReadOnlyList<int> who);
 
-    /// <summary>The server's next state after a round without participants.</summary>
-    /// <param name="server">The server's state; it is not changed.</param>
+    /// <summary>Returns the next server state after a round without participants.</summary>
+    /// <param name="server">The server state, which is not modified.</param>
     /// <param name="round">Round, 1-based.</param>
     public abstract object FinishEmpty(object server, int round);
 
@@ -162,12 +168,12 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         : new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, settings, opensOwnPackets, dampsItself);
 }
 
-/// <summary>What a participant's work gave.</summary>
-/// <param name="Row">The client's next row, to be committed with the round; null where it keeps none.</param>
-/// <param name="Digest">The row's fingerprint; empty where there is none.</param>
+/// <summary>The result of a participant's local training.</summary>
+/// <param name="Row">The client's next state, to be committed with the round, or null for stateless clients.</param>
+/// <param name="Digest">The fingerprint of the state, or empty if there is no state.</param>
 /// <param name="Message">The encoded upload.</param>
 /// <param name="BytesDown">Bytes of the message that this client received.</param>
-/// <param name="Steps">Local steps made.</param>
-/// <param name="Reports">What the call reports for state.npz, by the name of the array; null: nothing.</param>
+/// <param name="Steps">Number of local steps taken.</param>
+/// <param name="Reports">The values reported for state.npz, by array name, or null if there are none.</param>
 public sealed record LocalReply(
     object? Row, byte[] Digest, WireBuffer Message, int BytesDown, int Steps, IReadOnlyDictionary<string, ClientReport>? Reports = null);

@@ -1,21 +1,21 @@
 namespace Starling.Algorithms.Runtime;
 
 /// <summary>
-/// A decentralised algorithm without its type parameters. A round is, for each phase, <see cref="Send"/> of all nodes and then
-/// <see cref="Mix"/> of all nodes; the caller keeps the rows.
+/// A type-erased decentralised algorithm. Each phase of a round calls <see cref="Send"/> for all nodes and then <see cref="Mix"/> for all
+/// nodes. The caller stores the node states ("rows").
 /// </summary>
 public abstract class GossipRuntime : AlgorithmRuntime
 {
     private protected GossipRuntime(RuntimeSettings settings)
         : base(settings) => FirstModel = Joined(settings.Problem.X0, settings.Problem.Parts?.FirstPersonal);
 
-    /// <summary>What <see cref="Model"/> is before round 1; not to be changed.</summary>
+    /// <summary>The value of <see cref="Model"/> before round 1. Do not modify it.</summary>
     public Vector FirstModel { get; }
 
-    /// <summary>Makes the runtime of an algorithm.</summary>
+    /// <summary>Creates the runtime of an algorithm. Call this from the factory of the algorithm's catalogue entry.</summary>
     /// <param name="algorithm">The algorithm.</param>
     /// <param name="settings">Problem, seed and local solver.</param>
-    /// <param name="compressor">What packs the algorithm's packets, or null where it sends none.</param>
+    /// <param name="compressor">The compressor for the algorithm's packets, or null if it sends none.</param>
     public static GossipRuntime Of<TNode, TMessage>(
         IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor = null)
         where TNode : class
@@ -25,36 +25,40 @@ public abstract class GossipRuntime : AlgorithmRuntime
             new RobustMixing((IGossipAlgorithm<NodeState, NodeMessage>)algorithm, settings.Aggregation, settings.Attack), settings,
             compressor);
 
-    /// <summary>Sends per round, each followed by one mixing; at least 1.</summary>
+    /// <summary>Number of phases per round, at least 1. Each phase is one exchange followed by one mixing step.</summary>
     public abstract int Phases { get; }
 
-    /// <summary>The parameters x_i in a row, shape (d); with <c>model.parts</c> the shared ones, then the personal ones.</summary>
+    /// <summary>
+    /// Returns the parameters x_i of a node state, shape (d). With <c>model.parts</c>, the shared parameters are followed by the personal
+    /// ones.
+    /// </summary>
     public abstract Vector Model(object row);
 
-    /// <summary>A node's work before a mixing.</summary>
-    /// <param name="row">The node's row, which is not changed; null: the initial one.</param>
-    /// <param name="f">The local problem.</param>
+    /// <summary>Runs a node's work before mixing.</summary>
+    /// <param name="row">The node state, which is not modified, or null for the initial state.</param>
+    /// <param name="f">The local objective.</param>
     /// <param name="task">Round, phase and node.</param>
     /// <exception cref="DivergedException">A loss or the message is not finite.</exception>
     public abstract SendReply Send(object? row, IObjective f, NodeTask task);
 
-    /// <summary>Looks into a message that came from outside, before neighbours mix it.</summary>
-    /// <param name="message">The message, not trusted.</param>
+    /// <summary>Validates an external node's message before its neighbours mix it.</summary>
+    /// <param name="message">The untrusted message.</param>
     /// <param name="task">Round, phase and sender.</param>
-    /// <returns>The largest 2-norm of a vector in it.</returns>
-    /// <exception cref="CodecException">The bytes are no message of the algorithm, or a number is not finite.</exception>
+    /// <returns>The largest L2 norm of any vector in the message.</returns>
+    /// <exception cref="CodecException">The bytes are not a valid message for this algorithm, or a value is not finite.</exception>
     public abstract double Inspect(WireBuffer message, NodeTask task);
 
-    /// <summary>A node's update from the messages of a phase.</summary>
-    /// <param name="row">The row that the node's <see cref="Send"/> gave; it is not changed.</param>
-    /// <param name="inbox">What arrived, ascending by sender, the node's own message included; the buffers must last until the call
-    /// returns.</param>
-    /// <param name="f">The local problem.</param>
+    /// <summary>Updates a node from the messages of a phase.</summary>
+    /// <param name="row">The state returned by the node's <see cref="Send"/>, which is not modified.</param>
+    /// <param name="inbox">
+    /// The received messages, sorted by sender and including the node's own. The buffers must stay valid until the call returns.
+    /// </param>
+    /// <param name="f">The local objective.</param>
     /// <param name="task">Round, phase and node.</param>
-    /// <exception cref="DivergedException">A loss, or what local steps after the mixing led to, is not finite.</exception>
+    /// <exception cref="DivergedException">A loss, or the result of local steps after mixing, is not finite.</exception>
     public abstract MixReply Mix(object row, IReadOnlyList<Inbound<WireBuffer>> inbox, IObjective f, NodeTask task);
 
-    /// <summary>x, and behind it the personal part where there is one.</summary>
+    /// <summary>Returns x, followed by the personal part if there is one.</summary>
     private protected Vector Joined(Vector x, float[]? personal) =>
         personal is null or [] ? x : Settings.Problem.Parts!.Placed([.. x.ToArray(), .. personal]);
 
@@ -70,23 +74,23 @@ public abstract class GossipRuntime : AlgorithmRuntime
 /// <param name="Round">Round, 1-based.</param>
 /// <param name="Phase">Phase within the round, 0-based.</param>
 /// <param name="Node">Node, 0-based.</param>
-/// <param name="Cancellation">Observed before each local step.</param>
+/// <param name="Cancellation">Checked before each local step.</param>
 public readonly record struct NodeTask(int Round, int Phase, int Node, CancellationToken Cancellation)
 {
-    /// <summary>Simulated time, nanoseconds since the start, where nodes do not wait for each other; else 0.</summary>
+    /// <summary>Simulated time in nanoseconds since the start, for asynchronous algorithms; otherwise 0.</summary>
     public long Time { get; init; }
 
-    /// <summary>Whether the round may go on after this call, so that the row needs no fingerprint.</summary>
+    /// <summary>Whether the round may continue after this call, in which case the state needs no fingerprint yet.</summary>
     internal bool IsEvent { get; init; }
 }
 
-/// <summary>What a node's work before a mixing gave.</summary>
-/// <param name="Row">The node's row for <see cref="GossipRuntime.Mix"/>.</param>
-/// <param name="Message">What each of its neighbours receives, encoded once; recycle it when all have mixed.</param>
-/// <param name="Steps">Local steps made.</param>
+/// <summary>The result of a node's work before mixing.</summary>
+/// <param name="Row">The node state to pass to <see cref="GossipRuntime.Mix"/>.</param>
+/// <param name="Message">The message for all neighbours, encoded once. Recycle it after all of them have mixed.</param>
+/// <param name="Steps">Number of local steps taken.</param>
 public sealed record SendReply(object Row, WireBuffer Message, int Steps);
 
-/// <summary>What a mixing gave.</summary>
-/// <param name="Row">The node's next row.</param>
-/// <param name="Digest">The row's fingerprint after the last phase of a round; empty before.</param>
+/// <summary>The result of a mixing step.</summary>
+/// <param name="Row">The node's next state.</param>
+/// <param name="Digest">The fingerprint of the state after the last phase of a round; empty after earlier phases.</param>
 public sealed record MixReply(object Row, byte[] Digest);

@@ -11,7 +11,7 @@ internal sealed class VectorInspection
     public void Take(Vector vector)
     {
         if (!vector.IsFinite())
-            throw new CodecException("A received vector holds a number that is infinite or NaN.");
+            throw new CodecException("A received vector contains an infinite or NaN value.");
         LargestNorm = Math.Max(LargestNorm, vector.Norm());
     }
 }

@@ -87,5 +87,6 @@ internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
     /// <exception cref="CodecException">It has another length than integers have.</exception>
     public WireBuffer Checked(WireBuffer integers) => integers.Length == layout.Length
         ? integers
-        : throw new CodecException($"The integers of a secure sum take {layout.Length} bytes here; {integers.Length} arrived.");
+        : throw new CodecException(
+            $"A secure aggregation vector must have {layout.Length} bytes in this experiment, but {integers.Length} bytes were received.");
 }

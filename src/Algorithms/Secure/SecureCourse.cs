@@ -95,7 +95,7 @@ internal sealed class SecureCourse
     /// <param name="isSilent">By client, for those who were asked: whether its reply never came.</param>
     public void Pass(Func<int, bool> isSilent)
     {
-        var exchange = Next ?? throw new InvalidOperationException("The secure sum is over.");
+        var exchange = Next ?? throw new InvalidOperationException("The secure aggregation has already finished.");
         for (var place = 0; place < Clients.Length; place++)
         {
             if (!IsAsked(place))

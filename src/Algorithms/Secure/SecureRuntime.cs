@@ -52,7 +52,7 @@ internal sealed class SecureRuntime : FederatedRuntime
     // Bytes of a round are those of four exchanges, and not of fields.
     internal override (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields => ([], []);
 
-    internal override LeastSize[] LeastSizes => [.. _inner.LeastSizes, new("the secure sum", Integers.Length)];
+    internal override LeastSize[] LeastSizes => [.. _inner.LeastSizes, new("the secure aggregate", Integers.Length)];
 
     /// <summary>The share of the elements that were cut, 0 to 1.</summary>
     /// <param name="sum">What <see cref="Add"/> gave.</param>
@@ -97,7 +97,7 @@ internal sealed class SecureRuntime : FederatedRuntime
 
     /// <summary>What is said of a client with more samples than the grid has room for.</summary>
     public static InputException TooManySamples(int client, int samples, int most) => new(
-        $"secure_aggregation.max_samples: it is {most}, and client {client} has {samples} samples; use at least {samples}.");
+        $"secure_aggregation.max_samples: the limit is {most}, but client {client} has {samples} samples; use at least {samples}.");
 
     /// <inheritdoc/>
     /// <remarks>Whole numbers are all finite, and a sum tells nothing of the norm of one update: it is 0.</remarks>
@@ -186,7 +186,8 @@ internal sealed class SecureRuntime : FederatedRuntime
         if (numbers.Exists(number => Math.Abs(number) > LargestNumber))
         {
             throw new StarlingException(
-                $"Client {client} adds a number beyond 2³¹ in round {round}, which a secure sum cannot hold; use weighting: uniform.");
+                $"Client {client} contributes a value beyond 2³¹ in round {round}, which secure aggregation cannot represent; use "
+                    + "weighting: uniform.");
         }
 
         var integers = new WireBuffer((int)Integers.Length);

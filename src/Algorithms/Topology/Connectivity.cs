@@ -20,7 +20,7 @@ internal sealed record Connectivity(double Chi1, double Chi2)
         if (graph.Nodes > MostNodes)
         {
             throw new InputException(
-                $"topology: how often {graph.Nodes} nodes must exchange is not computed; use at most {MostNodes} nodes.");
+                $"topology: {graph.Nodes} nodes are too many to compute the exchange rate; use at most {MostNodes} nodes.");
         }
 
         var edges = graph.Edges.Count;

@@ -5,20 +5,22 @@ internal static class FixedGraphs
 {
     /// <summary>i ± 1; two nodes are joined once.</summary>
     public static Kind<MixingSchedule, Nodes> Ring { get; } =
-        new("ring", "Two neighbours each.", [], (_, nodes) => nodes.Joined(Circulant(nodes.Count, [1])));
+        new("ring", "A ring: every node has two neighbours.", [], (_, nodes) => nodes.Joined(Circulant(nodes.Count, [1])));
 
     /// <summary>Two-dimensional, four neighbours, without wrapping.</summary>
     public static Kind<MixingSchedule, Nodes> Grid { get; } =
-        new("grid", "A rectangle.", [], (_, nodes) => nodes.Joined(Lattice(nodes.Count, wraps: false)));
+        new("grid", "A rectangular grid.", [], (_, nodes) => nodes.Joined(Lattice(nodes.Count, wraps: false)));
 
     /// <summary>Two-dimensional, four neighbours, wrapping.</summary>
     public static Kind<MixingSchedule, Nodes> Torus { get; } =
-        new("torus", "A rectangle whose borders meet.", [], (_, nodes) => nodes.Joined(Lattice(nodes.Count, wraps: true)));
+        new(
+            "torus",
+            "A rectangular grid that wraps around at its borders.", [], (_, nodes) => nodes.Joined(Lattice(nodes.Count, wraps: true)));
 
     /// <summary>Node i hears i + 2^p for all p below log₂ N.</summary>
     public static Kind<MixingSchedule, Nodes> Exponential { get; } = new(
         "exponential",
-        "Node i receives from i + 2^p.",
+        "The exponential graph: node i receives from the nodes i + 2^p.",
         [Option.Flag("symmetric", false, "Whether reverse edges are added.")],
         (o, nodes) => o.Flag("symmetric")
             ? nodes.Joined(Circulant(nodes.Count, Powers(nodes.Count)))
@@ -27,12 +29,13 @@ internal static class FixedGraphs
     /// <summary>Node i hears i + 2^p, with another p in every mixing.</summary>
     public static Kind<MixingSchedule, Nodes> OnePeerExponential { get; } = new(
         "one-peer-exponential",
-        "One edge of the exponential graph at a time, the next one in every mixing.",
+        "The exponential graph with one edge per node at a time, advancing with every gossip step.",
         [],
         (_, nodes) => MixingSchedule.Cycle([.. Powers(nodes.Count).Select(power => Directed(nodes.Count, [power]))], nodes.Mixings));
 
     /// <summary>Everybody hears everybody.</summary>
-    public static Kind<MixingSchedule, Nodes> Complete { get; } = new("complete", "Everyone with everyone.", [], (_, nodes) =>
+    public static Kind<MixingSchedule, Nodes> Complete { get; } = new(
+        "complete", "Every node is connected to every other node.", [], (_, nodes) =>
     {
         nodes.Require(edges: nodes.Count * (nodes.Count - 1L) / 2);
         return nodes.Joined(Enumerable.Range(0, nodes.Count).SelectMany(i => Enumerable.Range(0, i).Select(j => (i, j))));
@@ -40,7 +43,10 @@ internal static class FixedGraphs
 
     /// <summary>Node 0 in the middle.</summary>
     public static Kind<MixingSchedule, Nodes> Star { get; } =
-        new("star", "Everyone with node 0.", [], (_, nodes) => nodes.Joined(Enumerable.Range(1, nodes.Count - 1).Select(i => (0, i))));
+        new(
+            "star",
+            "Every other node is connected to node 0.",
+            [], (_, nodes) => nodes.Joined(Enumerable.Range(1, nodes.Count - 1).Select(i => (0, i))));
 
     /// <summary>i ± each offset.</summary>
     internal static IEnumerable<(int A, int B)> Circulant(int nodes, IReadOnlyList<int> offsets) =>
@@ -54,7 +60,7 @@ internal static class FixedGraphs
             rows--;
         if (rows == 1)
             throw new InputException(
-                $"topology: {nodes} nodes do not fill a rectangle of two rows or more; use a number that is not prime, or kind: ring.");
+                $"topology: {nodes} nodes cannot form a rectangle with at least two rows; use a number that is not prime, or kind: ring.");
         var columns = nodes / rows;
         return Enumerable.Range(0, nodes).SelectMany(i => Ahead(i / columns, i % columns));
 

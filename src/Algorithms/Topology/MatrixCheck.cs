@@ -16,7 +16,7 @@ public static class MatrixCheck
     public static MixingMatrix Validate(ReadOnlyMemory<float> w, int nodes)
     {
         if (w.Length != (long)nodes * nodes)
-            throw new InputException($"W holds {w.Length} numbers; {nodes} nodes need {nodes} rows of {nodes}.");
+            throw new InputException($"W has {w.Length} entries, but {nodes} nodes need a {nodes} by {nodes} matrix.");
         var faults = Entries(w, nodes).Concat(Sums(w, nodes)).Take(MaxFaults).ToArray();
         if (faults.Length > 0)
             throw new InputException(faults);
@@ -24,7 +24,7 @@ public static class MatrixCheck
         var links = new Graph(nodes, rows.SelectMany((row, i) => row.Select(edge => (i, edge.From))));
         return links.FirstUnreached() is { } node
             ? throw new InputException(
-                $"W is not connected: nothing leads from node 0 to node {node}. Join the parts with positive entries.")
+                $"W is not connected: there is no path from node 0 to node {node}. Connect the components with positive entries.")
             : new(rows);
     }
 
@@ -36,9 +36,10 @@ public static class MatrixCheck
             {
                 var entry = w.Span[(i * nodes) + j];
                 if (!float.IsFinite(entry) || entry < 0)
-                    yield return $"Row {i} of W: entry {j} is {entry}; entries must be numbers of at least 0.";
+                    yield return $"Row {i} of W: entry {j} is {entry}; entries must be numbers >= 0.";
                 else if (i == j && entry == 0)
-                    yield return $"Row {i} of W: the diagonal entry is 0; it must be positive, since a node keeps a part of its own model.";
+                    yield return
+                        $"Row {i} of W: the diagonal entry is 0; it must be positive, because every node keeps part of its own model.";
             }
         }
     }
@@ -57,7 +58,8 @@ public static class MatrixCheck
             if (!(Math.Abs(rows[i] - 1) <= Tolerance))
                 yield return $"Row {i} of W sums to {rows[i]:G8}; it must sum to 1 within 1e-6.";
             if (!(Math.Abs(columns[i] - 1) <= Tolerance))
-                yield return $"Column {i} of W sums to {columns[i]:G8}; it must sum to 1 within 1e-6, or mixing moves the average model.";
+                yield return
+                    $"Column {i} of W sums to {columns[i]:G8}; it must sum to 1 within 1e-6, or mixing would change the average model.";
         }
     }
 

@@ -1,16 +1,16 @@
 namespace Starling.Algorithms.Topology;
 
 /// <summary>
-/// A mixing matrix W, shape (N, N), as the list of its positive entries: row i is the receiver, x_i ← Σ_l W[i, l] z_l.
-/// Memory and mixing cost as much as there are edges.
+/// A sparse mixing matrix W, shape (N, N), that stores only its positive entries. Row i belongs to the receiver: x_i ← Σ_l W[i, l] z_l.
+/// Memory and mixing time are proportional to the number of edges.
 /// </summary>
 public sealed class MixingMatrix
 {
     private readonly Edge[][] _rows;
     private readonly int[] _outDegrees;
 
-    /// <summary>A matrix from its rows, which have been validated.</summary>
-    /// <param name="rows">For each receiver its entries, ascending by sender, the receiver included.</param>
+    /// <summary>Creates a matrix from rows that have already been validated.</summary>
+    /// <param name="rows">The entries of each receiver's row, sorted by sender and including the receiver itself.</param>
     internal MixingMatrix(Edge[][] rows)
     {
         _rows = rows;
@@ -22,16 +22,16 @@ public sealed class MixingMatrix
     /// <summary>Number of nodes N.</summary>
     public int Nodes => _rows.Length;
 
-    /// <summary>Number of messages that one mixing sends: pairs (receiver, sender) of different nodes.</summary>
+    /// <summary>Number of messages per gossip step: the pairs (receiver, sender) of distinct nodes.</summary>
     public long Messages => _rows.Sum(row => (long)row.Length - 1);
 
-    /// <summary>The entries of a receiver's row, ascending by sender, the receiver included.</summary>
+    /// <summary>Returns the entries of a receiver's row, sorted by sender and including the receiver itself.</summary>
     public IReadOnlyList<Edge> Row(int node) => _rows[node];
 
-    /// <summary>How many other nodes this one hears.</summary>
+    /// <summary>Returns the number of other nodes that this node receives from.</summary>
     public int InDegree(int node) => _rows[node].Length - 1;
 
-    /// <summary>How many other nodes hear this one.</summary>
+    /// <summary>Returns the number of other nodes that this node sends to.</summary>
     public int OutDegree(int node) => _outDegrees[node] - 1;
 
     /// <summary>Whether W[i, l] = W[l, i] within 1e-6 everywhere.</summary>
@@ -39,7 +39,7 @@ public sealed class MixingMatrix
         _rows[i].All(edge => Math.Abs(WeightOf(edge.From, i) - edge.Weight) <= 1e-6));
 
     /// <summary>
-    /// A receiver's row when some messages were lost: the node itself gets their weight, so that the row still sums to 1.
+    /// Returns a receiver's row when some messages were lost. Their weight goes to the node itself, so the row still sums to 1.
     /// </summary>
     /// <param name="node">The receiver i.</param>
     /// <param name="lost">Whether the message of a sender other than i did not arrive.</param>
@@ -85,7 +85,7 @@ public sealed class MixingMatrix
     }
 }
 
-/// <summary>An entry of a row of W: what node i hears from <paramref name="From"/>, which may be i itself.</summary>
+/// <summary>An entry of row i of W: the weight that node i gives to <paramref name="From"/>, which may be i itself.</summary>
 /// <param name="From">Sender l, 0-based.</param>
-/// <param name="Weight">W[i, l], above 0.</param>
+/// <param name="Weight">W[i, l], greater than 0.</param>
 public readonly record struct Edge(int From, float Weight);

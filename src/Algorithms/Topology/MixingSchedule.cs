@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Topology;
 
-/// <summary>The mixing matrices of a run: W of every round and phase, a function of the address alone.</summary>
+/// <summary>The mixing matrices of a run. W is a pure function of the round and the phase.</summary>
 public sealed class MixingSchedule
 {
     private readonly Func<int, MixingMatrix> _draw;
@@ -8,31 +8,31 @@ public sealed class MixingSchedule
     private readonly Lock _gate = new();
     private (int Index, MixingMatrix Matrix)? _last;
 
-    /// <summary>A schedule.</summary>
-    /// <param name="indexOf">Which matrix serves a round (1-based) and phase (0-based).</param>
-    /// <param name="draw">The matrix of an index; called again when another index was asked for since.</param>
+    /// <summary>Creates a schedule.</summary>
+    /// <param name="indexOf">Returns the index of the matrix for a round (1-based) and phase (0-based).</param>
+    /// <param name="draw">Creates the matrix for an index. It is called again if another index was requested in between.</param>
     internal MixingSchedule(Func<int, int, int> indexOf, Func<int, MixingMatrix> draw)
     {
         (_indexOf, _draw) = (indexOf, draw);
         First = At(1, 0);
     }
 
-    /// <summary>W of the first mixing.</summary>
+    /// <summary>The matrix W of the first gossip step.</summary>
     public MixingMatrix First { get; }
 
-    /// <summary>The matrices that follow each other in a cycle; one for a fixed graph, and the first alone for one drawn anew.</summary>
+    /// <summary>The matrices of one cycle. A fixed graph has one, and a resampled random graph lists only its first.</summary>
     public IReadOnlyList<MixingMatrix> Period { get; internal init; } = [];
 
     /// <summary>Whether all rounds and phases have the same W.</summary>
     public bool IsFixed { get; internal init; }
 
-    /// <summary>What <see cref="TopologyReport"/> found; null: nobody has asked yet.</summary>
+    /// <summary>The cached results of <see cref="TopologyReport"/>, or null if they have not been computed yet.</summary>
     internal TopologyReport? Report { get; set; }
 
     /// <summary>Number of nodes N.</summary>
     public int Nodes => First.Nodes;
 
-    /// <summary>W of a mixing. May be called by several threads; cheap while the matrix stays the same.</summary>
+    /// <summary>Returns W for a gossip step. This method is thread-safe, and cheap as long as the matrix does not change.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <param name="phase">Phase within the round, 0-based.</param>
     public MixingMatrix At(int round, int phase)
@@ -46,13 +46,13 @@ public sealed class MixingSchedule
         }
     }
 
-    /// <summary>One W for ever.</summary>
+    /// <summary>Creates a schedule that always uses the same W.</summary>
     internal static MixingSchedule Fixed(MixingMatrix matrix) =>
         new((_, _) => 0, _ => matrix) { IsFixed = true, Period = [matrix] };
 
-    /// <summary>The matrices in turn, one per mixing: phase q of round t is mixing number (t − 1)·Q + q.</summary>
+    /// <summary>Creates a schedule that cycles through matrices, one per gossip step. Phase q of round t is step (t − 1)·Q + q.</summary>
     /// <param name="period">The matrices, in order.</param>
-    /// <param name="mixings">Mixings Q per round.</param>
+    /// <param name="mixings">Number of gossip steps Q per round.</param>
     internal static MixingSchedule Cycle(IReadOnlyList<MixingMatrix> period, int mixings) =>
         new((round, phase) => (int)((((round - 1L) * mixings) + phase) % period.Count), index => period[index])
         {

@@ -1,52 +1,56 @@
 namespace Starling.Algorithms.Topology;
 
-/// <summary>The nodes that a topology is made for, and what it is made with: from edges or weights to mixing matrices.</summary>
+/// <summary>The nodes of a topology, with factory methods that turn edges or weights into mixing matrices.</summary>
 public sealed class Nodes
 {
     private const int MaxNodes = 1 << 14;
     private const long MaxEdges = 1 << 25;
     private const int MaxDraws = 100;
 
-    /// <summary>Nodes of an experiment.</summary>
+    /// <summary>Creates the nodes of an experiment.</summary>
     /// <param name="count">Number of nodes N, 2 to 16,384.</param>
-    /// <param name="key">The experiment's random address; random graphs are drawn at round 0, or at the first round of their turn.</param>
-    /// <param name="mixings">Mixings Q per round, at least 1. A graph with another W in every mixing takes Q of them in a round; one that
-    /// is drawn anew stays for whole rounds.</param>
+    /// <param name="key">
+    /// The experiment's random key. A random graph is sampled with the key of round 0, or of the first round in which it is used.
+    /// </param>
+    /// <param name="mixings">
+    /// Number of gossip steps Q per round, at least 1. A topology that changes W in every gossip step uses Q matrices per round. A
+    /// resampled random graph stays fixed for whole rounds.
+    /// </param>
     /// <exception cref="InputException">There are too few or too many nodes.</exception>
     public Nodes(int count, RandomKey key, int mixings = 1)
     {
         (Count, Key, Mixings) = (count, key, mixings);
         if (count < 2)
-            throw new InputException($"topology: {count} node has nobody to talk to; use at least 2 nodes.");
+            throw new InputException($"topology: a graph with {count} node has no neighbours; use at least 2 nodes.");
         if (count > MaxNodes)
-            throw new InputException($"topology: {count} nodes are more than the {MaxNodes} that a graph may have.");
+            throw new InputException($"topology: the graph has {count} nodes, but at most {MaxNodes} are allowed.");
     }
 
     /// <summary>Number of nodes N.</summary>
     public int Count { get; }
 
-    /// <summary>The experiment's random address.</summary>
+    /// <summary>The experiment's random key.</summary>
     internal RandomKey Key { get; }
 
-    /// <summary>Mixings Q per round.</summary>
+    /// <summary>Number of gossip steps Q per round.</summary>
     public int Mixings { get; }
 
-    /// <summary>The same W in every mixing, with Metropolis weights for undirected edges.</summary>
-    /// <param name="edges">Pairs of different nodes, 0-based; repetitions are left out.</param>
-    /// <exception cref="InputException">An edge names no node or one node twice, or the edges do not connect all nodes.</exception>
+    /// <summary>Creates a fixed topology from undirected edges, with Metropolis weights.</summary>
+    /// <param name="edges">Pairs of distinct nodes, 0-based. Duplicates are ignored.</param>
+    /// <exception cref="InputException">An edge has an invalid node or is a self-loop, or the graph is not connected.</exception>
     public MixingSchedule Joined(IEnumerable<(int A, int B)> edges)
     {
         var graph = new Graph(Count, edges.Select(Checked));
         return graph.FirstUnreached() is { } node
             ? throw new InputException(
-                $"topology: the edges do not connect node {node} with node 0. Add edges until every node can be reached.")
+                $"topology: there is no path between node {node} and node 0. Add edges until the graph is connected.")
             : MixingSchedule.Fixed(graph.Metropolis());
     }
 
-    /// <summary>Undirected edges that are drawn, with Metropolis weights. A graph that falls apart is drawn again.</summary>
-    /// <param name="redrawEvery">Rounds after which another graph is drawn; null: never.</param>
-    /// <param name="draw">Draws the edges.</param>
-    /// <exception cref="InputException">100 graphs fell apart.</exception>
+    /// <summary>Creates a random undirected topology with Metropolis weights. A disconnected graph is sampled again.</summary>
+    /// <param name="redrawEvery">Number of rounds after which a new graph is sampled, or null to keep the first one.</param>
+    /// <param name="draw">Samples the edges.</param>
+    /// <exception cref="InputException">100 graphs in a row were disconnected.</exception>
     public MixingSchedule Drawn(int? redrawEvery, Func<RandomStream, IEnumerable<(int A, int B)>> draw)
     {
         if (redrawEvery is not { } rounds)
@@ -64,31 +68,32 @@ public sealed class Nodes
             }
 
             throw new InputException(
-                $"topology: {MaxDraws} random graphs fell apart one after another. More edges are needed: raise p, degree or k.");
+                $"topology: {MaxDraws} random graphs in a row were disconnected. Increase p, degree or k to add edges.");
         }
     }
 
-    /// <summary>The same W in every mixing, as it is given.</summary>
+    /// <summary>Creates a fixed topology from an explicit mixing matrix.</summary>
     /// <param name="w">W, shape (N, N), row-major: doubly stochastic within 1e-6, positive on the diagonal, and connected.</param>
-    /// <exception cref="InputException">It is not.</exception>
+    /// <exception cref="InputException">W does not meet these conditions.</exception>
     public MixingSchedule Weighted(float[] w) => MixingSchedule.Fixed(MatrixCheck.Validate(w, Count));
 
-    /// <summary>Refuses a graph of too many edges before it is built.</summary>
-    /// <exception cref="InputException">There are more than 2²⁵.</exception>
+    /// <summary>Rejects a graph with too many edges before it is built.</summary>
+    /// <exception cref="InputException">There are more than 2²⁵ edges.</exception>
     public void Require(long edges)
     {
         if (edges > MaxEdges)
-            throw new InputException($"topology: {Count} nodes make up to {edges} edges of this kind; at most {MaxEdges} are allowed.");
+            throw new InputException(
+                $"topology: with {Count} nodes, this graph can have {edges} edges, but at most {MaxEdges} are allowed.");
     }
 
     private (int A, int B) Checked((int A, int B) edge, int number)
     {
         var (a, b) = edge;
         if (a < 0 || a >= Count || b < 0 || b >= Count)
-            throw new InputException($"topology: edge {number} joins nodes {a} and {b}; nodes are numbered from 0 to {Count - 1}.");
+            throw new InputException($"topology: edge {number} connects nodes {a} and {b}, but nodes are numbered from 0 to {Count - 1}.");
         return a != b
             ? edge
             : throw new InputException(
-                $"topology: edge {number} joins node {a} with itself; leave it out, every node mixes its own model anyway.");
+                $"topology: edge {number} connects node {a} to itself; remove it, because every node already mixes its own model.");
     }
 }

@@ -6,8 +6,11 @@ internal static class Pairs
     /// <summary>Each node exchanges with one other.</summary>
     public static Kind<MixingSchedule, Nodes> Kind { get; } = new(
         "pairs",
-        "Nodes meet in pairs, others in every round.",
-        [Option.Choice("order", "random", "Drawn, or in a circle: everybody meets everybody in N − 1 rounds.", "random", "circle")],
+        "Nodes are matched in pairs, with new pairs in every round.",
+        [Option.Choice(
+            "order", "random",
+            "How pairs are chosen: at random, or round-robin (circle), so that every node meets every other in N − 1 rounds.",
+            "random", "circle")],
         (o, nodes) =>
         {
             var n = nodes.Count;

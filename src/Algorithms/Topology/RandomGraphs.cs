@@ -6,14 +6,15 @@ internal static class RandomGraphs
     /// <summary>Every node with the same number of neighbours.</summary>
     public static Kind<MixingSchedule, Nodes> RandomRegular { get; } = new(
         "random-regular",
-        "Drawn, every node with the same degree.",
-        [Option.Count("degree", null, "Neighbours of every node."), Redraw],
+        "A random regular graph: every node has the same degree.",
+        [Option.Count("degree", null, "Number of neighbours of every node."), Redraw],
         (o, nodes) =>
         {
             var (degree, count) = (o.Integer("degree"), nodes.Count);
             if (degree >= count || (long)degree * count % 2 != 0)
                 throw new InputException(
-                    $"topology.degree is {degree}; with {count} nodes it must be from 1 to {count - 1}, and degree times nodes even.");
+                    $"topology.degree is {degree}; with {count} nodes it must be from 1 to {count - 1}, and degree times the number of "
+                        + "nodes must be even.");
             nodes.Require(edges: (long)count * degree / 2);
             return nodes.Drawn(o.IntegerOrNull("redraw_every"), random => Regular(count, degree, random));
         });
@@ -21,8 +22,8 @@ internal static class RandomGraphs
     /// <summary>Every pair joined with the same probability (Erdős and Rényi 1959, Gilbert 1959).</summary>
     public static Kind<MixingSchedule, Nodes> ErdosRenyi { get; } = new(
         "erdos-renyi",
-        "Drawn, each edge by its own coin.",
-        [Option.Positive("p", null, "Probability of an edge.") with { Max = 1 }, Redraw],
+        "An Erdős–Rényi graph: each edge is present independently with probability p.",
+        [Option.Positive("p", null, "Probability of each edge.") with { Max = 1 }, Redraw],
         (o, nodes) =>
         {
             nodes.Require(edges: nodes.Count * (nodes.Count - 1L) / 2);
@@ -34,10 +35,10 @@ internal static class RandomGraphs
     /// </summary>
     public static Kind<MixingSchedule, Nodes> SmallWorld { get; } = new(
         "small-world",
-        "A ring of k neighbours, edges rewired with probability p.",
+        "A small-world graph: a ring with k neighbours per node, whose edges are rewired with probability p.",
         [
-            Option.Count("k", null, "Neighbours before rewiring, even.", min: 2),
-            Option.Fraction("p", null, "Probability of rewiring."),
+            Option.Count("k", null, "Number of neighbours before rewiring. Must be even.", min: 2),
+            Option.Fraction("p", null, "Probability of rewiring each edge."),
             Redraw,
         ],
         (o, nodes) =>
@@ -50,7 +51,9 @@ internal static class RandomGraphs
         });
 
     private static Option Redraw =>
-        Option.Count("redraw_every", null, "Rounds after which the graph is drawn afresh; all mixings of a round share it.") with
+        Option.Count(
+            "redraw_every", null,
+            "Number of rounds after which a new graph is sampled. All gossip steps of a round use the same graph.") with
         {
             Required = false,
             DefaultText = "never",

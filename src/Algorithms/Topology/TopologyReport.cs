@@ -23,8 +23,8 @@ public sealed record TopologyReport(
     /// <summary>A remark for the user, or null.</summary>
     public string? Note => Symmetric
         ? null
-        : "W is doubly stochastic but not symmetric: averages are kept; results that assume a symmetric W may not hold. λ is its "
-            + "second largest singular value.";
+        : "W is doubly stochastic but not symmetric. Mixing preserves the average, but results that assume a symmetric W may not hold. λ "
+            + "is the second largest singular value of W.";
 
     /// <summary>Looks at a schedule.</summary>
     public static TopologyReport Of(MixingSchedule schedule) => Of(schedule, CancellationToken.None);

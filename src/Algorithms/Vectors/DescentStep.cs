@@ -11,7 +11,7 @@ internal static class DescentStep
         // A missing operand is replaced by y itself with factor 0, so that there is one loop.
         if ((!g.IsEmpty && g.Length != y.Length) || (!anchor.IsEmpty && anchor.Length != y.Length)
             || (!drift.IsEmpty && drift.Length != y.Length))
-            throw new ArgumentException($"A step on {y.Length} parameters needs gradient, anchor and drift of that length.");
+            throw new ArgumentException($"A step on {y.Length} parameters needs a gradient, anchor and drift of the same length.");
         var (slope, pull, push) = (g.IsEmpty ? 0f : 1f, anchor.IsEmpty ? 0 : mu, drift.IsEmpty ? 0f : 1f);
         ref var py = ref MemoryMarshal.GetReference(y);
         ref var pg = ref g.IsEmpty ? ref py : ref MemoryMarshal.GetReference(g);

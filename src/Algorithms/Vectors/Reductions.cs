@@ -10,7 +10,7 @@ internal static class Reductions
     public static double Dot(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
         if (x.Length != y.Length)
-            throw new ArgumentException($"Vectors of lengths {x.Length} and {y.Length} have no dot product.");
+            throw new ArgumentException($"Cannot compute the dot product of vectors of lengths {x.Length} and {y.Length}.");
         ref var px = ref MemoryMarshal.GetReference(x);
         ref var py = ref MemoryMarshal.GetReference(y);
         var (low, high) = (Vector512<double>.Zero, Vector512<double>.Zero);
@@ -33,7 +33,7 @@ internal static class Reductions
     public static double SquaredDistance(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
         if (x.Length != y.Length)
-            throw new ArgumentException($"Vectors of lengths {x.Length} and {y.Length} have no distance.");
+            throw new ArgumentException($"Cannot compute the distance between vectors of lengths {x.Length} and {y.Length}.");
         ref var px = ref MemoryMarshal.GetReference(x);
         ref var py = ref MemoryMarshal.GetReference(y);
         var (low, high) = (Vector512<double>.Zero, Vector512<double>.Zero);

@@ -1,15 +1,16 @@
 namespace Starling.Algorithms.Vectors;
 
 /// <summary>
-/// A flat float32 vector, shape (d). Operators make temporaries that are recycled with the <see cref="VectorScope"/> they
-/// were made in; the named methods change the vector in place. Scalars are formed in double and rounded to float32 once.
+/// A flat float32 vector, shape (d). Operators return temporaries, which are recycled when the enclosing <see cref="VectorScope"/> ends.
+/// Methods that return void, such as Add and Scale, modify the vector in place. Scalars are computed in double precision and rounded to
+/// float32 once.
 /// </summary>
 public sealed class Vector
 {
     private VectorStorage? _storage;
 
-    /// <summary>Wraps a storage; the vector belongs to the thread's scope, if one is open.</summary>
-    /// <param name="storage">The numbers.</param>
+    /// <summary>Wraps existing storage. The vector belongs to the thread's current scope, if there is one.</summary>
+    /// <param name="storage">The storage of the elements.</param>
     public Vector(VectorStorage storage)
     {
         _storage = storage;
@@ -19,23 +20,24 @@ public sealed class Vector
     /// <summary>Number of elements d.</summary>
     public int Length => Storage.Length;
 
-    /// <summary>Where the numbers live.</summary>
-    /// <exception cref="ObjectDisposedException">The vector was a temporary of a step that has ended.</exception>
+    /// <summary>The storage of the elements, in host memory or on a device.</summary>
+    /// <exception cref="ObjectDisposedException">The vector was recycled when its step or scope ended.</exception>
     public VectorStorage Storage => _storage
         ?? throw new ObjectDisposedException(
-            nameof(Vector), "This vector was a temporary of a scope that has ended; clone what must last before the scope, or keep it.");
+            nameof(Vector),
+            "This vector was recycled when its scope ended; create it before the scope opens, or keep it with VectorScope.Keep.");
 
-    /// <summary>The host numbers of a flat vector, for reading.</summary>
+    /// <summary>The elements of a host vector, for reading.</summary>
     /// <exception cref="InvalidOperationException">The vector is on a device; use <see cref="ToArray"/>.</exception>
     public ReadOnlySpan<float> Values => Flat.Values;
 
-    /// <summary>The host numbers of a flat vector, for writing.</summary>
+    /// <summary>The elements of a host vector, for writing.</summary>
     public Span<float> Writable => Flat.Writable;
 
     private FlatStorage Flat => Storage as FlatStorage
-        ?? throw new InvalidOperationException("The vector is on a device; copy it to the host to read its numbers.");
+        ?? throw new InvalidOperationException("The vector is on a device; copy it to the host to read its values.");
 
-    /// <summary>A host vector of zeros, shape (length).</summary>
+    /// <summary>Creates a host vector of zeros, shape (length).</summary>
     public static Vector Zeros(int length)
     {
         var zeros = new Vector(new FlatStorage(length));
@@ -43,7 +45,7 @@ public sealed class Vector
         return zeros;
     }
 
-    /// <summary>A host vector with the given numbers.</summary>
+    /// <summary>Creates a host vector with the given values.</summary>
     public static Vector Of(params ReadOnlySpan<float> values)
     {
         var vector = new Vector(new FlatStorage(values.Length));
@@ -51,7 +53,7 @@ public sealed class Vector
         return vector;
     }
 
-    /// <summary>Zeros of the same length and kind.</summary>
+    /// <summary>Creates a vector of zeros with the same length, on the same device.</summary>
     public Vector ZerosLike()
     {
         var zeros = Empty();
@@ -59,8 +61,8 @@ public sealed class Vector
         return zeros;
     }
 
-    /// <summary>A vector of the same length and kind with the given numbers.</summary>
-    /// <param name="values">Host numbers, shape (d).</param>
+    /// <summary>Creates a vector with the given values, with the same length and on the same device.</summary>
+    /// <param name="values">Values in host memory, shape (d).</param>
     public Vector Like(ReadOnlySpan<float> values)
     {
         var vector = Empty();
@@ -68,15 +70,15 @@ public sealed class Vector
         return vector;
     }
 
-    /// <summary>Elements offset … offset + length − 1 as a vector that shares this one's memory and lasts no longer.</summary>
+    /// <summary>Returns a view of the elements offset … offset + length − 1. It is valid only as long as this vector is.</summary>
     /// <param name="offset">First element.</param>
     /// <param name="length">Number of elements.</param>
     public Vector Slice(int offset, int length) => new(Storage.Slice(offset, length));
 
-    /// <summary>A vector of the same length and kind whose content is undefined, to be written in full.</summary>
+    /// <summary>Creates an uninitialised vector with the same length, on the same device. Write every element before reading it.</summary>
     public Vector Empty() => new(Storage.Allocate(Length));
 
-    /// <summary>A copy.</summary>
+    /// <summary>Returns a copy.</summary>
     public Vector Clone()
     {
         var copy = Empty();
@@ -84,7 +86,7 @@ public sealed class Vector
         return copy;
     }
 
-    /// <summary>The numbers in a new host array.</summary>
+    /// <summary>Copies the elements into a new host array.</summary>
     public float[] ToArray()
     {
         var values = new float[Length];
@@ -92,8 +94,8 @@ public sealed class Vector
         return values;
     }
 
-    /// <summary>Hands the memory of a flat vector to a new owner; any later use of the vector throws.</summary>
-    /// <returns>The numbers, or null (then nothing happens) for a view or a vector on a device.</returns>
+    /// <summary>Transfers the memory of a host vector to the caller. Any later use of the vector throws.</summary>
+    /// <returns>The memory, or null for a view or a vector on a device, which is left unchanged.</returns>
     internal FloatBlock? Surrender()
     {
         var memory = (_storage as FlatStorage)?.Owned;
@@ -101,7 +103,7 @@ public sealed class Vector
         return memory;
     }
 
-    /// <summary>Gives the memory back at once; any later use throws.</summary>
+    /// <summary>Releases the memory immediately. Any later use of the vector throws.</summary>
     public void Recycle()
     {
         _storage?.Recycle();
@@ -120,7 +122,7 @@ public sealed class Vector
     /// <summary>a·x.</summary>
     public static Vector operator *(double a, Vector x) => x.Affine(a, 0);
 
-    /// <summary>x / a, by one multiplication with 1/a.</summary>
+    /// <summary>x / a, computed as a multiplication by 1/a.</summary>
     public static Vector operator /(Vector x, double a) => (1 / a) * x;
 
     /// <summary>The elementwise (Hadamard) product.</summary>
@@ -198,7 +200,7 @@ public sealed class Vector
         return z;
     }
 
-    /// <summary>The k largest magnitudes, 0 elsewhere; of equal magnitudes the lower index stays.</summary>
+    /// <summary>Keeps the k elements of largest magnitude and sets the rest to 0, in a new vector. Ties go to the lower index.</summary>
     public Vector KeepLargest(int k)
     {
         var z = Empty();
@@ -227,12 +229,12 @@ public sealed class Vector
     /// <summary>⟨this, x⟩, accumulated in double.</summary>
     public double Dot(Vector x) => Storage.Dot(x.Storage);
 
-    /// <summary>‖this‖₂: squares and sum in double, rounded to float32 once.</summary>
+    /// <summary>The L2 norm, accumulated in double precision and rounded to float32 once.</summary>
     public float Norm() => (float)Math.Sqrt(Storage.Dot(Storage));
 
-    /// <summary>‖this‖₁: accumulated in double, rounded to float32 once.</summary>
+    /// <summary>The L1 norm, accumulated in double precision and rounded to float32 once.</summary>
     public float Norm1() => (float)Storage.Norm1();
 
-    /// <summary>Whether no element is infinite or NaN.</summary>
+    /// <summary>Whether all elements are finite.</summary>
     public bool IsFinite() => Storage.AllFinite();
 }

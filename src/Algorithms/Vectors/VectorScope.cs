@@ -1,8 +1,8 @@
 namespace Starling.Algorithms.Vectors;
 
 /// <summary>
-/// The lifetime of temporaries: every vector made on this thread while the scope is open is recycled when it is disposed,
-/// except those that were kept. Scopes nest; they belong to one thread.
+/// Controls the lifetime of temporary vectors. Disposing the scope recycles every vector that this thread created while it was open, except
+/// those passed to <see cref="Keep"/>. Scopes can be nested, and each belongs to one thread.
 /// </summary>
 public sealed class VectorScope : IDisposable
 {
@@ -16,15 +16,15 @@ public sealed class VectorScope : IDisposable
     private readonly VectorScope? _outer = _current;
     private readonly List<Vector> _vectors;
 
-    /// <summary>Opens a scope inside the thread's present one.</summary>
+    /// <summary>Opens a scope inside the thread's current scope.</summary>
     public VectorScope()
     {
         (_vectors, _spare) = (_spare ?? [], null);
         _current = this;
     }
 
-    /// <summary>Lets the vector outlive this scope: it belongs to the scope around it, or to nobody.</summary>
-    /// <param name="vector">A vector made in this scope, or elsewhere (then nothing happens).</param>
+    /// <summary>Lets a vector outlive this scope by moving it to the enclosing scope, or to no scope if there is none.</summary>
+    /// <param name="vector">The vector. If it was not created in this scope, nothing happens.</param>
     public void Keep(Vector vector)
     {
         for (var i = _vectors.Count - 1; i >= 0; i--)
@@ -38,7 +38,7 @@ public sealed class VectorScope : IDisposable
         }
     }
 
-    /// <summary>Recycles what was made since the scope was opened, and leaves it open.</summary>
+    /// <summary>Recycles the vectors created so far and leaves the scope open.</summary>
     public void Recycle()
     {
         foreach (var vector in _vectors)
@@ -56,8 +56,8 @@ public sealed class VectorScope : IDisposable
         (_current, _spare) = (_outer, _vectors);
     }
 
-    /// <summary>Lets a vector outlive the thread's innermost scope; it lives as long as the scope around that one.</summary>
-    /// <param name="vector">A vector made in the innermost scope.</param>
+    /// <summary>Moves a vector from the thread's innermost scope to the enclosing scope.</summary>
+    /// <param name="vector">A vector created in the innermost scope.</param>
     public static void KeepOutside(Vector vector) => _current?.Keep(vector);
 
     /// <summary>Whether the vector will be recycled with this scope.</summary>

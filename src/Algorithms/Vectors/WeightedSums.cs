@@ -14,7 +14,7 @@ internal static unsafe class WeightedSums
         {
             var values = FlatStorage.Read(x[k]);
             if (values.Length != sum.Length)
-                throw new ArgumentException($"A sum of {sum.Length} numbers cannot take a vector of {values.Length}.");
+                throw new ArgumentException($"Cannot add a vector of length {values.Length} to a sum of length {sum.Length}.");
             // Memory of flat storages is pinned, and the storages are alive as long as the caller holds them.
             from[k] = (float*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(values));
         }

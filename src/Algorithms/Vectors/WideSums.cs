@@ -15,7 +15,7 @@ internal static class WideSums
     public static void Add(Span<double> sum, double a, ReadOnlySpan<float> x)
     {
         if (x.Length != sum.Length)
-            throw new ArgumentException($"A sum of {sum.Length} numbers cannot take a vector of {x.Length}.");
+            throw new ArgumentException($"Cannot add a vector of length {x.Length} to a sum of length {sum.Length}.");
         ref var px = ref MemoryMarshal.GetReference(x);
         ref var into = ref MemoryMarshal.GetReference(sum);
         nuint i = 0, n = (nuint)x.Length;

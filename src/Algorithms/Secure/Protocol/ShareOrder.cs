@@ -24,21 +24,23 @@ internal sealed record ShareOrder(Session Session, KeyEntry[] Holders, int Own, 
         var clients = order.Length < Head ? 0 : BinaryPrimitives.ReadInt32LittleEndian(order);
         least = Math.Max(least, SumTerms.LeastClients);
         if (clients < least || clients > SumTerms.MostClients)
-            throw new SumRefusedException($"the sum has {clients} clients, and it asks for {least} to {SumTerms.MostClients}");
+            throw new SumRefusedException(
+                $"the aggregation has {clients} clients, but this client requires {least} to {SumTerms.MostClients}");
         if (order.Length != Head + (KeyEntry.Bytes * terms.Holders(clients)))
-            throw new SumRefusedException($"an order of {order.Length} bytes does not hold the keys of {terms.Holders(clients)} clients");
+            throw new SumRefusedException(
+                $"a request of {order.Length} bytes has the wrong length for the keys of {terms.Holders(clients)} clients");
         var holders = KeyEntry.Decode(order[Head..]);
         var roster = order[sizeof(int)..Head];
         if (holders[0].Client < 0 || holders.Zip(holders.Skip(1)).Any(pair => pair.First.Client >= pair.Second.Client))
-            throw new SumRefusedException("the server lists a client twice, or not in ascending order");
+            throw new SumRefusedException("the server's list of clients has a duplicate or is not in ascending order");
         var place = Array.FindIndex(holders, holder => holder.Client == own.Client);
         if (place < 0 || !holders[place].Keys.AsSpan().SequenceEqual(own.Keys))
-            throw new SumRefusedException("the server does not list the keys that it gave");
+            throw new SumRefusedException("the server's list does not contain the keys that this client sent");
         if (KeyEntry.Doubled(holders).Count > 0)
-            throw new SumRefusedException("the server lists a key twice");
+            throw new SumRefusedException("the server's list contains a duplicate key");
         var isWhole = holders.Length == clients;
         if (isWhole && !roster.SequenceEqual(SHA256.HashData(order[Head..])))
-            throw new SumRefusedException("the roster is not the hash of the keys");
+            throw new SumRefusedException("the roster does not match the hash of the keys");
         return new(new(terms, clients, roster), holders, place, terms.Threshold(clients), isWhole);
     }
 }

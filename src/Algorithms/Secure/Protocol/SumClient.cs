@@ -100,7 +100,7 @@ internal sealed class SumClient : IDisposable
         _shareKeys.Dispose();
         var integers = update();
         if (integers.Length != _terms.Layout.Length)
-            throw new SumRefusedException($"its update has {integers.Length} bytes, and not {_terms.Layout.Length}");
+            throw new SumRefusedException($"its update has {integers.Length} bytes instead of {_terms.Layout.Length}");
         masks.Apply(integers, _terms.Layout, Environment.ProcessorCount);
         return integers;
     });
@@ -111,8 +111,8 @@ internal sealed class SumClient : IDisposable
     {
         var silent = Places(order, sizeof(int));
         if (silent.Except(_givers).Any())
-            throw new SumRefusedException("the server calls a client silent that gave no shares");
-        RequireEnough(_givers.Length - silent.Length, "would be in the sum");
+            throw new SumRefusedException("the server reports a client as dropped out that never sent shares");
+        RequireEnough(_givers.Length - silent.Length, "would be in the aggregate");
         var reply = GC.AllocateArray<byte>(Scalar.Bytes * _givers.Length, pinned: true);
         foreach (var (i, place) in _givers.Index())
             _held[(2 * place) + (silent.Contains(place) ? 1 : 0)].CopyTo(reply.AsSpan(i * Scalar.Bytes));
@@ -131,7 +131,7 @@ internal sealed class SumClient : IDisposable
     }
 
     private static ECDiffieHellmanPublicKey PublicKey(ReadOnlySpan<byte> point, int client) =>
-        Curve.Public(point) ?? throw new SumRefusedException($"a key of client {client} is no point of the curve");
+        Curve.Public(point) ?? throw new SumRefusedException($"a key of client {client} is not a point on the curve");
 
     private byte[] Answer(SecureExchange phase, byte[] order, Func<byte[]> answer)
     {
@@ -139,14 +139,14 @@ internal sealed class SumClient : IDisposable
         {
             var (name, turn, hash) = ($"{phase}".ToUpperInvariant(), phase - SecureExchange.Share, SHA256.HashData(order));
             if (IsOver)
-                throw new SumRefusedException("it has forgotten its secrets");
+                throw new SumRefusedException("it has already erased its secrets");
             if (turn > _answered.Count)
-                throw new SumRefusedException($"{name} was ordered out of turn");
+                throw new SumRefusedException($"{name} was requested out of order");
             if (turn == _answered.Count)
                 _answered.Add((hash, answer()));
             return _answered[turn].Order.AsSpan().SequenceEqual(hash)
                 ? _answered[turn].Reply
-                : throw new SumRefusedException($"{name} was ordered a second time, and otherwise than at first");
+                : throw new SumRefusedException($"{name} was requested a second time with different content");
         }
         catch
         {
@@ -159,7 +159,7 @@ internal sealed class SumClient : IDisposable
     {
         const int each = sizeof(int) + Session.SealedBytes;
         var (places, unopened) = (Places(order, each), new List<int>());
-        RequireEnough(places.Length + 1, "gave shares");
+        RequireEnough(places.Length + 1, "sent shares");
         foreach (var (i, place) in places.Index())
         {
             var pair = order.AsSpan((i * each) + sizeof(int), Session.SealedBytes);
@@ -170,7 +170,8 @@ internal sealed class SumClient : IDisposable
         if (unopened.Count > 0)
         {
             throw new SumRefusedException(
-                $"the shares of {unopened.Count} neighbours do not open; they are damaged, or of another model, round or roster",
+                $"the shares of {unopened.Count} neighbours cannot be decrypted; they are corrupt or belong to another model, round or "
+                    + "roster",
                 [.. unopened]);
         }
 
@@ -181,16 +182,16 @@ internal sealed class SumClient : IDisposable
     private int[] Places(byte[] order, int each)
     {
         if (order.Length % each != 0 || order.Length / each >= _roster!.Holders.Length)
-            throw new SumRefusedException($"an order of {order.Length} bytes is no list of its neighbours");
+            throw new SumRefusedException($"a request of {order.Length} bytes is not a valid list of its neighbours");
         var places = new int[order.Length / each];
         for (var i = 0; i < places.Length; i++)
         {
             var client = BinaryPrimitives.ReadInt32LittleEndian(order.AsSpan(i * each));
             places[i] = Array.FindIndex(_roster.Holders, holder => holder.Client == client);
             if (places[i] < 0 || places[i] == _roster.Own)
-                throw new SumRefusedException($"the server lists client {client}, which is no neighbour of it");
+                throw new SumRefusedException($"the server lists client {client}, which is not one of its neighbours");
             if (i > 0 && places[i] <= places[i - 1])
-                throw new SumRefusedException($"the server lists client {client} twice, or not in ascending order");
+                throw new SumRefusedException($"the server lists client {client} twice or out of order");
         }
 
         return places;
@@ -201,6 +202,6 @@ internal sealed class SumClient : IDisposable
     {
         var needed = _roster!.IsWhole ? Math.Max(_roster.Threshold, _least) : _roster.Threshold;
         if (count < needed)
-            throw new SumRefusedException($"{count} clients {what}, and it asks for {needed}");
+            throw new SumRefusedException($"only {count} clients {what}, but this client requires {needed}");
     }
 }

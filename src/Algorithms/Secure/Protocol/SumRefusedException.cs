@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Secure.Protocol;
 /// <param name="why">What is wrong with the order, as part of a sentence.</param>
 /// <param name="unopened">The neighbours whose shares did not open, ascending.</param>
 internal sealed class SumRefusedException(string why, params int[] unopened)
-    : StarlingException($"The client takes no further part in this secure sum: {why}.")
+    : StarlingException($"The client withdraws from this secure aggregation: {why}.")
 {
     public IReadOnlyList<int> Unopened { get; } = unopened;
 }
