@@ -1,7 +1,7 @@
 # time: about 3 s
-# DFedSAM (Shi et al., ICML 2023): no server. Sixteen nodes on a ring train with a perturbed gradient and mix with their two neighbours;
-# with more than one gossip step per round (DFedSAM-MGS) they agree better.
-#   ./starling plan examples/dfedsam.yaml      what a round sends, and how fast the ring mixes
+# DFedSAM (Shi et al., ICML 2023) is decentralised. Sixteen nodes on a ring train with sharpness-aware minimisation (SAM) and
+# average with their two neighbours. Several gossip steps per round (DFedSAM-MGS) improve their consensus.
+#   ./starling plan examples/dfedsam.yaml      shows the traffic per round and how fast the ring mixes
 #   ./starling run examples/dfedsam.yaml
 name: dfedsam
 seed: 1
@@ -9,7 +9,7 @@ rounds: 100
 
 data:
   source: digits
-  clients: 16                 # the nodes
+  clients: 16                 # number of nodes
   partition: { kind: dirichlet, alpha: 0.3 }
 
 model: { kind: mlp, hidden: [64] }
@@ -21,11 +21,11 @@ local:
 
 algorithm:
   name: dfedsam
-  rho: 0.01                   # how far the perturbed point lies
+  rho: 0.01                   # radius of the SAM perturbation
   gossip_steps: 4
 
 topology:
   kind: ring
 
 evaluation:
-  every: 10                   # at the average of all nodes; consensus_distance says how far they are from it
+  every: 10                   # evaluates the nodes' mean model; consensus_distance measures their distance from it

@@ -1,14 +1,14 @@
 # time: about 3 s
-# EControl: each of ten workers holds one class alone and sends 2 % of the coordinates of its message; what was left out comes back
-# through a controlled share eta of the error, so that workers with different data still agree on the optimum.
+# EControl: each of ten clients holds a single class and sends only 2 % of the coordinates of its message. A controlled fraction
+# eta of the compression error is fed back, so training converges to the optimum despite the non-IID data.
 #   ./starling run examples/econtrol.yaml
-# Beside EF, EF21 and no feedback: examples/econtrol-vs-ef.
+# examples/econtrol-vs-ef compares it with EF, EF21 and no error feedback.
 name: econtrol
 seed: 1
 rounds: 600
 
 data:
-  source: digits              # 1,797 images of 8x8 pixels; comes with Starling
+  source: digits              # 1,797 images of 8x8 pixels, included with Starling
   clients: 10
   partition: { kind: shards, per_client: 1 }
 
@@ -20,8 +20,8 @@ local:
   learning_rate: 1
 
 algorithm:
-  name: econtrol              # eta is min(0.1, k/d) unless it is given
-  start: gradient             # the first message is a whole gradient
+  name: econtrol              # eta defaults to min(0.1, k/d)
+  start: gradient             # the first message is an uncompressed gradient
 
 compression:
   up: { kind: top_k, fraction: 0.02 }

@@ -1,8 +1,8 @@
 # time: about 20 s
-# FedAvg on Fashion-MNIST: 100 clients with skewed classes, ten of them in a round.
-# The data are downloaded once (30 MB); on Debian, the package dataset-fashion-mnist has them, too.
+# FedAvg on Fashion-MNIST, with 100 non-IID clients of which ten participate in each round.
+# The dataset (30 MB) is downloaded on first use. On Debian, you can install the package dataset-fashion-mnist instead.
 #   ./starling run examples/fashion-mnist.yaml
-# To compare with other settings, override any key:
+# To try other settings, override any key:
 #   ./starling run examples/fashion-mnist.yaml --set algorithm.name=scaffold --set name=fashion-mnist-scaffold
 name: fashion-mnist
 seed: 1
@@ -23,7 +23,7 @@ local:
   epochs: 1
   batch_size: 32
   learning_rate: 0.1
-  learning_rate_decay: 0.99  # times the rate, after every round
+  learning_rate_decay: 0.99   # multiplies the learning rate after every round
 
 algorithm:
   name: fedavg
@@ -33,4 +33,4 @@ participation:
   count: 10
 
 evaluation:
-  every: 5                    # the test set and all clients' losses, every fifth round
+  every: 5                    # evaluates the test set and all clients' losses every five rounds

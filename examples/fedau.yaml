@@ -1,6 +1,6 @@
 # time: about 8 s
-# FedAU (Wang and Ji, ICLR 2024): clients take part with probabilities that nobody knows and that go with their classes.
-# Plain averaging then favours the classes of those who show up; FedAU weighs an update by how long its client stays away on average.
+# FedAU (Wang and Ji, ICLR 2024): clients participate with unknown probabilities that correlate with their labels. FedAvg is then
+# biased towards the classes of frequent participants. FedAU weights each update by its client's mean participation interval.
 #   ./starling run examples/fedau.yaml
 name: fedau
 seed: 1
@@ -20,13 +20,13 @@ local:
 
 algorithm:
   name: fedau
-  interval_cutoff: 50         # an interval longer than this counts as this; null: no cut-off
+  interval_cutoff: 50         # longer intervals are clipped to this many rounds; null disables the cut-off
 
 participation:
-  kind: bernoulli             # every client tosses its own coin in every round;
-  min: 0.02                   # its probability follows from its classes, and is at least this,
-  mean: 0.1                   # a tenth on average,
-  label_alpha: 0.1            # from class weights that are drawn once: the smaller, the more uneven
+  kind: bernoulli             # each client participates independently, with a probability that depends on its labels
+  min: 0.02                   # minimum participation probability
+  mean: 0.1                   # mean participation probability
+  label_alpha: 0.1            # for the class weights, which are drawn once; smaller values are more uneven
 
 evaluation:
   every: 20

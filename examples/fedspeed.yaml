@@ -1,8 +1,8 @@
 # time: about 3 s
-# FedSpeed (Sun et al., ICLR 2023): a proximal term keeps clients near the server's model, a dual variable takes its bias away again,
-# and gradients are taken at a perturbed point, in the direction of the steepest ascent.
+# FedSpeed (Sun et al., ICLR 2023): a proximal term keeps clients close to the global model, and a dual variable removes the bias
+# of that term. Gradients are computed at a point that is perturbed in the direction of steepest ascent.
 #   ./starling run examples/fedspeed.yaml
-# Next to it, the same with plain averaging: --set algorithm='{ name: fedavg }' --set name=fedspeed-not
+# To compare with FedAvg, add: --set algorithm='{ name: fedavg }' --set name=fedspeed-not
 name: fedspeed
 seed: 1
 rounds: 100
@@ -21,8 +21,8 @@ local:
 
 algorithm:
   name: fedspeed
-  lambda: 10                  # 1/lambda multiplies the proximal term
-  rho: 0.05                   # how far the perturbed point lies
-  alpha: 1                    # share of the gradient at that point
+  lambda: 10                  # the proximal term has weight 1/lambda
+  rho: 0.05                   # size of the perturbation
+  alpha: 1                    # weight of the gradient at the perturbed point
 
 participation: { kind: uniform, count: 10 }

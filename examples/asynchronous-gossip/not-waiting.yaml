@@ -1,5 +1,6 @@
 # time: about 3 s
-# One of two, see README.md in this folder: AD-PSGD, whose nodes wait for nobody.
+# AD-PSGD: asynchronous decentralised training, in which nodes never wait.
+# See examples/asynchronous-gossip/README.md. To run the comparison:
 #   ./starling run examples/asynchronous-gossip/{waiting,not-waiting}.yaml --seeds 5 --out runs/asynchronous-gossip
 name: not-waiting
 seed: 1

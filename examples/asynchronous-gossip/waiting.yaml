@@ -1,5 +1,6 @@
 # time: about 3 s
-# One of two, see README.md in this folder: D-PSGD, whose nodes wait for their neighbours in every round.
+# D-PSGD: every node waits for its neighbours in every round.
+# See examples/asynchronous-gossip/README.md. To run the comparison:
 #   ./starling run examples/asynchronous-gossip/{waiting,not-waiting}.yaml --seeds 5 --out runs/asynchronous-gossip
 name: waiting
 seed: 1

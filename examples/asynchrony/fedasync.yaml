@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: FedAsync, every update by itself.
+# FedAsync: the server applies each update as soon as it arrives.
+# See examples/asynchrony/README.md. To run the comparison:
 #   ./starling run examples/asynchrony/*.yaml --out runs/asynchrony
 #   ./starling compare runs/asynchrony/*/*
 name: fedasync

@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: FedBuff, ten updates at a time from ten clients at work.
+# FedBuff: ten clients work at a time, and the server aggregates whenever five updates have arrived.
+# See examples/asynchrony/README.md. To run the comparison:
 #   ./starling run examples/asynchrony/*.yaml --out runs/asynchrony
 #   ./starling compare runs/asynchrony/*/*
 name: fedbuff

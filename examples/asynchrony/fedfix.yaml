@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: FedFix, whatever has arrived every second.
+# FedFix: the server aggregates the available updates once per second.
+# See examples/asynchrony/README.md. To run the comparison:
 #   ./starling run examples/asynchrony/*.yaml --out runs/asynchrony
 #   ./starling compare runs/asynchrony/*/*
 name: fedfix

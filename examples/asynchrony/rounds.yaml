@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: every round waits for the slowest of ten clients.
+# Synchronous FedAvg: every round waits for the slowest of ten clients.
+# See examples/asynchrony/README.md. To run the comparison:
 #   ./starling run examples/asynchrony/*.yaml --out runs/asynchrony
 #   ./starling compare runs/asynchrony/*/*
 name: rounds

@@ -1,5 +1,6 @@
 # time: about 2 s
-# One of three, see README.md in this folder: every worker computes three eighths, and any six of the eight replies give the whole gradient.
+# Gradient coding: each client computes 3/8 of the gradient, and any six of the eight replies recover all of it.
+# See examples/coding/README.md. To run the comparison:
 #   ./starling run examples/coding/*.yaml --out runs/coding
 #   ./starling compare runs/coding/*/*
 name: coded

@@ -1,5 +1,6 @@
 # time: about 2 s
-# One of three, see README.md in this folder: every worker has an eighth of the data, and who is slow is left out.
+# Each client holds an eighth of the data, and rounds drop the stragglers.
+# See examples/coding/README.md. To run the comparison:
 #   ./starling run examples/coding/*.yaml --out runs/coding
 #   ./starling compare runs/coding/*/*
 name: drops

@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of three, see README.md in this folder: every worker has an eighth of the data, and a round waits for all.
+# Each client holds an eighth of the data, and rounds wait for the stragglers.
+# See examples/coding/README.md. To run the comparison:
 #   ./starling run examples/coding/*.yaml --out runs/coding
 #   ./starling compare runs/coding/*/*
 name: waits

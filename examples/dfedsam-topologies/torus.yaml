@@ -1,8 +1,10 @@
 # time: about 3 s
-# One of five: the same sixteen nodes on a ring, a torus, an exponential graph, all with all, and a ring with four gossip steps.
+# DFedSAM with sixteen nodes on a torus.
+# See examples/dfedsam-topologies/README.md. To run the comparison:
 #   ./starling run examples/dfedsam-topologies/*.yaml --out runs/dfedsam-topologies
 #   ./starling compare runs/dfedsam-topologies/*/*
-# The larger the spectral gap (./starling topology torus --nodes 16), the nearer the nodes are to their average; bytes have their price.
+# A larger spectral gap keeps the nodes closer to their average, but costs more bytes. To print the gap:
+#   ./starling topology torus --nodes 16
 name: torus
 seed: 1
 rounds: 100

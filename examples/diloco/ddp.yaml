@@ -1,5 +1,6 @@
 # time: about 2 s
-# One of three, see README.md in this folder: an exchange after every step.
+# Data-parallel baseline: the clients exchange gradients after every step.
+# See examples/diloco/README.md. To run the comparison:
 #   ./starling run examples/diloco/*.yaml --out runs/diloco
 #   ./starling compare runs/diloco/*/* --target 0.95
 name: ddp

@@ -1,5 +1,6 @@
 # time: about 3 s
-# One of five, see README.md in this folder: one coordinate of twenty, and nothing done about the rest.
+# Top-1 sparsification of twenty coordinates, without error feedback.
+# See examples/econtrol-vs-ef/README.md. To run the comparison:
 #   ./starling run examples/econtrol-vs-ef/*.yaml --out runs/econtrol-vs-ef
 #   ./starling compare runs/econtrol-vs-ef/*/*
 name: top-k

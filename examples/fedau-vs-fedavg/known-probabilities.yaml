@@ -1,5 +1,6 @@
 # time: about 3 s
-# One of three, see README.md in this folder: FedAvg that was told the probabilities.
+# FedAvg weighted by the inverse of the true participation probabilities.
+# See examples/fedau-vs-fedavg/README.md. To run the comparison:
 #   ./starling run examples/fedau-vs-fedavg/*.yaml --out runs/fedau-vs-fedavg
 #   ./starling compare runs/fedau-vs-fedavg/*/*
 name: known-probabilities

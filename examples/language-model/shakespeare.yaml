@@ -1,5 +1,6 @@
 # time: about 170 s
-# One worker trains a GPT of 809,856 parameters as nanoGPT's example for a CPU does; see README.md in this folder.
+# One client trains a GPT with 809,856 parameters, using the settings of nanoGPT's CPU example.
+# See examples/language-model/README.md. To run it:
 #   ./starling data fetch shakespeare
 #   ./starling run examples/language-model/shakespeare.yaml
 name: shakespeare

@@ -1,5 +1,6 @@
 # time: about 3 s
-# One of two, see README.md in this folder: Adam, all messages dense.
+# Baseline: Adam without compression.
+# See examples/onebit-adam-bytes/README.md. To run the comparison:
 #   ./starling run examples/onebit-adam-bytes/*.yaml --out runs/onebit-adam-bytes
 #   ./starling compare runs/onebit-adam-bytes/*/*
 name: adam

@@ -1,5 +1,6 @@
 # time: about 3 s
-# One of two, see README.md in this folder: 1-bit Adam, after 60 rounds of Adam.
+# 1-bit Adam: quantization to one bit per parameter, after a warm-up of 60 rounds of Adam.
+# See examples/onebit-adam-bytes/README.md. To run the comparison:
 #   ./starling run examples/onebit-adam-bytes/*.yaml --out runs/onebit-adam-bytes
 #   ./starling compare runs/onebit-adam-bytes/*/*
 name: onebit-adam

@@ -1,5 +1,6 @@
 # time: about 2 s
-# One of four, see README.md in this folder: Adam over gigabit Ethernet.
+# Adam over Gigabit Ethernet.
+# See examples/onebit-adam-networks/README.md. To run the comparison:
 #   ./starling run examples/onebit-adam-networks/*.yaml --out runs/onebit-adam-networks
 #   ./starling compare runs/onebit-adam-networks/*/*
 name: adam-ethernet

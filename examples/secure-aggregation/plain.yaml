@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: the server sees every update.
+# Baseline without secure aggregation: the server sees every update.
+# See examples/secure-aggregation/README.md. To run the comparison:
 #   ./starling run examples/secure-aggregation/*.yaml --out runs/secure-aggregation
 #   ./starling compare runs/secure-aggregation/*/*
 name: plain

@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: a sum of 16 bits, over a range that fits the updates.
+# Secure aggregation with 16 bits per value, over a range that fits the updates.
+# See examples/secure-aggregation/README.md. To run the comparison:
 #   ./starling run examples/secure-aggregation/*.yaml --out runs/secure-aggregation
 #   ./starling compare runs/secure-aggregation/*/*
 name: secure-16

@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: clients fall silent, and are waited for.
+# Secure aggregation in which clients drop out, and the server waits for them until a timeout.
+# See examples/secure-aggregation/README.md. To run the comparison:
 #   ./starling run examples/secure-aggregation/*.yaml --out runs/secure-aggregation
 #   ./starling compare runs/secure-aggregation/*/*
 name: secure-silent

@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of four, see README.md in this folder: the server sees their sum alone.
+# Secure aggregation with the default settings: the server sees only the sum of the updates.
+# See examples/secure-aggregation/README.md. To run the comparison:
 #   ./starling run examples/secure-aggregation/*.yaml --out runs/secure-aggregation
 #   ./starling compare runs/secure-aggregation/*/*
 name: secure

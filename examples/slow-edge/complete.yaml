@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of three, see README.md in this folder: everybody with everybody, over links like those of the ring.
+# A complete graph with the same link speeds as the ring.
+# See examples/slow-edge/README.md. To run the comparison:
 #   ./starling run examples/slow-edge/*.yaml --out runs/slow-edge
 #   ./starling compare runs/slow-edge/*/*
 name: complete

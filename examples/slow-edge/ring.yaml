@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of three, see README.md in this folder: a ring whose edges are alike.
+# A ring whose edges are equally fast.
+# See examples/slow-edge/README.md. To run the comparison:
 #   ./starling run examples/slow-edge/*.yaml --out runs/slow-edge
 #   ./starling compare runs/slow-edge/*/*
 name: ring

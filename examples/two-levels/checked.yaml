@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of three, see README.md in this folder: training on the hundred labels that were checked, and on nothing else.
+# Training on the 100 samples with verified labels only.
+# See examples/two-levels/README.md. To run the comparison:
 #   ./starling run examples/two-levels/{equal,checked,learned}.yaml --seeds 5 --out runs/two-levels
 name: checked
 seed: 1

@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of three, see README.md in this folder: all clients count the same, also the three whose labels are wrong.
+# All clients have the same weight, including the three with wrong labels.
+# See examples/two-levels/README.md. To run the comparison:
 #   ./starling run examples/two-levels/{equal,checked,learned}.yaml --seeds 5 --out runs/two-levels
 name: equal
 seed: 1

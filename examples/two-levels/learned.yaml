@@ -1,5 +1,6 @@
 # time: about 1 s
-# One of three, see README.md in this folder: what each client counts is learned from the labels that were checked.
+# Bilevel optimisation: each client's weight is learned from the verified labels.
+# See examples/two-levels/README.md. To run the comparison:
 #   ./starling run examples/two-levels/{equal,checked,learned}.yaml --seeds 5 --out runs/two-levels
 name: learned
 seed: 1
