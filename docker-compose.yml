@@ -1,9 +1,10 @@
-# Two silos on one database, one external client, monitoring. Make the secrets first, then start:
-#   deploy/secrets.sh && docker compose up -d
-# docs/operations.md has the rest. Ports of silos and gateways, and the database's, stay within the network.
+# A cluster of two silos (Orleans server processes) with PostgreSQL, one external client and monitoring.
+# Build the images, create the secrets, then start it:
+#   docker compose build && deploy/secrets.sh && docker compose up -d
+# See docs/operations.md for details. The Orleans silo and gateway ports and the database port are not published.
 name: starling
 
-# Without limits logs fill the disk.
+# Rotate the logs so that they cannot fill the disk.
 x-logging: &logging
   driver: json-file
   options: { max-size: 10m, max-file: "5" }
@@ -42,7 +43,7 @@ x-silo: &silo
   init: true
   restart: unless-stopped
   logging: *logging
-  # Longer than a round of what is usually run here; what is not done by then is run again.
+  # Longer than a typical round. Work that has not finished by then is repeated later.
   stop_grace_period: 30s
   deploy:
     resources:
@@ -51,7 +52,7 @@ x-silo: &silo
 services:
   silo-1:
     <<: *silo
-    # Here alone, since Compose builds services side by side, and both silos run this image.
+    # Only silo-1 has a build section, because Compose builds services in parallel and both silos use this image.
     build: { context: ., dockerfile: deploy/Dockerfile, target: server }
     hostname: silo-1
     command: ["--advertise=${STARLING_SUBNET:-172.30.77}.11", --hosts=silo-1, --device=cpu]
@@ -62,7 +63,7 @@ services:
 
   silo-2:
     <<: *silo
-    pull_policy: never # silo-1 builds it
+    pull_policy: never # the image is built by silo-1
     hostname: silo-2
     command: ["--advertise=${STARLING_SUBNET:-172.30.77}.12", --hosts=silo-2, --device=cpu]
     volumes: ["silo-2:/data", "./deploy/secrets/tokens:/run/tokens:ro"]
@@ -71,7 +72,7 @@ services:
     networks: { cluster: { ipv4_address: "${STARLING_SUBNET:-172.30.77}.12" } }
 
   database:
-    # From 18 on its data lie in a folder of another name, and a new major version reads none of the old: dump, raise, restore.
+    # A new major version cannot read the old one's data, so dump, upgrade and restore. Version 18 also changes the data directory.
     image: docker.io/library/postgres:17-bookworm
     environment:
       POSTGRES_DB: starling
@@ -97,7 +98,7 @@ services:
         limits: { cpus: "2", memory: 2g }
     networks: [cluster]
 
-  # Takes part in deploy/client/experiment.yaml once that is submitted, with samples that nobody else sees.
+  # An external client with private samples. It joins deploy/client/experiment.yaml once you submit that experiment.
   client:
     image: starling/client:${STARLING_VERSION:-0.1.0}
     profiles: [client]
@@ -122,7 +123,7 @@ services:
         limits: { cpus: "1", memory: 1g }
     networks: [cluster]
 
-  # Runs a command as administrator and ends: docker compose run --rm admin list
+  # Runs one command as the administrator and exits: docker compose run --rm admin list
   admin:
     image: starling/client:${STARLING_VERSION:-0.1.0}
     profiles: [admin]
@@ -148,7 +149,7 @@ services:
     networks: [cluster]
 
   prometheus:
-    # Versions with long-term support get fixes for a year; this one until July 2027.
+    # Long-term support releases get fixes for one year. This one is supported until July 2027.
     image: docker.io/prom/prometheus:v3.13.2
     profiles: [observability]
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.time=30d]

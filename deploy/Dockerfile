@@ -1,11 +1,11 @@
-# Starling's two images, built from the root of the repository:
+# Build Starling's server and client images from the root of the repository:
 #   docker build -f deploy/Dockerfile --target server -t starling/server .
 #   docker build -f deploy/Dockerfile --target client -t starling/client .
-# Build argument StarlingDevice: cpu, or cuda for NVIDIA GPUs.
-# The official images of .NET 10 are Ubuntu 24.04, those of .NET 9 were Debian; whoever raises the number looks whether the packages of
-# stage `tool` are still called so.
+# Set the build argument StarlingDevice to cpu (the default), or to cuda for NVIDIA GPUs.
+# The official .NET 10 images are based on Ubuntu 24.04, whereas .NET 9 used Debian. When you upgrade .NET, check that the
+# apt packages in the `tool` stage still have the same names.
 
-# The project files alone: as long as they stay the same, packages are not restored again.
+# This stage strips src down to its project files, so that editing the code does not invalidate the cached package restore.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS projects
 COPY . /source
 RUN find /source/src -type f ! -name '*.csproj' -delete
@@ -21,19 +21,19 @@ COPY . .
 RUN dotnet publish src/Client --no-restore -o /app -p:StarlingTool=true -p:StarlingDevice=$StarlingDevice
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS tool
-# Npgsql loads Kerberos, and curl asks for the server's health.
+# Npgsql loads the Kerberos library, and the health check uses curl.
 RUN apt-get update \
     && apt-get install -y --no-install-recommends curl libgssapi-krb5-2 \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin starling \
     && install -d -o starling -g starling -m 0700 /data
 COPY --from=build /app /app
-# Where public data sets are fetched to.
+# The download directory for public datasets.
 ENV STARLING_DATA=/data/datasets
 VOLUME /data /tmp
 ENTRYPOINT ["/app/starling"]
 
-# Submits to a server, watches, joins as a client, or runs experiments by itself.
+# The client image submits and watches experiments, joins as an external client, or runs experiments without a server.
 FROM tool AS client
 COPY examples /starling/examples
 RUN ln -s /data /starling/runs
@@ -41,13 +41,13 @@ WORKDIR /starling
 USER starling
 CMD ["--help"]
 
-# A server: one silo, with gRPC and HTTP.
+# The server image runs one silo (Orleans server process) with gRPC and HTTP endpoints.
 FROM tool AS server
 ENV STARLING_HEALTH_URL=https://127.0.0.1:5081/alive
 WORKDIR /data
 USER starling
 EXPOSE 5080 5081
 STOPSIGNAL SIGTERM
-# It asks this very container, so the certificate's name does not matter.
+# The health check connects to this same container, so it does not need to verify the certificate.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD curl --fail --silent --show-error --insecure "$STARLING_HEALTH_URL"
 CMD ["serve", "--json", "--data", "/data", "--urls", "https://0.0.0.0:5080,https://0.0.0.0:5081", "--cert", "/run/secrets/tls_certificate", "--key", "/run/secrets/tls_key"]

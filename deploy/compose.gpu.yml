@@ -1,6 +1,6 @@
-# For a workstation with NVIDIA GPUs and the NVIDIA container toolkit: each silo trains on a GPU of its own.
+# Gives each silo (Orleans server process) its own GPU. Requires NVIDIA GPUs and the NVIDIA Container Toolkit.
 #   docker compose -f docker-compose.yml -f deploy/compose.gpu.yml up -d --build
-# With one GPU, both silos share it: SILO_2_GPU=0. Within its container a silo's GPU is always cuda:0.
+# If you have only one GPU, set SILO_2_GPU=0 to share it. Inside its container, a silo's GPU is always cuda:0.
 services:
   silo-1:
     image: starling/server:${STARLING_VERSION:-0.1.0}-cuda

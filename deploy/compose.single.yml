@@ -1,10 +1,10 @@
-# One silo with file storage, for this machine alone: no database, no secrets.
+# One silo (Orleans server process) with file storage, reachable from this machine only. It needs no database or secrets.
 #   docker compose -f deploy/compose.single.yml up -d
 #   docker compose -f deploy/compose.single.yml run --rm client submit examples/quickstart.yaml --watch
-# Without TLS and tokens it may be published on 127.0.0.1 only; docs/operations.md says how to open it to others.
+# It has no TLS or authentication, so publish its ports on 127.0.0.1 only. See docs/operations.md to allow remote access.
 name: starling-single
 
-# Without limits logs fill the disk.
+# Rotate the logs so that they cannot fill the disk.
 x-logging: &logging
   driver: json-file
   options: { max-size: 10m, max-file: "5" }
@@ -36,7 +36,7 @@ services:
       resources:
         limits: { cpus: "${STARLING_SILO_CPUS:-2}", memory: "${STARLING_SILO_MEMORY:-4g}" }
 
-  # Runs a command and ends: submit, watch, list, fetch.
+  # Runs one command, such as submit, watch, list or fetch, and exits.
   client:
     image: starling/client:${STARLING_VERSION:-0.1.0}
     profiles: [client]

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Makes what docker-compose.yml keeps secret, in deploy/secrets: passwords, an authority with a certificate for the silos, and tokens.
-# What is there already stays as it is, so it may be called again. Names by which the silos are reached besides come as arguments:
+# Creates the secrets for docker-compose.yml in deploy/secrets: passwords, a certificate authority, a server certificate and tokens.
+# Existing secrets are kept, so it is safe to run again. Pass additional host names or IP addresses for the certificate as arguments:
 #   deploy/secrets.sh starling.example 192.0.2.7
-# DOCKER names the program to run the client's image with (default docker), STARLING_VERSION the image's version.
+# DOCKER sets the program that runs the client image (default: docker). STARLING_VERSION sets the image's version.
 set -euo pipefail
 
 root=$(dirname -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")")
@@ -18,7 +18,7 @@ for name in admin client metrics; do
   fi
 done
 
-# Containers read the files as users of their own; on this machine the folder keeps others out.
+# The containers run as different users, so the files must be world-readable. On the host, the directory's mode protects them.
 umask 022
 mkdir -p "$secrets/tokens"
 chmod 700 "$secrets"
@@ -39,7 +39,7 @@ authority() {
     -keyout "$secrets/authority.key" -out "$secrets/authority.pem" -addext "keyUsage=critical,keyCertSign" 2>/dev/null
 }
 
-# Silos call each other, so the certificate is for clients, too.
+# Silos connect to each other with mutual TLS, so the certificate must also allow client authentication.
 certificate_extensions() {
   echo "subjectAltName=$(names "${silos[@]}" "$@")"
   echo "keyUsage=critical,digitalSignature"

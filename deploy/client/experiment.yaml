@@ -1,5 +1,5 @@
 # time: about 3 s
-# Twenty simulated clients and one from outside, which has its own images of digits (samples.csv) and joins over the network:
+# Twenty simulated clients and one external client, which joins over the network with its own digit images (samples.csv):
 #   starling submit deploy/client/experiment.yaml --server URL
 #   starling join --server URL --client-id 20 --data deploy/client/samples.csv --state DIR
 name: with-a-client
@@ -18,4 +18,4 @@ algorithm: { name: fedavg }
 
 federation:
   min_clients: 10
-  round_deadline_seconds: 150   # Docker starts a client again after up to a minute
+  round_deadline_seconds: 150   # Docker can take up to a minute to restart a client
