@@ -29,13 +29,16 @@ internal static partial class GptBenchmark
 
         // On a shared machine a core may have half its speed for seconds.
         var peak = measured.SelectMany(found => found.Pairs).Max(pair => pair.Peak);
-        string[] header = ["width, layers, context, batch", "parameters", "Starling", "PyTorch", "Starling's time to its", "GFLOP/s", "of the peak"];
+        string[] header = ["width, layers, context, batch", "parameters", "Starling", "PyTorch", "time ratio, Starling ÷ PyTorch", "GFLOP/s", "share of peak"];
         return $"""
             ## GPT
 
-            A local step with AdamW on {Vocabulary} characters, in turn with the same model in a bare loop of the system's PyTorch (`bench/gpt.py`) on
-            the same core; medians over {runs} pairs. GFLOP/s are the operations of all products over the time of the whole step. The peak is that of a
-            product which lies in the first cache, the best of one measurement after each pair: {peak / 1e9:f0} GFLOP/s here.
+            The table shows the time of one local step of the [GPT model](language-model.md) with AdamW and a vocabulary of {Vocabulary}
+            characters. The baseline is the same model in a minimal loop with the system's PyTorch (`bench/gpt.py`). The two run
+            alternately on the same core, and the times are medians over {runs} pairs.
+
+            GFLOP/s is the operation count of all matrix multiplications divided by the time of the whole step. The peak, {peak / 1e9:f0} GFLOP/s
+            on this machine, is the best rate of a multiplication that fits in the L1 cache, measured once after each pair.
 
             {Cells.Table(header, [.. _sizes.Zip(measured, (size, found) => Row(size, found.Dim, found.Pairs, peak))])}
             """;

@@ -16,7 +16,7 @@ internal static partial class LoadBenchmark
         new("many", "500 clients, 650 parameters", Trains: false),
         new("large", "64 clients, updates of 26 MB", Trains: false),
         new("plain", "100 clients that train, 10⁶ parameters", Trains: true),
-        new("secure", "the same with secure sums of 32 bits", Trains: true),
+        new("secure", "the same with 32-bit secure aggregation", Trains: true),
     ];
 
     /// <summary>Runs the experiments of the folder, each time on a new server, and describes the result.</summary>
@@ -33,12 +33,14 @@ internal static partial class LoadBenchmark
         return $"""
             ## Server under load
 
-            The experiments of `bench/{Name}`: FedAvg on one server, and on the same cores its external clients (`tests/Load`), each on a connection
-            of its own. Those that train are Starling's own and make one step of 8 samples; the others answer at once. Every reply was accepted.
+            These experiments (`bench/{Name}`) run FedAvg on one server with many external clients (`tests/Load`). The clients share
+            the server's cores, and each has its own connection. Clients that train use Starling's client library and take one step
+            on 8 samples. The others reply immediately. Every reply was accepted.
 
             {Cells.Table(["", "seconds per round", "peak memory of the server"], rows)}
 
-            The phases of a [secure sum](security.md#secure-aggregation), with the work of all clients that a real federation spreads over 100 machines:
+            The times of the [secure aggregation](security.md#secure-aggregation) phases include the work of all clients, which a real
+            deployment would spread over 100 machines:
             {string.Join(", ", _phases.Select((phase, i) => $"{phase} {Score.Median(sums.Select(sum => Seconds(sum, i))):f1} s"))}.
             """;
 

@@ -176,18 +176,18 @@ internal static class PageBenchmark
     {
         string[] shown =
         [
-            $"opening the curves of {LongRuns} runs with 10,000 rounds each, first page of a new browser",
-            "changing the horizontal axis, slowest of six times",
+            $"opening the curves of {LongRuns} runs with 10,000 rounds each, in a newly started browser",
+            "changing the horizontal axis, slowest of six changes",
             "opening the same curves again",
-            "all views of a run with 1,000 clients and 1,000 rounds, from the arrival of their data",
-            "opening a folder of 500 runs, 100 experiments with 5 seeds each, first page of a new browser",
-            "sorting that list, slowest of six times",
-            "filtering that list, slowest of six times",
+            "rendering all views of a run with 1,000 clients and 1,000 rounds, after the data has arrived",
+            "opening a directory of 500 runs (100 experiments with 5 seeds each), in a newly started browser",
+            "sorting that list, slowest of six changes",
+            "filtering that list, slowest of six changes",
         ];
         return $"""
-            ## Page in the browser
+            ## Dashboard
 
-            Time until the result is painted, in headless Chromium without a GPU.
+            The table shows the time until the result is rendered, in headless Chromium without a GPU.
 
             {Cells.Table(["", "median", "fastest", "slowest"], shown.Select(Row))}
             """;

@@ -48,16 +48,16 @@ internal static unsafe partial class ProductBenchmark
                 rows.Add(Row(workload.Key, $"{times}", Text(shape), Flops(shape), seconds, best));
             }
 
-            rows.Add(Row(workload.Key, "", "a step", operations, (own, other), best));
+            rows.Add(Row(workload.Key, "", "whole step", operations, (own, other), best));
         }
 
         return Task.FromResult($"""
-            ## Products
+            ## Matrix multiplication
 
-            Products of one local step, one thread, processor time, median over runs. At best, where all lies in the first cache, a core
-            reaches {Rate(best)} GFLOP/s here. {yardstick}
+            The table lists the matrix multiplications in one local step, timed in CPU time on one thread (median over runs). With
+            all operands in the L1 cache, one core of this machine peaks at {Rate(best)} GFLOP/s. {yardstick}
 
-            {Cells.Table(["", "times", "m, n, k", "GFLOP/s", "of the best", "as fast as OpenBLAS"], rows)}
+            {Cells.Table(["", "calls per step", "m, n, k", "GFLOP/s", "share of peak", "speed-up over OpenBLAS"], rows)}
             """);
     }
 
@@ -105,7 +105,7 @@ internal static unsafe partial class ProductBenchmark
             return "OpenBLAS is not installed.";
         ((delegate* unmanaged<int, void>)NativeLibrary.GetExport(_library, "openblas_set_num_threads"))(1);
         var core = ((delegate* unmanaged<nint>)NativeLibrary.GetExport(_library, "openblas_get_corename"))();
-        return $"Beside them the system's OpenBLAS with its kernels for {Marshal.PtrToStringUTF8(core)}.";
+        return $"The baseline is the system's OpenBLAS, using its kernels for {Marshal.PtrToStringUTF8(core)}.";
     }
 
     private static FloatBlock Filled(int count)

@@ -37,13 +37,13 @@ var names = new Argument<string[]>("name") { Description = "Benchmarks.", Defaul
 names.AcceptOnlyFromAmong([.. benchmarks.Keys]);
 var runs = new Option<int>("--runs")
 {
-    Description = "Runs of each program, in turn, at least 1.",
+    Description = "Number of runs of each program, an integer >= 1. The programs run alternately.",
     HelpName = "N",
     DefaultValueFactory = _ => 7,
 };
 var command = new RootCommand(
-    "Times workloads beside bare loops that do the same arithmetic, and writes docs/performance.md.\n"
-    + "bench/run kernels [options of BenchmarkDotNet] times single kernels and objectives.") { names, runs };
+    "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md.\n"
+    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs };
 command.SetAction(async (parsed, cancellation) =>
 {
     foreach (var name in parsed.GetValue(names)!)
@@ -52,7 +52,7 @@ command.SetAction(async (parsed, cancellation) =>
         var section = $"""
             {await benchmarks[name](Math.Max(1, parsed.GetValue(runs)), cancellation)}
 
-            {DateTime.UtcNow:yyyy-MM-dd}, `bench/run {name} --runs {parsed.GetValue(runs)}`, {Cores.Machine()}; kernels {kernels}.
+            Measured with `bench/run {name} --runs {parsed.GetValue(runs)}` on {Cores.Machine()}. Kernel signature: `{kernels}`.
             """;
         var page = await File.ReadAllTextAsync(Checkout.Page, cancellation);
         await File.WriteAllTextAsync(Checkout.Page, MarkedPage.With(page, name, section), cancellation);

@@ -17,13 +17,13 @@ internal static class PythonBenchmark
     private static readonly string _file = Checkout.Source("steps.py");
 
     // Parameters, and widths of the hidden layers.
-    private static readonly (string Parameters, string[] Hidden)[] _models = [("19,210 parameters", ["256"]), ("1.1 million", ["1000", "1000"])];
+    private static readonly (string Parameters, string[] Hidden)[] _models = [("19,210 parameters", ["256"]), ("1.1 million parameters", ["1000", "1000"])];
 
     private static readonly (string What, string Algorithm)[] _ways =
     [
-        ("built-in algorithm: a call per step", "fedavg"),
-        ("algorithm in Python: a call per client and round", "Vectors"),
-        ("the same as a training loop, with `f.model`", "Loop"),
+        ("built-in algorithm (one Python call per step)", "fedavg"),
+        ("Python algorithm (one call per client and round)", "Vectors"),
+        ("Python algorithm as a training loop on `f.model`", "Loop"),
     ];
 
     /// <summary>Times rounds of one client on one core, then of two on two, and describes the result.</summary>
@@ -33,8 +33,8 @@ internal static class PythonBenchmark
         List<string[]> columns =
         [
             [
-                "bare loop of PyTorch", "the same with one batch for all steps", .. _ways.Select(way => way.What),
-                "gain of two workers with `f.model` over one",
+                "baseline: minimal PyTorch loop", "baseline, reusing one batch", .. _ways.Select(way => way.What),
+                "speed-up from a second worker, with `f.model`",
             ],
         ];
         foreach (var (_, hidden) in _models)
@@ -50,13 +50,14 @@ internal static class PythonBenchmark
                 Cells.Ratio(Median(two, time => time[2] / time[3] / (time[0] / time[1])))]);
         }
 
-        string[] heading = ["", .. _models.SelectMany(model => (string[])[model.Parameters, "to the bare loop's"])];
+        string[] heading = ["", .. _models.SelectMany(model => (string[])[model.Parameters, "ratio to baseline"])];
         return Task.FromResult($"""
-            ## Modules in Python
+            ## Python models
 
-            A local step on a batch of {Batch}, the mean of a client's {Steps} in a round, in turn with a bare loop of PyTorch that takes each batch
-            from samples in memory, by `index_select`; medians over {runs} rounds of each, with new processes after every {RunsOfProcess}.
-            Engine and Python share one core, but for the last row.
+            The table shows the time of one local step of a [Python model](python.md) under FedAvg, with batch size {Batch}, averaged over
+            a client's {Steps} steps in a round. The baseline is a minimal PyTorch loop that takes each batch from memory with
+            `index_select`. The variants run alternately. Times are medians over {runs} rounds each, with new processes after every {RunsOfProcess}
+            rounds. Starling and Python share one core, except in the last row.
 
             {Cells.Table(heading, Enumerable.Range(0, columns[0].Length).Select(row => columns.ConvertAll(column => column[row])))}
             """);

@@ -19,12 +19,13 @@ internal static class ScaleBenchmark
         return $"""
             ## Scale
 
-            Logistic regression on 8×8 digits. With a server, each client draws 50 samples from a pool and 1,000 clients take part in each of
-            100 rounds; the nodes of the graph make 50 rounds. The experiment files stand in `bench/{Name}`.
+            These experiments (`bench/{Name}`) train logistic regression on 8×8 digits with large client populations. In the
+            server-based ones, each client draws 50 samples from a shared pool, and 1,000 clients take part in each of 100 rounds.
+            The decentralised one runs for 50 rounds.
 
-            {Cells.Table(["", "seconds per round", "seconds in all", "peak memory", "accuracy"], scores.Select(Row))}
+            {Cells.Table(["", "seconds per round", "total time", "peak memory", "accuracy"], scores.Select(Row))}
 
-            A round of FedAvg among 10⁶ clients took {Cells.Ratio(Growth(scores))} times as long as one among 10⁴ (median over pairs of runs).
+            A FedAvg round with 10⁶ clients took {Cells.Ratio(Growth(scores))} times as long as one with 10⁴ (median over pairs of runs).
             """;
     }
 

@@ -28,14 +28,16 @@ internal static class ServiceBenchmark
         return $"""
             ## Service
 
-            The experiments of `bench/{Name}` in one process and on servers of this machine. PostgreSQL has its default settings and may use
-            both cores. A server has run the experiment once before it is timed, and every run ends in the hash of `run`. Each cell has the
-            time of a round, then the processor seconds of the whole machine for the whole experiment, with its start, its data and its
-            last evaluation, and the peak memory of the largest process of Starling.
+            This benchmark (`bench/{Name}`) compares `starling run` with servers of one or two silos (Orleans server processes) on
+            the same machine. The `empty` workload does almost no computation. PostgreSQL has its default settings and may use both
+            cores. Each server runs the experiment once as a warm-up, and every run must give the same final hash as `run`.
+
+            Each cell shows three values: the time per round; the CPU time of the whole machine for the whole experiment, including
+            startup, data loading and the final evaluation; and the peak memory of the largest Starling process.
 
             {Cells.Table(["", .. _experiments], scores[0].Select((first, i) => Row(first.Name, scores.Select(score => Cell(score[i])))))}
 
-            Rounds a second of one to those of another, median and range over the runs:
+            The next table shows ratios of rounds per second, as the median and range over the runs. Above 1, the first setup is faster.
 
             {Cells.Table(["", .. _experiments], Ratios(scores))}
 
@@ -60,7 +62,7 @@ internal static class ServiceBenchmark
                 Counted("one silo, two cores, files", () => files.RunAsync(file, cancellation)),
                 Counted("one silo, two cores, PostgreSQL", () => database.RunAsync(file, cancellation)),
                 Counted("one silo, one core, PostgreSQL", () => one.RunAsync(file, cancellation)),
-                Counted("two silos, a core each, PostgreSQL", () => two.RunAsync(file, cancellation)),
+                Counted("two silos, one core each, PostgreSQL", () => two.RunAsync(file, cancellation)),
             ],
             runs, cancellation);
 
@@ -82,18 +84,18 @@ internal static class ServiceBenchmark
         await Task.Delay(_rest, cancellation);
         var (idle, before) = (silo.First.WorkingSet64, silo.First.TotalProcessorTime);
         await Task.Delay(_watched, cancellation);
-        return $"A silo with files has {Cells.Megabytes(fresh)} when it is fresh, and {Cells.Megabytes(idle)} a minute after {QuickStarts} "
-            + $"quick-starts; it then takes {SignificantDigits.Percent((silo.First.TotalProcessorTime - before) / _watched, 2)} of a core.";
+        return $"An idle silo with file storage uses {Cells.Megabytes(fresh)} after startup, and {Cells.Megabytes(idle)} one minute after {QuickStarts} "
+            + $"quick-start runs.\nIt then uses {SignificantDigits.Percent((silo.First.TotalProcessorTime - before) / _watched, 2)} of a core.";
     }
 
     private static IEnumerable<IReadOnlyList<string>> Ratios(List<IReadOnlyList<Score>> scores)
     {
         (string Name, int Of, int To)[] pairs =
         [
-            ("one silo with files to `run`, two cores", Files, RunOnTwo),
-            ("one silo with PostgreSQL to `run`, two cores", Database, RunOnTwo),
-            ("two silos to one, a core each", TwoSilos, OneSilo),
-            ("`run` on two cores to one", RunOnTwo, RunOnOne),
+            ("one silo with files vs `run`, two cores", Files, RunOnTwo),
+            ("one silo with PostgreSQL vs `run`, two cores", Database, RunOnTwo),
+            ("two silos vs one, one core each", TwoSilos, OneSilo),
+            ("`run` on two cores vs one", RunOnTwo, RunOnOne),
         ];
         return pairs.Select(pair => Row(pair.Name, scores.Select(score => Ratio(score[pair.Of], score[pair.To]))));
     }

@@ -12,20 +12,21 @@ internal static class TimeBenchmark
     {
         Contender[] contenders =
         [
-            new("`time`: 131,072 clients, all of them in each of 100 rounds, with the server's links and jitter", (_, token) => ClockAsync(token)),
-            Trained("`run`: 10,000 clients that come and go, 100 in each of 100 rounds", "presence"),
-            Trained("`run`: asynchronous FedAvg, 1,000 clients, 100 at work, 100,000 updates", "asynchronous"),
+            new("`time`: 131,072 clients, full participation, 100 rounds, with server links and jitter", (_, token) => ClockAsync(token)),
+            Trained("`run`: 10,000 intermittently available clients, 100 per round, 100 rounds", "presence"),
+            Trained("`run`: asynchronous FedAvg, 1,000 clients, 100 training concurrently, 100,000 updates", "asynchronous"),
         ];
         var rows = (await Contest.RunAsync(contenders, runs, cancellation))
             .Select(IReadOnlyList<string> (score) => [score.Name, Cells.Seconds(score.TotalSeconds), Cells.Megabytes(score.PeakBytes)]);
         return $"""
             ## Simulated time
 
-            The experiments of `bench/{Name}`, on all cores; those that train have the model and the samples of w3. The memory of an asynchronous
-            run grows with its updates, each of which is a round with a record. With `sharing: max_min` each message that begins or ends costs
-            time in proportion to those under way: fine for thousands of clients at a time, not for a hundred thousand.
+            These experiments (`bench/{Name}`) run the virtual clock for large populations, on all cores. Those that train use the
+            model and data of w3. The memory of an asynchronous run grows with the number of updates, because each update is recorded
+            as a round. With `sharing: max_min`, starting or finishing a message takes time proportional to the number of messages in
+            flight. This is practical for thousands of concurrent clients, but not for a hundred thousand.
 
-            {Cells.Table(["", "seconds in all", "peak memory"], rows)}
+            {Cells.Table(["", "total time", "peak memory"], rows)}
             """;
     }
 

@@ -27,12 +27,13 @@ internal static class TorchBenchmark
         {
             var rows = _models.Select(model => Row(model.Kind, model.Input, model.Values, model.Module, 3 * runs, cancellation)).ToArray();
             return $"""
-                ## Models that torch computes
+                ## Models computed by libtorch
 
-                A local step on a batch of {BatchSize}, one thread, in turn with the same modules of TorchSharp and its SGD in a bare loop whose
-                batch is there already; medians over {3 * runs} pairs.
+                The table shows the time of one local step with batch size {BatchSize} on one thread. The baseline is a minimal loop with the
+                same TorchSharp modules, TorchSharp's SGD and a preloaded batch. The two run alternately, and the times are medians
+                over {3 * runs} pairs.
 
-                {Cells.Table(["", "Starling", "bare loop", "Starling's time to its, median of the pairs"], rows)}
+                {Cells.Table(["", "Starling", "baseline", "time ratio, Starling ÷ baseline (median over pairs)"], rows)}
                 """;
         },
         cancellation);

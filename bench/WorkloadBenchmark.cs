@@ -38,7 +38,7 @@ internal sealed class WorkloadBenchmark(Workload workload)
         return $"""
             ## {workload.Name}: {workload.Title}
 
-            {Cells.Table(["", "seconds per round", "fastest to slowest", "Starling's time to its", "peak memory", "accuracy"], Rows(scores))}
+            {Cells.Table(["", "seconds per round", "fastest to slowest", "time ratio, Starling ÷ baseline", "peak memory", "accuracy"], Rows(scores))}
 
             {Remark(scores, free, scaling, products)}
             """;
@@ -93,12 +93,12 @@ internal sealed class WorkloadBenchmark(Workload workload)
     {
         var products = scores.Where(IsProduct).ToArray();
         return products.Length > 1
-            ? $"Before each run two spinning threads did {Cells.Ratio(Score.Median(scaling))} times the work of one "
-                + $"(at least {Cells.Ratio(scaling.Min())}), "
-                + $"and two that multiply matrices {Cells.Ratio(multiplying)} times before the first; "
-                + $"Starling on two cores was {Cells.Ratio(products[0].SecondsPerRound / products[1].SecondsPerRound)} times as fast as on one."
-            : $"Two spinning threads did {Cells.Ratio(free)} times the work of one, less than {Cells.Ratio(Cores.EnoughScaling)}: "
-                + "this machine had no two free cores, so there are no figures for two.";
+            ? $"Starling was {Cells.Ratio(products[0].SecondsPerRound / products[1].SecondsPerRound)} times as fast on two cores as on one. "
+                + $"For comparison, a busy loop sped up {Cells.Ratio(Score.Median(scaling))} times on two threads\n"
+                + $"(median of the checks before each run, minimum {Cells.Ratio(scaling.Min())}), "
+                + $"and matrix multiplication {Cells.Ratio(multiplying)} times (before the first run)."
+            : $"A busy loop sped up only {Cells.Ratio(free)} times on two threads, below the required {Cells.Ratio(Cores.EnoughScaling)}. "
+                + "The machine did not have two free cores, so there are no two-core results.";
     }
 
     private static bool IsProduct(Score score) => score.Name.StartsWith("Starling", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ internal static class AlgorithmBenchmark
 
     private static readonly string[] _heading =
     [
-        "", "gradients per round", "losses per round", "passes over vectors per round", "explained per round", "seconds per round", "ratio",
+        "", "gradients per round", "losses per round", "passes over vectors per round", "predicted time per round", "seconds per round", "ratio",
         "lowest to highest",
     ];
 
@@ -37,11 +37,13 @@ internal static class AlgorithmBenchmark
         return Task.FromResult($"""
             ## Algorithms
 
-            Algorithms on the data and the model of w1, one thread (`bench/{Name}`); `fedpca` has a subspace. One run of each counts its
-            gradients and losses, by their number of samples, the numbers that every kernel of its vectors goes over, and its
-            factorisations. Times of all these, one by one, and of encodings, measured in the same process just before a run, say what
-            that work should take; the ratio is of the rounds' time to it.
-            All times are processor time, which waiting for the processor does not lengthen.
+            This benchmark (`bench/{Name}`) measures each algorithm's overhead beyond the operations that it needs. It uses one
+            thread and the data and model of w1, except that `fedpca` uses the `subspace` model.
+
+            A first run counts the algorithm's gradient and loss evaluations by batch size, the elements processed by each vector
+            kernel, and its factorisations. These operations and message encoding are then timed separately, in the same process
+            just before each run, to predict the time per round. The ratio is the measured time divided by the predicted time, so a
+            ratio near 1 means little overhead. All times are CPU time, which excludes waiting for a core.
 
             {Cells.Table(_heading, costs.Zip(measured, Row))}
             """);
