@@ -12,7 +12,7 @@ internal sealed class Adam(AdamRule rule) : IFederatedAlgorithm<AdamState, None,
         AddsOneVector = true,
         Implementation = typeof(Adam),
         Messages = "down 4d, up 4d",
-        Verified = "authors' code of 1-bit Adam (DeepSpeed), whose warm-up it is to the bit; algebra: the rule written out",
+        Verified = "authors' code of 1-bit Adam (DeepSpeed), bit-identical to its warm-up; algebra: the rule written out",
         Details =
         [
             "Bias correction is off by default. ε is added outside the square root, and weight decay is not included in the moments.",

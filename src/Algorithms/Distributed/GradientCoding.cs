@@ -30,7 +30,7 @@ internal sealed class GradientCoding(GradientCode code)
         NeedsSharedData = true,
         Implementation = typeof(GradientCoding),
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation; identity: distributed SGD on all samples, whoever is missing",
+        Verified = "an independent implementation; identity: distributed SGD on all samples, for any missing clients",
         Details =
         [
             "Every round is one step of full-batch gradient descent, regardless of `local.batch_size`. If the replies are not enough to "

@@ -38,7 +38,7 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         Implementation = typeof(DiLoCo),
         Messages = "down 4d, up 4d; with fragments 4d/P each, after a first model of 4d",
         Verified = "an independent implementation, compared with torchft (six replicas with fragments, delay and mixing); identity: fedopt "
-            + "with nesterov, to the bit",
+            + "with nesterov, bit-identical",
         Details =
         [
             "Without `fragments`, `delay` and `alpha`, results are bit-identical to `fedopt` with `optimizer: { kind: nesterov }`.",

@@ -22,7 +22,7 @@ internal sealed class FedAvgM(double serverRate, double beta, Weighting weightin
         AddsOneVector = true,
         Implementation = typeof(FedAvgM),
         Messages = "down 4d, up 4d",
-        Verified = "identity: FedAvg at beta1 0; algebra: two rounds worked by hand",
+        Verified = "identity: FedAvg at beta1 0; algebra: two rounds computed by hand",
         Details = ["The momentum update is m ← βm + Δ̄, without a factor 1 − β on the new update."],
     };
 

@@ -18,7 +18,7 @@ internal sealed class FedCm(double alpha) : IFederatedAlgorithm<FedCm.Server, No
     {
         Implementation = typeof(FedCm),
         Messages = "down 8d, up 4d",
-        Verified = "code of FedSpeed's authors, which holds FedCM; identity: FedAvg at alpha 1",
+        Verified = "FedCM in the code of FedSpeed's authors; identity: FedAvg at alpha 1",
         Details =
         [
             "The momentum Γ = −mean_S Δ_i/(K_i η) is in units of a gradient and uses the learning rate of the round that produced it. It "

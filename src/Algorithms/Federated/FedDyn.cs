@@ -14,7 +14,7 @@ internal sealed class FedDyn(double alpha) : IFederatedAlgorithm<FedDyn.Server, 
     {
         Implementation = typeof(FedDyn),
         Messages = "down 4d, up 4d",
-        Verified = "code of FedSpeed's authors, which holds FedDyn; identity: its paper's form",
+        Verified = "FedDyn in the code of FedSpeed's authors; identity: its paper's form",
         Details =
         [
             "The dual variable h_i has the scaled form that the FedSpeed authors use. The paper's dual variable is −α h_i.",

@@ -34,7 +34,7 @@ internal static class FedLesam
         Implementation = typeof(FedLesam<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>),
         Messages = "down 4d, up 4d",
         Verified = "an independent implementation, compared with the authors' code (whose norm differs); identities: FedAvg in round 1, "
-            + "received is last_round where everybody takes part",
+            + "received is last_round with full participation",
         Details =
         [
             "`received` is the rule from the paper. A client that participates for the first time applies no perturbation.",

@@ -16,7 +16,7 @@ internal sealed class FedNova(double serverRate, Weighting weighting)
     {
         Implementation = typeof(FedNova),
         Messages = "down 4d, up 4d + 8",
-        Verified = "an independent implementation; identity: FedAvg where all clients make as many steps",
+        Verified = "an independent implementation; identity: FedAvg when all clients take the same number of steps",
         Details =
         [
             "The normalisation factor a_i is the effective number of steps: the total weight of the gradients in K_i steps with momentum "

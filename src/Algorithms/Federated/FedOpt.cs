@@ -16,7 +16,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
     /// <summary>What the catalogue says of FedAdam.</summary>
     public static AlgorithmEntry Adam { get; } = Of("fedadam", "FedAdam", o => SecondMoments.Adam(o.Number("beta2"))) with
     {
-        Verified = "code of FedSpeed's authors, which holds FedAdam; algebra: two rounds worked by hand",
+        Verified = "FedAdam in the code of FedSpeed's authors; algebra: two rounds computed by hand",
     };
 
     /// <summary>What the catalogue says of FedYogi.</summary>
@@ -82,7 +82,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
         AddsOneVector = true,
         Implementation = typeof(FedOpt),
         Messages = "down 4d, up 4d",
-        Verified = "algebra: two rounds worked by hand",
+        Verified = "algebra: two rounds computed by hand",
         Details =
         [
             "There is no bias correction. v starts at `initial_second_moment`, which defaults to 0; the paper uses τ². τ is added outside "

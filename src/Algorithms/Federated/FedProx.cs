@@ -20,7 +20,7 @@ internal sealed class FedProx(double mu, Weighting weighting)
         AddsOneVector = true,
         Implementation = typeof(FedProx),
         Messages = "down 4d, up 4d",
-        Verified = "code of FedSpeed's authors, which holds FedProx; identity: FedAvg at mu 0",
+        Verified = "FedProx in the code of FedSpeed's authors; identity: FedAvg at mu 0",
         Details =
         [
             "The proximal term is (μ/2)‖y − x_t‖², so μ(y − x_t) is added to the gradient. It is added after gradient clipping.",

@@ -17,7 +17,7 @@ internal sealed class FedSam(double rho, Weighting weighting)
         Passes = 2,
         Implementation = typeof(FedSam),
         Messages = "down 4d, up 4d",
-        Verified = "code of FedSpeed's authors, which holds FedSAM; identity: FedAvg at rho 0",
+        Verified = "FedSAM in the code of FedSpeed's authors; identity: FedAvg at rho 0",
         Details =
         [
             "The perturbation is ρ g/(‖g‖ + 1e-7), with the norm taken over all parameters. Both gradients use the same batch.",

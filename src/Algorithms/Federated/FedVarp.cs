@@ -16,7 +16,7 @@ internal sealed class FedVarp(double serverRate) : IFederatedAlgorithm<Mifa.Serv
         TakesOptimizer = true,
         Implementation = typeof(FedVarp),
         Messages = "down 4d, up 4d",
-        Verified = "code of FedAU's authors, which holds FedVARP; identity: FedAvg in full participation",
+        Verified = "FedVARP in the code of FedAU's authors; identity: FedAvg in full participation",
         Details =
         [
             "The server step is ȳ + mean_S (Δ_i − y_i), using the values of ȳ and y_i from before the round.",

@@ -19,7 +19,7 @@ internal sealed class Mifa(double serverRate) : IFederatedAlgorithm<Mifa.Server,
         TakesOptimizer = true,
         Implementation = typeof(Mifa),
         Messages = "down 4d, up 4d",
-        Verified = "code of FedAU's authors, which holds MIFA; identity: FedAvg in full participation",
+        Verified = "MIFA in the code of FedAU's authors; identity: FedAvg in full participation",
         Details =
         [
             "Each client stores its last update and sends the difference from it, so the server does not need a table of N updates.",

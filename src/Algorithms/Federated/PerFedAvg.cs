@@ -20,7 +20,7 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
         AdaptationOption = "alpha",
         Implementation = typeof(PerFedAvg),
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors of pFedMe, which holds it",
+        Verified = "its implementation in the code of pFedMe's authors",
         Details =
         [
             "This is the first-order variant, which uses no Hessian. Each step takes two batches, one for each of its two gradients.",

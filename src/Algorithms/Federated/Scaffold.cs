@@ -15,7 +15,7 @@ internal sealed class Scaffold(double serverRate)
     {
         Implementation = typeof(Scaffold),
         Messages = "down 8d, up 8d",
-        Verified = "code of FedSpeed's authors, which holds SCAFFOLD; "
+        Verified = "SCAFFOLD in the code of FedSpeed's authors; "
             + "identities: FedAvg in round 1, the server's control is the mean of the clients'",
         Details =
         [
