@@ -102,7 +102,7 @@ def test_workers_and_compression_change_no_bit(algorithms):
 
 def test_the_examples_depend_on_no_chance(algorithms, starling):
     code, text = starling("check", "algorithms.py", "--set", "model.kind=Linear", "--set", "local.steps=2")
-    assert (code, text.count("holds")) == (0, 25), text
+    assert (code, text.count("passed")) == (0, 25), text
 
 
 @pytest.mark.parametrize(
@@ -110,7 +110,7 @@ def test_the_examples_depend_on_no_chance(algorithms, starling):
     [
         (("dc=new - ci, ci=new", "dc=new - ci"), 1, "Scaffold.client must return dict(dx=…, dc=…, ci=…)"),
         (("dx=y - x, dc", "dx=(y - x)[:5], dc"), 1, "Scaffold.client: 'dx' has shape (5,), not (650,)"),
-        (("(self, t, x, c, *, dx, dc)", "(self, t, x, *, dx, dc)"), 2, "Scaffold.client takes c of the server, which keeps x"),
+        (("(self, t, x, c, *, dx, dc)", "(self, t, x, *, dx, dc)"), 2, "Scaffold.client takes c from the server, but the server state is only x;"),
     ],
 )
 def test_a_wrong_result_is_named(folder, algorithms, starling, change, code, message):
@@ -124,16 +124,17 @@ def test_a_wrong_result_is_named(folder, algorithms, starling, change, code, mes
 @pytest.mark.parametrize(
     ("sets", "messages"),
     [
-        (["local.clip_norm=0.5"], ["local.clip_norm: the steps of FedAvg are its own; remove it"]),
+        (["local.clip_norm=0.5"], ["local.clip_norm: FedAvg has its own update rule, which does not use this key; remove it"]),
         (
             [
                 "local.momentum=0.5", "local.weight_decay=0.5", "local.optimizer={ kind: adam }", "local.privacy={ kind: dp_sgd, clip: 1 }",
                 "topology.kind=ring",
             ],
             [
-                "local.momentum: the steps of FedAvg are its own; remove it", "local.weight_decay: the steps of FedAvg are its own; remove it",
-                "local.optimizer: the rule of FedAvg is made for plain SGD", "local.privacy: FedAvg does more with the data",
-                "topology: FedAvg has a server and no topology",
+                "local.momentum: FedAvg has its own update rule, which does not use this key; remove it",
+                "local.weight_decay: FedAvg has its own update rule, which does not use this key; remove it",
+                "local.optimizer: FedAvg supports only plain SGD", "local.privacy: FedAvg uses the data in ways that",
+                "topology: FedAvg uses a server, not a topology",
             ],
         ),
     ],
@@ -167,7 +168,8 @@ def test_an_interrupted_run_ends_at_once_and_goes_on_with_the_same_vectors(folde
     directory = next(folder.glob("interrupted/*/*"))
     (folder / "slow.py").write_text(SLOW.replace("h=h", "g=g").replace("*, h", "*, g"))
     code, output = starling("resume", "slow.py", directory)
-    assert code == 2 and "it keeps x on the server and h with clients, and slow.py has x on the server and g with clients now" in output, output
+    message = "the checkpoint stores x on the server and h with clients, but slow.py now has x on the server and g with clients;"
+    assert code == 2 and message in output, output
     (folder / "slow.py").write_text(SLOW + "# Another file.")
     assert starling("resume", "slow.py", directory)[0] == 0
     code, output = starling(*arguments)
@@ -178,5 +180,5 @@ def test_a_new_algorithm_runs_as_it_says(folder, starling):
     code, text = starling("new", "algorithm", "fed_mine.py")
     assert code == 0, text
     assert (folder / "fed_mine.yaml").read_text().startswith("# starling run fed_mine.py fed_mine.yaml")
-    code, text = starling(*text.strip().split("run them with: starling ")[1].split(), "--set", "rounds=2")
+    code, text = starling(*text.strip().split("Run them with: starling ")[1].split(), "--set", "rounds=2")
     assert code == 0, text

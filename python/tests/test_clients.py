@@ -75,7 +75,7 @@ def test_a_server_without_python_adds_up(folder, program, serve, starling):
     assert code == 0, text
     (folder / "client.py").write_text(blocks("python")[4].replace("http://127.0.0.1:5080", server))
     code, text = starling("submit", "own.py", "outside.yaml", "--set", "algorithm.name=Scaffold", "--server", server)
-    assert code == 2 and "the server needs the program, too; start it with `starling serve own.py`" in text, text
+    assert code == 2 and "the server also needs the plug-in; start it with `starling serve own.py`" in text, text
     environment = {**os.environ, "PYTHONPATH": str(Path(package.__file__).parents[1])}
     with subprocess.Popen([sys.executable, "client.py"], env=environment, stdout=subprocess.PIPE, text=True) as scripted:
         code, text = starling("join", "net.py", "--server", server, "--client-id", 1, "--data", "1.npz", "--state", "state")
@@ -106,7 +106,7 @@ def test_a_client_that_asks_for_secure_sums_takes_part_in_nothing_else(folder, s
     assert code == 0, text
     with pytest.raises(RuntimeError, match="exit code 2"):
         package.join(server, client=0, data="1.npz", state="state", secure=3)
-    assert "has no section secure_aggregation" in capfd.readouterr().err
+    assert "has no secure_aggregation section" in capfd.readouterr().err
 
 
 def test_a_client_without_data_fails(folder):

@@ -49,9 +49,9 @@ def test_options_of_a_data_set_are_keys_of_its_source(data, starling, count, cod
     ("pairs", "message"),
     [
         ([], "list has no samples"),
-        ([([1, 2], 0), ([1], 0)], r"sample 1 has shape \(1,\), and the first one \(2,\)"),
+        ([([1, 2], 0), ([1], 0)], r"sample 1 has shape \(1,\), but sample 0 has \(2,\)"),
         ([[1, 2, 3]], r"sample 0 must be a pair \(x, y\)"),
-        ([([1], [0, 1])], "whose label y is one number or text"),
+        ([([1], [0, 1])], "where the label y is a single number or string"),
     ],
 )
 def test_samples_that_make_no_array_are_refused(pairs, message):

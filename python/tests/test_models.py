@@ -154,9 +154,9 @@ def test_a_loss_of_its_own_trains_and_is_measured(folder):
     [
         (("nn.ReLU()", "nn.Relu()"), 2, "net.py:20: AttributeError"),
         (("super()", "super("), 2, "SyntaxError"),
-        (("nn.GroupNorm(4, width)", "nn.BatchNorm2d(width)"), 2, "training changes 1.running_mean, which nobody aggregates"),
-        (("classes))", "classes + 1))"), 2, "outputs of shape (2, 11), and (2, 10) is wanted"),
-        (("width: int = 8", "width=None"), 2, "what width may be is not known"),
+        (("nn.GroupNorm(4, width)", "nn.BatchNorm2d(width)"), 2, "training changes the buffer 1.running_mean, but buffers are not aggregated"),
+        (("classes))", "classes + 1))"), 2, "returned shape (2, 11) for a batch of two samples; expected (2, 10)"),
+        (("width: int = 8", "width=None"), 2, "cannot infer the type of width"),
         (("import nn", "import nn\nimport nowhere"), 2, "No module named 'nowhere'"),
         (("nn.Flatten()", "nn.Flatten(), Late()"), 1, "net.py:6: ValueError: too late\n    if len(x) > 2: raise ValueError"),
         (("nn.Flatten()", "nn.Flatten(), Gone()"), 1, "ended within a call, with exit code 7"),
@@ -192,7 +192,7 @@ def test_an_infinite_loss_is_a_divergence(folder, starling):
 
 def test_classes_of_two_files_or_of_none_are_refused(folder):
     one, other = write(folder, NET, "one").Net, write(folder, NET, "other").Net
-    with pytest.raises(ValueError, match="stand in one file"):
+    with pytest.raises(ValueError, match="must be defined in one file"):
         package.run("digits.yaml", model={"kind": one}, algorithm={"name": other})
     scope = {"__name__": "notebook"}
     exec(NET, scope)

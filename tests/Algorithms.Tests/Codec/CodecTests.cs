@@ -62,7 +62,7 @@ public sealed class CodecTests
 
         var refused = Assert.Throws<StarlingException>(() => new Codec<Several>().Encode(new([.. Enumerable.Repeat(vector, 128)], [])));
 
-        Assert.StartsWith("A Several of this model takes 2 GiB or more", refused.Message);
+        Assert.StartsWith("With this model, a Several takes 2 GiB or more", refused.Message);
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class CodecTests
     public void Codec_OfWhatNoMessageMayHold_SaysSo()
     {
         Assert.Contains("String", Assert.Throws<NotSupportedException>(() => new Codec<Words>()).Message);
-        Assert.Contains("last field", Assert.Throws<NotSupportedException>(() => new Codec<PacketFirst>()).Message);
+        Assert.Contains("must come after all other fields", Assert.Throws<NotSupportedException>(() => new Codec<PacketFirst>()).Message);
     }
 
     private static All Sample() => new(

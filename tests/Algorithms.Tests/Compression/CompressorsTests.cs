@@ -4,7 +4,7 @@ public sealed class CompressorsTests
 {
     [Fact]
     public void MoreCoordinatesThanTheModelHas_AreRefused() => Assert.Equal(
-        "compression: k of top_k is 51, but the model has 50 parameters; use 1 to 50, or fraction.",
+        "compression: top_k has k = 51, but the model has only 50 parameters; use k from 1 to 50, or use fraction.",
         Assert.Throws<InputException>(() => Make(TopK.Kind, 50, ("k", 51))).Message);
 
     [Theory]

@@ -33,11 +33,11 @@ public sealed class GradientCodeTests
     public void CyclicCodes_ThatLoseTooManyDigits_AreRefused()
     {
         Assert.Equal(
-            "algorithm.tolerated: a cyclic code of 30 workers that tolerates 8 loses 6 digits; use fractional.",
+            "algorithm.tolerated: a cyclic code for 30 workers and 8 stragglers loses 6 digits of precision; use fractional.",
             Assert.Throws<InputException>(() => new CyclicCode(30, 8)).Message);
         _ = new CyclicCode(20, 5);
         Assert.Equal(
-            "algorithm.tolerated: 8 workers cannot stand in blocks of 3; use 0, 1, 3, 7, or code: cyclic.",
+            "algorithm.tolerated: 8 workers cannot be divided into groups of 3; use 0, 1, 3, 7, or code: cyclic.",
             Assert.Throws<InputException>(() => new FractionalCode(8, 2)).Message);
     }
 

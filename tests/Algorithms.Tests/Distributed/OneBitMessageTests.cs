@@ -55,7 +55,7 @@ public sealed class OneBitMessageTests
     public void AMaskThatDoesNotFit_IsRefused(int length, float value)
     {
         var host = Host(Hosts.Dense(Hosts.Steps(1, 0.01)), 3, ("frozen_mask", Enumerable.Repeat(value, length).ToArray()));
-        Assert.Contains("use 8 numbers", Assert.Throws<InputException>(() => host(OpenRun.Flat(8, 3)).InitServer()).Message);
+        Assert.Contains("but needs 8, one per parameter", Assert.Throws<InputException>(() => host(OpenRun.Flat(8, 3)).InitServer()).Message);
     }
 
     [Fact]

@@ -37,9 +37,9 @@ public sealed class SequentialCodingTests
     }
 
     [Theory]
-    [InlineData("sr", 2, 4, 1, "algorithm.window: sr needs a multiple of burst and 1 more; use 5.")]
-    [InlineData("m", 3, 2, 1, "algorithm.window: 2 rounds cannot hold a burst of 3; use as many or more.")]
-    [InlineData("m", 1, 2, 6, "algorithm.distinct: 6 of 6 workers are too many stragglers; use fewer.")]
+    [InlineData("sr", 2, 4, 1, "algorithm.window: scheme sr needs a window that is a multiple of burst plus 1; use 5.")]
+    [InlineData("m", 3, 2, 1, "algorithm.window: a window of 2 rounds is too short for the burst; use at least 3.")]
+    [InlineData("m", 1, 2, 6, "algorithm.distinct: 6 stragglers are too many for 6 workers; use fewer.")]
     public void WhatNoCodeTolerates_IsRefused(string scheme, int burst, int window, int distinct, string message) =>
         Assert.Equal(message, Assert.Throws<InputException>(() => Run(scheme, burst, window, distinct)).Message);
 

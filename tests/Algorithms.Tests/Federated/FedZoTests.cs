@@ -35,7 +35,7 @@ public sealed class FedZoTests
     public void MoreOrthonormalDirectionsThanParameters_AreRefused()
     {
         Assert.Equal(
-            "algorithm.directions: 21 orthonormal directions do not fit 20 parameters; use fewer.",
+            "algorithm.directions: 21 orthonormal directions are too many for 20 parameters; use fewer.",
             Assert.Throws<InputException>(() => Step(new Linear(), Dim + 1)).Message);
         Assert.Equal(Dim, Step(new Linear(), Dim + 1, orthonormal: false).Length);
     }

@@ -42,6 +42,6 @@ public sealed class DadaoTests
 
     [Fact]
     public void TooManyNodes_AreRefused() => Assert.Equal(
-        "topology: how often 1001 nodes must exchange is not computed; use at most 1000 nodes.",
+        "topology: 1001 nodes are too many to compute the exchange rate; use at most 1000 nodes.",
         Assert.Throws<InputException>(() => Graph.Of(Graphs.Ring(1001)).Connectivity).Message);
 }

@@ -42,7 +42,7 @@ public sealed class PerturbationTests
         var normalisation = new OptionValues(("mean", new ValueList<double>([0, 0])), ("deviation", new ValueList<double>([1, 2])));
 
         Assert.StartsWith(
-            "local.adversarial.norm: data.normalise divides",
+            "local.adversarial.norm: data.normalise scales each feature differently",
             Assert.Throws<InputException>(() => new Perturbation("local.adversarial", Section("l2", 1), normalisation)).Message);
     }
 

@@ -99,9 +99,9 @@ public sealed class OptimizerTests
     [Fact]
     public void WhatExcludesEachOther_IsRefused()
     {
-        Assert.Contains("not for sgd", Refusal("sgd", ("cautious", true)));
-        Assert.Contains("not for lion", Refusal("lion", ("grams", true)));
-        Assert.Contains("excludes cautious", Refusal("adam", ("grams", true), ("cautious", true)));
+        Assert.Contains("sgd does not support this option", Refusal("sgd", ("cautious", true)));
+        Assert.Contains("lion does not support this option", Refusal("lion", ("grams", true)));
+        Assert.Contains("grams and cautious cannot be combined", Refusal("adam", ("grams", true), ("cautious", true)));
     }
 
     private static string Refusal(string kind, params (string, object?)[] options) =>

@@ -64,10 +64,10 @@ public sealed class RateScheduleTests
     }
 
     [Theory]
-    [InlineData("cosine", "warmup=40", "schedule.warmup: 40 rounds of warm-up leave none of 40")]
-    [InlineData("cosine", "minimum=0.2", "schedule.minimum: 0.2 is above the learning rate 0.1")]
-    [InlineData("one_cycle", "pct_start=0.01", "schedule.pct_start: 0.01 of 40 rounds is not more than one")]
-    [InlineData("one_cycle", "cycle_momentum=true", "schedule.cycle_momentum: this optimizer has no momentum")]
+    [InlineData("cosine", "warmup=40", "schedule.warmup: 40 warm-up rounds leave none of the 40 rounds")]
+    [InlineData("cosine", "minimum=0.2", "schedule.minimum: 0.2 is greater than the learning rate 0.1")]
+    [InlineData("one_cycle", "pct_start=0.01", "schedule.pct_start: 0.01 of 40 rounds is at most one round")]
+    [InlineData("one_cycle", "cycle_momentum=true", "schedule.cycle_momentum: this optimiser has no momentum")]
     public void WhatDoesNotFitTheRounds_IsRefused(string kind, string options, string message) => Assert.StartsWith(
         message, Assert.Throws<InputException>(() => RateSchedule.Create(Sections.Schedule(kind, Parse(options)), new(0.1, 40, false))).Message);
 

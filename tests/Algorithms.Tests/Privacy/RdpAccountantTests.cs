@@ -34,7 +34,7 @@ public sealed class RdpAccountantTests
 
     [Fact]
     public void ATargetThatNoNoiseReaches_IsRefused() => Assert.StartsWith(
-        "target_epsilon: 0.001 cannot be shown with delta 1E-05, whatever the noise; use more than 0.0",
+        "target_epsilon: no amount of noise can guarantee 0.001 with delta 1E-05; use a value greater than 0.0",
         Assert.Throws<InputException>(() => RdpAccountant.NoiseFor(0.01, 1000, 1e-5, 0.001)).Message);
 
     private static double[][] Rows([CallerFilePath] string here = "") =>

@@ -63,7 +63,7 @@ public sealed class AggregatorTests
 
     [Fact]
     public void Krum_WithTooFewUpdates_SaysHowManyItNeeds() => Assert.StartsWith(
-        "aggregation: 1 attackers need at least 5 updates in a round, and one has 4;",
+        "aggregation: tolerating 1 attackers requires at least 5 updates per round, but a round has only 4;",
         Assert.Throws<InputException>(() => new Krum(1, 1).Of([.. Enumerable.Range(0, 4).Select(i => Vector.Of(i))], Vector.Of(0))).Message);
 
     private static IAggregator Make(string kind) => kind switch

@@ -71,7 +71,7 @@ public sealed class SecureRuntimeTests
         var runtime = RuntimeOf(new Given(client => [client == 0 ? 1 : 3e38f]), 1, new(32, 10, 1, 50));
         var broadcast = runtime.Broadcast(runtime.InitServer(), 1, [0]).Message;
 
-        Assert.Contains("it is 50, and client 0 has 51 samples", Assert.Throws<InputException>(() => Local(0, 51)).Message);
+        Assert.Contains("the limit is 50, but client 0 has 51 samples", Assert.Throws<InputException>(() => Local(0, 51)).Message);
         Assert.Throws<DivergedException>(() => Local(1, 50));
         Assert.Throws<CodecException>(() => runtime.Add(null, new(0, 1, 1, 1, WireBuffer.Of(new byte[19])), 1));
 

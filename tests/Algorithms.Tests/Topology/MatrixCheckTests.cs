@@ -29,7 +29,7 @@ public sealed class MatrixCheckTests
     [InlineData(new[] { 0f, 1, 1, 0 }, "Row 0 of W: the diagonal entry is 0")]
     [InlineData(new[] { 1f, 0, 0, 1 }, "node 0 to node 1")]
     [InlineData(new[] { 0.9f, 0.1f, 0.2f, 0.8f }, "Column 0 of W sums to 1.1")]
-    [InlineData(new[] { 1f }, "2 nodes need 2 rows of 2")]
+    [InlineData(new[] { 1f }, "2 nodes need a 2 by 2 matrix")]
     public void Validate_OfABadMatrix_SaysWhere(float[] w, string reason) => Assert.Contains(reason, FaultsOf(w, 2)[0]);
 
     [Fact]

@@ -159,20 +159,20 @@ public sealed class TopologiesTests
     [InlineData("torus", 7, "not prime")]
     [InlineData("random-regular", 5, "topology.degree is 3", "degree", 3)]
     [InlineData("small-world", 5, "topology.k is 6", "k", 6)]
-    [InlineData("erdos-renyi", 5, "fell apart", "p", 1e-9)]
-    [InlineData("complete", 16000, "at most")]
-    [InlineData("ring", 100000, "more than")]
+    [InlineData("erdos-renyi", 5, "were disconnected", "p", 1e-9)]
+    [InlineData("complete", 16000, "edges, but at most")]
+    [InlineData("ring", 100000, "nodes, but at most")]
     public void Build_OfWhatCannotBe_SaysWhy(string kind, int nodes, string reason, string? option = null, object? value = null) => Assert.Contains(
         reason, Assert.Throws<InputException>(() => Graphs.Build(kind, new(nodes, _key), option is null ? [] : [(option, value)])).Message);
 
     [Theory]
     [InlineData(0, 5, "numbered from 0 to 4")]
-    [InlineData(2, 2, "with itself")]
+    [InlineData(2, 2, "to itself")]
     public void Edges_OutsideTheNodes_AreNamed(int a, int b, string reason)
     {
         var fault = Assert.Throws<InputException>(() => new Nodes(5, _key).Joined([(0, 1), (a, b)])).Message;
 
-        Assert.Contains("edge 1 joins", fault);
+        Assert.Contains("edge 1 connects", fault);
         Assert.Contains(reason, fault);
     }
 

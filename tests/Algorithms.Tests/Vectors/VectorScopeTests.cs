@@ -10,7 +10,7 @@ public sealed class VectorScopeTests
         using (new VectorScope())
             sum = x + x;
         var error = Assert.Throws<ObjectDisposedException>(() => sum.Norm());
-        Assert.Contains("scope that has ended", error.Message, StringComparison.Ordinal);
+        Assert.Contains("recycled when its scope ended", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -124,8 +124,8 @@ public sealed class DataLoaderTests
 
     [Theory]
     [InlineData(0.9999, null, "data.test_fraction")]
-    [InlineData(0.2, 5000, "data.train_samples: 5000 of 1438")]
-    [InlineData(0.2, 4, "data.clients: 5 clients cannot share 4")]
+    [InlineData(0.2, 5000, "data.train_samples: cannot select 5000 of 1438")]
+    [InlineData(0.2, 4, "data.clients: cannot partition 4 training samples across 5 clients")]
     public void ImpossibleNumbers_AreRefused(double testFraction, int? trainSamples, string expected) => Refusal.Says(
         expected, () => Load(DigitsSource.Kind, ("clients", 5), ("test_fraction", testFraction), ("train_samples", trainSamples)));
 

@@ -78,8 +78,8 @@ public sealed class NormalisationTests
         var tiny = new OptionValues(("mean", new ValueList<double>([0])), ("deviation", new ValueList<double>([1e-60])));
         Refusal.Says("too small for float32", () => Normalisation.Given(tiny, new(1, 1, null)));
         Refusal.Says("number of columns is 6", () => Normalisation.Given(section, new(6, 1, null)));
-        Refusal.Says("give a larger deviation", () => Dataset.OfFloats([1], 1, [0], 1).Normalised(new([0], [1e-39f])));
-        Refusal.Says("give a larger deviation", () => Dataset.OfBytes([1], 1, 1, [0], 1).Normalised(new([0], [1e-39f])));
+        Refusal.Says("use a larger deviation", () => Dataset.OfFloats([1], 1, [0], 1).Normalised(new([0], [1e-39f])));
+        Refusal.Says("use a larger deviation", () => Dataset.OfBytes([1], 1, 1, [0], 1).Normalised(new([0], [1e-39f])));
     }
 
     [Fact]

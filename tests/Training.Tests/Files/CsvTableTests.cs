@@ -27,7 +27,7 @@ public sealed class CsvTableTests : IDisposable
 
         Assert.Equal(3, error.Faults.Count);
         Assert.Contains("line 2, column 'b': 'x'", error.Faults[0], StringComparison.Ordinal);
-        Assert.Contains("line 3: 2 cells where the header has 3", error.Faults[1], StringComparison.Ordinal);
+        Assert.Contains("line 3: the row has 2 cells, but the header has 3", error.Faults[1], StringComparison.Ordinal);
         Assert.Contains("line 4, column 'label': 'NaN'", error.Faults[2], StringComparison.Ordinal);
     }
 
@@ -38,7 +38,7 @@ public sealed class CsvTableTests : IDisposable
         var error = Assert.Throws<InputException>(() => CsvTable.Read(_folder.Write("a.csv", $"a,remarks,b,label\n{rows}"), "label"));
 
         Assert.Equal(2, error.Faults.Count);
-        Assert.EndsWith("column 'remarks': it holds text, such as 'checked', and features are numbers; remove the column, or write numbers.", error.Faults[0]);
+        Assert.EndsWith("column 'remarks': the column contains text, such as 'checked', but features must be numbers; remove the column, or encode it as numbers.", error.Faults[0]);
         Assert.Contains("line 27, column 'b': 'x' is not a finite number", error.Faults[1], StringComparison.Ordinal);
     }
 
@@ -70,19 +70,19 @@ public sealed class CsvTableTests : IDisposable
     [InlineData("1,0,nan", "line 3, column 'label': 'nan' is not a finite number")]
     [InlineData("1,0,1e39", "line 3, column 'label': '1e39' is not a finite number in float32")]
     [InlineData("1,0,cat", "line 3, column 'label': 'cat' is text, but the label in line 2 is a number")]
-    [InlineData("\"0,5\",0,1", "line 3, column 'a': '0,5' is not a finite number; with decimal commas, separate cells by semicolons")]
+    [InlineData("\"0,5\",0,1", "line 3, column 'a': '0,5' is not a finite number; if you use decimal commas, use semicolons as the delimiter")]
     public void WhatFloat32CannotHold_IsNamedByLineAndColumn(string row, string expected) =>
         Refusal.Says(expected, () => CsvTable.Read(_folder.Write("a.csv", $"a,b,label\n1,2,0\n{row}\n"), "label"));
 
     [Fact]
     public void CommasAndPoints_AreNotMixed() => Refusal.Says(
-        "a decimal comma (line 2) and with a decimal point (line 3)",
+        "mixes decimal commas (line 2) and decimal points (line 3)",
         () => CsvTable.Read(_folder.Write("a.csv", "a;label\n1,5;0\n1.5;1\n"), "label"));
 
     [Theory]
-    [InlineData("Results of spring,,\na,label,b\n1,0,2.5\n-3,4,.5\n", "line 1 does not name the columns, and is left out")]
-    [InlineData("Clinic\nExported,2026\n\na;label;b\n1;0;2.5\n-3;4;.5\n", "lines 1 to 3 do not name the columns, and are left out")]
-    [InlineData("sep=;\r\na;label;b\r\n1;0;2,5\r\n-3;4;0,5\r\n", "line 1 does not")]
+    [InlineData("Results of spring,,\na,label,b\n1,0,2.5\n-3,4,.5\n", "line 1 is not a header and was skipped")]
+    [InlineData("Clinic\nExported,2026\n\na;label;b\n1;0;2.5\n-3;4;.5\n", "lines 1 to 3 are not a header and were skipped")]
+    [InlineData("sep=;\r\na;label;b\r\n1;0;2,5\r\n-3;4;0,5\r\n", "line 1 is not a header")]
     [InlineData("a,label,b,\n1,0,2.5,\n-3,4,.5,\n", null)]
     [InlineData("a,label,b\n1,0,2.5,\n-3,4,.5\n", null)]
     [InlineData(",a,label,b\n,1,0,2.5\n,,,\n,-3,4,.5\n,,,\n", null)]
@@ -113,10 +113,10 @@ public sealed class CsvTableTests : IDisposable
     {
         Assert.Equal([1234.5f, 2], CsvTable.Read(_folder.Write("a.csv", "a;label\n1\u202F234,5;0\n2,0;1\n"), "label").Features);
         Assert.Equal([1.234f, 0.5f], CsvTable.Read(_folder.Write("a.csv", "a;label\n1,234;0\n0,5;1\n"), "label").Features);
-        Refusal.Says("'1.234,5' is not a finite number; write it without marks between thousands", () => CsvTable.Read(_folder.Write("a.csv", "a;label\n1.234,5;0\n"), "label"));
-        Refusal.Says("'45.000' in line 2 may be a thousand or a fraction", () => CsvTable.Read(_folder.Write("a.csv", "a;label\n45.000;0\n950;1\n"), "label"));
-        Refusal.Says("'1,234' in line 2 may be a thousand or a fraction", () => CsvTable.Read(_folder.Write("a.csv", "a\tlabel\n1,234\t0\n"), "label"));
-        Refusal.Says("'1,234' is not a finite number; write thousands without a mark, or, with decimal commas, separate", () => CsvTable.Read(_folder.Write("a.csv", "a,label\n\"1,234\",0\n"), "label"));
+        Refusal.Says("'1.234,5' is not a finite number; remove the thousands separators", () => CsvTable.Read(_folder.Write("a.csv", "a;label\n1.234,5;0\n"), "label"));
+        Refusal.Says("'45.000' in line 2 is ambiguous", () => CsvTable.Read(_folder.Write("a.csv", "a;label\n45.000;0\n950;1\n"), "label"));
+        Refusal.Says("'1,234' in line 2 is ambiguous", () => CsvTable.Read(_folder.Write("a.csv", "a\tlabel\n1,234\t0\n"), "label"));
+        Refusal.Says("'1,234' is not a finite number; remove the thousands separator or, if it is a decimal comma, use semicolons", () => CsvTable.Read(_folder.Write("a.csv", "a,label\n\"1,234\",0\n"), "label"));
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class CsvTableTests : IDisposable
 
     [Fact]
     public void BytesOfAnArchive_AreNoTable() =>
-        Refusal.Says("no table of text but a zip archive; use source: npz", () => CsvTable.Read(_folder.Write("a.csv", [.. "PK\x03\x04"u8, 0, 0]), "label"));
+        Refusal.Says("expected CSV text, but found a zip archive; use source: npz", () => CsvTable.Read(_folder.Write("a.csv", [.. "PK\x03\x04"u8, 0, 0]), "label"));
 
     [Fact]
     public void AGzippedTableThatEndsTooEarly_IsRefused()
@@ -154,20 +154,20 @@ public sealed class CsvTableTests : IDisposable
     }
 
     [Theory]
-    [InlineData(",a,label\n0,1,0\n", "column 1 has no name, but it holds values, as an index does")]
+    [InlineData(",a,label\n0,1,0\n", "column 1 has no name but contains values, so it is probably an index")]
     [InlineData("\"\",a,label\n\"1\",1,0\n", "column 1 has no name")]
     [InlineData("Unnamed: 0,a,label\n0,1,0\n", "column 1 is called 'Unnamed: 0'")]
     [InlineData("a,label,\n0,1,0\n", "column 3 has no name")]
-    [InlineData("label,a,label\n0,1,0\n", "there are two columns 'label'")]
+    [InlineData("label,a,label\n0,1,0\n", "two columns are named 'label'")]
     [InlineData("", "empty")]
     [InlineData("a,b\n1,2\n", "no column 'label'; set data.label to one of a, b")]
-    [InlineData("5.1,3.5,0\n4.9,3.0,0\n", "the first line holds numbers where it must name the columns; write a header that has 'label'")]
-    [InlineData("Spring\na,b\n1,2\n", "line 1 does not name the columns, and none below it has 'label'")]
-    [InlineData("a,label\n1,2,0\n2,3,1\n", "every row has one cell more than the line that names the columns. Either R wrote")]
-    [InlineData("a,label\n1,2\n2,3,1\n", "a.csv, line 3: 3 cells where the header has 2")]
-    [InlineData("\"a\" \"label\"\n1 0\n", "the names in line 1 are separated by spaces; separate cells by commas")]
+    [InlineData("5.1,3.5,0\n4.9,3.0,0\n", "the first line contains numbers instead of column names; add a header that includes 'label'")]
+    [InlineData("Spring\na,b\n1,2\n", "line 1 is not a header, and no later line contains 'label'")]
+    [InlineData("a,label\n1,2,0\n2,3,1\n", "every row has one more cell than the header. If R wrote")]
+    [InlineData("a,label\n1,2\n2,3,1\n", "a.csv, line 3: the row has 3 cells, but the header has 2")]
+    [InlineData("\"a\" \"label\"\n1 0\n", "the column names in line 1 are separated by spaces; use commas")]
     [InlineData("a,label\n", "no rows")]
-    [InlineData("label\n1\n", "no column beside")]
+    [InlineData("label\n1\n", "no columns other than")]
     public void UnusableTable_IsRefused(string text, string expected) =>
         Refusal.Says(expected, () => CsvTable.Read(_folder.Write("a.csv", text), "label"));
 }

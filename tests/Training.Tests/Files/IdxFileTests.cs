@@ -35,10 +35,10 @@ public sealed class IdxFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(2, 0x0D, "no IDX file of bytes")]
-    [InlineData(3, 3, "no IDX file of bytes")]
-    [InlineData(4, 0xFF, "larger than the file")]
-    [InlineData(11, 2, "more bytes follow")]
+    [InlineData(2, 0x0D, "not an IDX file of bytes")]
+    [InlineData(3, 3, "not an IDX file of bytes")]
+    [InlineData(4, 0xFF, "too large for the size of the file")]
+    [InlineData(11, 2, "more data than its shape")]
     [InlineData(11, 4, "truncated")]
     public void WrongHeader_IsRefused(int at, byte value, string expected)
     {

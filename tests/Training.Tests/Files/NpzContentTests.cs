@@ -12,14 +12,14 @@ public sealed class NpzContentTests : IDisposable
     [NumPyTheory]
     [InlineData("np.array([[1, 2], [3, 1e39]])", "element [1, 1] is 1E+39, which float32 cannot hold (at most 3.4e38)")]
     [InlineData("np.array([1, np.nan, 2], 'f4')", "element [1] is NaN")]
-    [InlineData("np.array([[1, 2], [-np.inf, np.nan]], 'f2')", "element [1, 0] is -Infinity, and 1 more are like it")]
+    [InlineData("np.array([[1, 2], [-np.inf, np.nan]], 'f2')", "element [1, 0] is -Infinity, and 1 more elements are invalid")]
     [InlineData("np.full(70000, 1e300)", "element [0] is 1E+300, which float32 cannot hold (at most 3.4e38), and 69999 more")]
     public void WhatFloat32CannotHold_IsNamedByIndex(string array, string expected)
     {
         using var reader = Save($"x={array}");
 
         Refusal.Says(expected, () => reader.ReadAsSingle("x"));
-        Refusal.Says("replace what is not a finite number", () => reader.ReadAsSingle("x"));
+        Refusal.Says("replace values that are not finite", () => reader.ReadAsSingle("x"));
     }
 
     [NumPyFact]
@@ -28,7 +28,7 @@ public sealed class NpzContentTests : IDisposable
         using var reader = Save("x=np.array([0.5, np.nan])");
 
         Refusal.Says("element [1] is NaN", () => reader.ReadAsDouble("x"));
-        Refusal.Says("element [0] is 0.5, and 1 more are like it; whole numbers are needed", () => reader.ReadAsInt64("x"));
+        Refusal.Says("element [0] is 0.5, and 1 more elements are invalid; integers are required", () => reader.ReadAsInt64("x"));
     }
 
     [NumPyFact]
@@ -46,7 +46,7 @@ public sealed class NpzContentTests : IDisposable
         Save("params=np.zeros(3), weights=np.zeros(3), b=np.zeros(1)").Dispose();
 
         Refusal.Says(
-            "there are arrays weights, b that are not read; parameters are in params",
+            "unexpected arrays weights, b; put the parameters in params",
             () => NpzReader.OpenOnly(_folder["a.npz"], FileFormat.Parameters));
     }
 
@@ -60,7 +60,7 @@ public sealed class NpzContentTests : IDisposable
         NumPy.Run(_folder.Path, script);
 
         Refusal.Says(
-            $"{_folder["a.npz"]}: this is no NPZ archive but {expected}; save with numpy.savez(path, X=..., y=...)",
+            $"{_folder["a.npz"]}: this is not an NPZ archive but {expected}; save with numpy.savez(path, X=..., y=...)",
             () => NpzReader.Open(_folder["a.npz"], FileFormat.Npz));
     }
 
@@ -72,9 +72,9 @@ public sealed class NpzContentTests : IDisposable
             zip.CreateEntry("data.csv");
 
         Refusal.Says(
-            "no NPZ archive but a safetensors file; save with numpy.savez(path, params=...)",
+            "not an NPZ archive but a safetensors file; save with numpy.savez(path, params=...)",
             () => NpzReader.Open(_folder["model.safetensors"], FileFormat.Parameters));
-        Refusal.Says("no NPZ archive but a zip archive without arrays", () => NpzReader.Open(_folder["a.zip"]));
+        Refusal.Says("expected an NPZ archive, but found a zip archive without arrays", () => NpzReader.Open(_folder["a.zip"]));
     }
 
     private NpzReader Save(string arrays)

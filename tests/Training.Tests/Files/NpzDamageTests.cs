@@ -11,36 +11,36 @@ public sealed class NpzDamageTests : IDisposable
 
     [Fact]
     public void TextFile_IsNoArchive() =>
-        Assert.Contains("no NPZ archive but a text file", OpenError(_folder.Write("a.npz", "hello")), StringComparison.Ordinal);
+        Assert.Contains("not an NPZ archive but a text file", OpenError(_folder.Write("a.npz", "hello")), StringComparison.Ordinal);
 
     [Fact]
     public void EmptyFile_IsNoArchive() =>
-        Assert.Contains("no NPZ archive but an empty file", OpenError(_folder.Write("a.npz", "")), StringComparison.Ordinal);
+        Assert.Contains("not an NPZ archive but an empty file", OpenError(_folder.Write("a.npz", "")), StringComparison.Ordinal);
 
     [Fact]
     public void MissingArray_NamesThoseThatAreThere()
     {
         var path = NpyBytes.Npz(_folder, ("X", NpyBytes.Floats("(1,)", 1)), ("y", NpyBytes.Floats("(1,)", 1)));
 
-        Assert.Contains("no array 'z'; the file holds 'X', 'y'", ReadError(path, "z"), StringComparison.Ordinal);
+        Assert.Contains("no array 'z'; the file contains 'X', 'y'", ReadError(path, "z"), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("(3,)", 2, "needs 12 bytes, but 8 are there")]
-    [InlineData("(2,)", 3, "needs 8 bytes, but 12 are there")]
-    [InlineData("(-2,)", 2, "impossible")]
-    [InlineData("(2.5,)", 2, "impossible")]
-    [InlineData("(4294967296, 4294967296)", 2, "impossible")]
-    [InlineData("(9223372036854775807, 0, 9)", 2, "impossible")]
-    [InlineData("(99999999999999999999,)", 2, "impossible")]
-    [InlineData("(3000000000,)", 2, "but 8 are there")]
+    [InlineData("(3,)", 2, "needs 12 bytes, but the array has 8;")]
+    [InlineData("(2,)", 3, "needs 8 bytes, but the array has 12;")]
+    [InlineData("(-2,)", 2, "is invalid")]
+    [InlineData("(2.5,)", 2, "is invalid")]
+    [InlineData("(4294967296, 4294967296)", 2, "is invalid")]
+    [InlineData("(9223372036854775807, 0, 9)", 2, "is invalid")]
+    [InlineData("(99999999999999999999,)", 2, "is invalid")]
+    [InlineData("(3000000000,)", 2, "but the array has 8;")]
     [InlineData("[2]", 2, "cannot be read")]
     public void WrongShape_IsRefused(string shape, int elements, string expected) =>
         Assert.Contains(expected, ReadError(NpyBytes.Npz(_folder, ("x", NpyBytes.Floats(shape, elements))), "x"), StringComparison.Ordinal);
 
     [Fact]
     public void WrongMagic_IsRefused() =>
-        Assert.Contains("no NPY array", ReadError(NpyBytes.Npz(_folder, ("x", new byte[64])), "x"), StringComparison.Ordinal);
+        Assert.Contains("not an NPY array", ReadError(NpyBytes.Npz(_folder, ("x", new byte[64])), "x"), StringComparison.Ordinal);
 
     [Fact]
     public void ShortHeader_IsTruncated() =>

@@ -87,7 +87,7 @@ public sealed class NpzWithNumPyTests : IDisposable
         [
             ("np.arange(4, dtype='>f4')", "big-endian"),
             ("np.array([None, 1], dtype=object)", "Python objects"),
-            ("np.array([b'cat'])", "elements are bytes; save numbers, or a.astype(str) where they are labels"),
+            ("np.array([b'cat'])", "elements are byte strings; save numbers, or use a.astype(str) for labels"),
             ("np.zeros((3, 2), order='F')", "Fortran order"),
             ("np.zeros(3, dtype='c8')", "not supported"),
             ("np.array(['a', 'b'])", "not supported"),
@@ -122,7 +122,7 @@ public sealed class NpzWithNumPyTests : IDisposable
         var before = GC.GetAllocatedBytesForCurrentThread();
         var error = Assert.Throws<InputException>(() => reader.Read<byte>("x"));
 
-        Assert.Contains("claim to hold", error.Message, StringComparison.Ordinal);
+        Assert.Contains("claim to expand to", error.Message, StringComparison.Ordinal);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
     }
 }

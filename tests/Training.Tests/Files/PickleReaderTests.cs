@@ -24,7 +24,7 @@ public sealed class PickleReaderTests : IDisposable
     public void Objects_AreRefusedByName()
     {
         Refusal.Says("numpy", () => Dump("np.float64(1)", 4));
-        Refusal.Says("only numbers, texts, lists and dictionaries are read", () => Dump("print", 2));
+        Refusal.Says("only numbers, strings, lists and dictionaries are supported", () => Dump("print", 2));
     }
 
     [Theory]

@@ -62,19 +62,19 @@ public sealed class SafeTensorsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("""{"w":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""", 8, "belong to no tensor")]
-    [InlineData("""{"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}}""", 4, "do not fit")]
-    [InlineData("""{"w":{"dtype":"F32","shape":[3],"data_offsets":[0,8]}}""", 8, "do not fit")]
-    [InlineData("""{"w":{"dtype":"F32","shape":[-1],"data_offsets":[0,4]}}""", 4, "do not fit")]
-    [InlineData("""{"w":{"dtype":"F32","shape":[4294967296,4294967296,4294967296],"data_offsets":[0,4]}}""", 4, "do not fit")]
-    [InlineData("""{"w":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""", 8, "do not fit")]
-    [InlineData("""{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""", 4, "do not fit")]
-    [InlineData("""{"w":{"dtype":"F16","shape":[1],"data_offsets":[0,4]}}""", 4, "do not fit")]
+    [InlineData("""{"w":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""", 8, "do not belong to any tensor")]
+    [InlineData("""{"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}}""", 4, "does not match the shape")]
+    [InlineData("""{"w":{"dtype":"F32","shape":[3],"data_offsets":[0,8]}}""", 8, "does not match the shape")]
+    [InlineData("""{"w":{"dtype":"F32","shape":[-1],"data_offsets":[0,4]}}""", 4, "does not match the shape")]
+    [InlineData("""{"w":{"dtype":"F32","shape":[4294967296,4294967296,4294967296],"data_offsets":[0,4]}}""", 4, "does not match the shape")]
+    [InlineData("""{"w":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}}""", 8, "does not match the shape")]
+    [InlineData("""{"a":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"b":{"dtype":"F32","shape":[1],"data_offsets":[0,4]}}""", 4, "does not match the shape")]
+    [InlineData("""{"w":{"dtype":"F16","shape":[1],"data_offsets":[0,4]}}""", 4, "does not match the shape")]
     [InlineData("""{"w":{"dtype":"F8_E4M3","shape":[4],"data_offsets":[0,4]}}""", 4, "elements are F8_E4M3; save it as float32")]
-    [InlineData("""{"w":{"shape":[2]}}""", 4, "not as safetensors describes")]
-    [InlineData("""{"w":7}""", 4, "not as safetensors describes")]
-    [InlineData("[]", 0, "not as safetensors describes")]
-    [InlineData("{{", 0, "not as safetensors describes")]
+    [InlineData("""{"w":{"shape":[2]}}""", 4, "the safetensors header is invalid")]
+    [InlineData("""{"w":7}""", 4, "the safetensors header is invalid")]
+    [InlineData("[]", 0, "the safetensors header is invalid")]
+    [InlineData("{{", 0, "the safetensors header is invalid")]
     public void WrongHeader_IsRefused(string header, int bytes, string expected) =>
         Refusal.Says(expected, () => SafeTensorsReader.Read(Hand(header, bytes)));
 
@@ -88,7 +88,7 @@ public sealed class SafeTensorsTests : IDisposable
         var bytes = new byte[100];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, length);
 
-        Refusal.Says("header claims", () => SafeTensorsReader.Read(_folder.Write("h", bytes)));
+        Refusal.Says("header declares a length", () => SafeTensorsReader.Read(_folder.Write("h", bytes)));
     }
 
     [Fact]

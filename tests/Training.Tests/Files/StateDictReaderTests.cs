@@ -71,14 +71,14 @@ public sealed class StateDictReaderTests : IDisposable
 
     [PyTorchTheory]
     [InlineData("torch.save(nn.Linear(2, 1), 'a.pt')", "torch.nn.modules.linear.Linear", "torch.save(model.state_dict(), path)")]
-    [InlineData("torch.save({'epoch': 3}, 'a.pt')", "'epoch' is no tensor")]
-    [InlineData("torch.save([torch.ones(2)], 'a.pt')", "no dictionary")]
+    [InlineData("torch.save({'epoch': 3}, 'a.pt')", "'epoch' is not a tensor")]
+    [InlineData("torch.save([torch.ones(2)], 'a.pt')", "does not contain a dictionary")]
     [InlineData("torch.save({'w': torch.ones(1).expand(3)}, 'a.pt')", "call contiguous()")]
-    [InlineData("torch.save({'model': {'w': torch.ones(1)}, 'ema': {'w': torch.ones(1)}}, 'a.pt')", "several state dicts, 'model', 'ema'", "torch.load(path)['model']")]
-    [InlineData("torch.save({'w': torch.tensor([1, float('nan')])}, 'a.pt')", "'w' holds a number that is infinite or NaN")]
+    [InlineData("torch.save({'model': {'w': torch.ones(1)}, 'ema': {'w': torch.ones(1)}}, 'a.pt')", "several state dicts: 'model', 'ema'", "torch.load(path)['model']")]
+    [InlineData("torch.save({'w': torch.tensor([1, float('nan')])}, 'a.pt')", "'w' contains a value that is infinite or NaN")]
     [InlineData("torch.jit.script(nn.Linear(2, 1)).save('a.pt')", "__torch__")]
     [InlineData(
-        "class Run:\n    def __reduce__(self): return print, ('run', )\ntorch.save({'w': Run()}, 'a.pt')", "print", "only tensors are read")]
+        "class Run:\n    def __reduce__(self): return print, ('run', )\ntorch.save({'w': Run()}, 'a.pt')", "print", "only tensors are supported")]
     public void WhatIsNoTensor_IsRefused(string script, params string[] words)
     {
         var refusal = Assert.Throws<InputException>(() => Save(script));

@@ -39,9 +39,9 @@ public sealed class TextFileTests : IDisposable
     [Fact]
     public void WhatIsNoText_IsNamed()
     {
-        Refusal.Says("no table of text but an xz file; unpack it with `xz -d`", () => Read(_folder.Write("a.csv", [0xfd, .. "7zXZ\0"u8, 0, 4]), TextRules.Utf8));
-        Refusal.Says("no table of text but a spreadsheet; save it as CSV", () => Read(_folder.Write("a.csv", "PK\x03\x04 [Content_Types].xml"), TextRules.Utf8));
-        Refusal.Says("but text in UTF-16 without a byte-order mark; save it as CSV", () => Read(_folder.Write("a.csv", Encoding.Unicode.GetBytes(Table)), TextRules.Utf8));
+        Refusal.Says("expected CSV text, but found an xz file; unpack it with `xz -d`", () => Read(_folder.Write("a.csv", [0xfd, .. "7zXZ\0"u8, 0, 4]), TextRules.Utf8));
+        Refusal.Says("expected CSV text, but found a spreadsheet; save it as CSV", () => Read(_folder.Write("a.csv", "PK\x03\x04 [Content_Types].xml"), TextRules.Utf8));
+        Refusal.Says("but found text in UTF-16 without a byte-order mark; save it as CSV", () => Read(_folder.Write("a.csv", Encoding.Unicode.GetBytes(Table)), TextRules.Utf8));
     }
 
     private static string Read(string path, TextRules rules)

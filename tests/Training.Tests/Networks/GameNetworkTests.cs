@@ -63,7 +63,7 @@ public sealed class GameNetworkTests
 
     [Fact]
     public void OtherFeatures_AreRefused() => Assert.Equal(
-        "model.kind: game needs d·(d + 1) features, and the data have 64.",
+        "model.kind: game needs d·(d + 1) features, but the dataset has 64.",
         Assert.Throws<InputException>(() => Create(new(64, 10, null))).Message);
 
     private static ClientObjective Objective(Dataset samples, ComputeTarget? target = null)

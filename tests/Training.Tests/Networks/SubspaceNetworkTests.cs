@@ -34,7 +34,7 @@ public sealed class SubspaceNetworkTests
 
     [Fact]
     public void MoreComponentsThanFeatures_AreRefused() => Assert.Equal(
-        "model.components: 3 features have no 4 components; use at most 3.", Assert.Throws<InputException>(() => Create(4)).Message);
+        "model.components: 4 components are too many for 3 features; use at most 3.", Assert.Throws<InputException>(() => Create(4)).Message);
 
     private static ClientObjective Objective()
     {

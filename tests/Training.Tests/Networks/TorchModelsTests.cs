@@ -60,7 +60,7 @@ public sealed class TorchModelsTests
 
         var refusal = Assert.Throws<InputException>(() => model.Check(samples));
 
-        Assert.StartsWith(string.Create(CultureInfo.InvariantCulture, $"data: sample 1 has {wrong} as feature 1"), refusal.Message, StringComparison.Ordinal);
+        Assert.StartsWith(string.Create(CultureInfo.InvariantCulture, $"data: feature 1 of sample 1 is {wrong},"), refusal.Message, StringComparison.Ordinal);
     }
 
     private static void Check(string kind, int dim, float[] values, int[] labels, int classes, ImageShape? image)

@@ -135,16 +135,16 @@ public sealed class TorchScriptTests : IDisposable
     }
 
     [PyTorchTheory]
-    [InlineData("nn.Flatten(), nn.Linear(64, 5)", "8 samples give outputs of shape (8, 5); the data ask for (8, 3)")]
-    [InlineData("nn.Linear(64, 3)", "it cannot compute samples of shape (8, 1, 8, 8)")]
-    [InlineData("nn.Flatten(), nn.Dropout(0.5), nn.Linear(64, 3)", "as with dropout")]
+    [InlineData("nn.Flatten(), nn.Linear(64, 5)", "8 samples produce outputs of shape (8, 5); the dataset requires (8, 3)")]
+    [InlineData("nn.Linear(64, 3)", "the module fails on inputs of shape (8, 1, 8, 8)")]
+    [InlineData("nn.Flatten(), nn.Dropout(0.5), nn.Linear(64, 3)", "because of dropout")]
     [InlineData("nn.BatchNorm2d(1), nn.Flatten(), nn.Linear(64, 3)", "'0.running_mean'", "use GroupNorm", "frozen_buffers: true")]
     [InlineData("nn.Flatten(), nn.Linear(64, 3).double()", "'1.weight' are Float64", "model.float()")]
     [InlineData("nn.Flatten()", "no parameters")]
-    [InlineData("nn.Flatten(), nn.Linear(64, 3), Rounded()", "its outputs have no gradient", "detach")]
-    [InlineData("nn.Flatten(), nn.Linear(64, 3), Idle()", "'2.w' takes no part in the outputs")]
+    [InlineData("nn.Flatten(), nn.Linear(64, 3), Rounded()", "the module's outputs have no gradient", "detach")]
+    [InlineData("nn.Flatten(), nn.Linear(64, 3), Idle()", "'2.w' does not affect the outputs")]
     [InlineData("nn.Flatten(), nn.Linear(64, 64), nn.Linear(64, 64), nn.Linear(64, 3)); net[2].weight = net[1].weight; net = nn.Sequential(*net",
-        "'2.weight' is also '1.weight'")]
+        "'2.weight' and '1.weight' are the same parameter")]
     public void AModuleThatCannotBeTrainedHere_IsRefusedWithARemedy(string layers, params string[] words)
     {
         Save($"""

@@ -80,6 +80,6 @@ public sealed class DrawnPartitionTests
     {
         var fault = Assert.Throws<InputException>(() => Given.Partition(DrawnPartition.Kind, ("samples", 6))(new(5, [], 0, 100, _key)));
 
-        Assert.Equal("data.partition.samples: a client cannot draw 6 of 5 training samples; give 1 to 5.", fault.Message);
+        Assert.Equal("data.partition.samples: a client cannot draw 6 of 5 training samples; use an integer from 1 to 5.", fault.Message);
     }
 }

@@ -41,7 +41,7 @@ public sealed class NaturalPartitionTests : IDisposable
         Assert.Equal((200, 200), (data.Train.Count, data.Test!.Count));
         Assert.All(Enumerable.Range(0, 200), client => Assert.Equal(1, data.Partition.Count(client)));
         Assert.Equal((30, 30), Limited(30));
-        Refusal.Says("data.train_samples: 29 of 60 samples, but there are 30 clients; give 30 or more", () => Limited(29));
+        Refusal.Says("data.train_samples: 29 of 60 samples are too few for 30 clients; use at least 30", () => Limited(29));
 
         (int, int) Limited(int samples)
         {
@@ -54,9 +54,9 @@ public sealed class NaturalPartitionTests : IDisposable
     public void WhatDoesNotFit_IsRefused()
     {
         Refusal.Says("column 'client' of", () => Load("a b", ("clients", 3), ("test_fraction", 0.0)));
-        Refusal.Says("names 2 clients, not 3; remove the key", () => Load("a b", ("clients", 3), ("test_fraction", 0.0)));
-        Refusal.Says("data.test_fraction: 0.5 of 2 samples are 1, but each of the 2 clients keeps one to train on, so that at most 0 can be set aside", () => Load("a b", ("test_fraction", 0.5)));
-        Refusal.Says("column is for source csv", () => Task.Load(DigitsSource.Kind, ("clients", 2)));
+        Refusal.Says("contains 2 clients, not 3; remove the key", () => Load("a b", ("clients", 3), ("test_fraction", 0.0)));
+        Refusal.Says("data.test_fraction: 0.5 of 2 samples is 1, but at most 0 can be held out because each of the 2 clients needs one training sample", () => Load("a b", ("test_fraction", 0.5)));
+        Refusal.Says("column requires source csv", () => Task.Load(DigitsSource.Kind, ("clients", 2)));
     }
 
     private static float Feature(Dataset data, int sample)

@@ -8,13 +8,13 @@ public sealed class PartitionErrorsTests : IDisposable
 
     [Fact]
     public void MoreClientsThanSamples_AreRefused() =>
-        Assert.Contains("data.clients: 11 clients cannot share 10 training samples", Error(Given.Partition(IidPartition.Kind), 11), StringComparison.Ordinal);
+        Assert.Contains("data.clients: cannot partition 10 training samples across 11 clients", Error(Given.Partition(IidPartition.Kind), 11), StringComparison.Ordinal);
 
     [Fact]
     public void NoClients_AreRefused()
     {
-        Assert.Contains("give 1 to 10", Error(Given.Partition(IidPartition.Kind), 0), StringComparison.Ordinal);
-        Assert.Contains("is missing", Error(Given.Partition(IidPartition.Kind), null), StringComparison.Ordinal);
+        Assert.Contains("use 1 to 10 clients", Error(Given.Partition(IidPartition.Kind), 0), StringComparison.Ordinal);
+        Assert.Contains("the number of clients is required", Error(Given.Partition(IidPartition.Kind), null), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class PartitionErrorsTests : IDisposable
         foreach (var kind in (Kind<ClientPartition, Pool>[])[DirichletPartition.Kind, QuantityDirichletPartition.Kind])
         {
             var error = Error(Given.Partition(kind, ("alpha", 1.0), ("min_samples", 4)), 3);
-            Assert.Contains("min_samples: 3 clients × 4 are more than the 10", error, StringComparison.Ordinal);
+            Assert.Contains("min_samples: 3 clients × 4 samples exceed the 10", error, StringComparison.Ordinal);
         }
     }
 
@@ -42,7 +42,7 @@ public sealed class PartitionErrorsTests : IDisposable
         foreach (var partition in kinds)
         {
             var error = Assert.Throws<InputException>(() => partition(new(10, [], 0, 2, new RandomKey(1))));
-            Assert.Contains("needs classes", error.Message, StringComparison.Ordinal);
+            Assert.Contains("needs class labels", error.Message, StringComparison.Ordinal);
         }
     }
 
@@ -56,10 +56,10 @@ public sealed class PartitionErrorsTests : IDisposable
     }
 
     [Theory]
-    [InlineData(new long[] { 0, 1, 0 }, 2, "shape (3,) where (4,) is needed")]
+    [InlineData(new long[] { 0, 1, 0 }, 2, "the shape is (3,), but it must be (4,)")]
     [InlineData(new long[] { 0, 1, 0, 2 }, 2, "sample 3 belongs to client 2, but clients are numbered 0 to 1")]
     [InlineData(new long[] { 0, 1, 0, -1 }, 2, "belongs to client -1")]
-    [InlineData(new long[] { 0, 2, 0, 2 }, 3, "client 1 holds no training sample")]
+    [InlineData(new long[] { 0, 2, 0, 2 }, 3, "client 1 has no training samples")]
     public void WrongFile_IsRefused(long[] owners, int clients, string expected)
     {
         var path = Save(owners);

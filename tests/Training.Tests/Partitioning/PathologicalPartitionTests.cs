@@ -54,10 +54,10 @@ public sealed class PathologicalPartitionTests
     }
 
     [Theory]
-    [InlineData(10, 10, 6, "a client cannot hold 6 of 5 classes; give 1 to 5")]
-    [InlineData(10, 2, 2, "2 clients × 2 leave some of the 5 classes to nobody; give at least 3")]
+    [InlineData(10, 10, 6, "a client cannot have 6 of 5 classes; use an integer from 1 to 5")]
+    [InlineData(10, 2, 2, "2 clients × 2 classes do not cover all 5 classes; use at least 3")]
     [InlineData(3, 15, 2, "15 clients × 2 classes need at least 30 training samples, but there are 15")]
-    [InlineData(4, 9, 2, "training samples for the 5 clients that are to hold it")]
+    [InlineData(4, 9, 2, "training samples for the 5 clients that it is assigned to")]
     public void WhatCannotBeMet_IsRefusedWithItsNumbers(int each, int clients, int perClient, string expected) =>
         Refusal.Says(expected, () => Counts(Labels(each), clients, perClient, seed: 1));
 

@@ -9,32 +9,32 @@ public sealed class SumClientTests
     private static readonly Dictionary<string, (Action<Scene> Order, string Why)> _faults = new()
     {
         ["both shares of one client, by a second UNMASK"] = (s => s.Unmasked().Unmask(Words(s.Ids[1])), "a second time"),
-        ["silent, who gave no shares"] = (s => s.Masked().Unmask(Words(s.Ids[9])), "gave no shares"),
-        ["silent, the client itself"] = (s => s.Masked().Unmask(Words(s.Ids[0])), "no neighbour"),
-        ["silent, a stranger"] = (s => s.Masked().Unmask(Words(999)), "no neighbour"),
+        ["silent, who gave no shares"] = (s => s.Masked().Unmask(Words(s.Ids[9])), "never sent shares"),
+        ["silent, the client itself"] = (s => s.Masked().Unmask(Words(s.Ids[0])), "not one of its neighbours"),
+        ["silent, a stranger"] = (s => s.Masked().Unmask(Words(999)), "not one of its neighbours"),
         ["silent, twice"] = (s => s.Masked().Unmask(Words(s.Ids[1], s.Ids[1])), "twice"),
-        ["too many silent"] = (s => s.Masked().Unmask(Words(s.Ids[1..4])), "6 clients would be in the sum"),
-        ["half a client silent"] = (s => s.Masked().Unmask([1, 0]), "no list"),
+        ["too many silent"] = (s => s.Masked().Unmask(Words(s.Ids[1..4])), "6 clients would be in the aggregate"),
+        ["half a client silent"] = (s => s.Masked().Unmask([1, 0]), "not a valid list"),
         ["a second SHARE with another roster"] = (s => s.Shared().Share(Scene.OrderOf(s.Entries[..9])), "a second time"),
         ["a second MASK with fewer shares"] = (s => s.Masked().Mask(s.MaskOrder[84..], s.Update), "a second time"),
-        ["MASK before SHARE"] = (s => s.Client.Mask([], s.Update), "out of turn"),
-        ["UNMASK before SHARE"] = (s => s.Client.Unmask([]), "out of turn"),
-        ["UNMASK before MASK"] = (s => s.Shared().Unmask([]), "out of turn"),
+        ["MASK before SHARE"] = (s => s.Client.Mask([], s.Update), "requested out of order"),
+        ["UNMASK before SHARE"] = (s => s.Client.Unmask([]), "requested out of order"),
+        ["UNMASK before MASK"] = (s => s.Shared().Unmask([]), "requested out of order"),
         ["shares swapped"] = (s => s.Mask(order => [.. order[..4], .. order[88..168], .. order[84..88], .. order[4..84], .. order[168..]]), "of 2 neighbours"),
         ["shares damaged"] = (s => s.Mask(order => [.. order[..^1], (byte)(order[^1] ^ 1)]), "of 1 neighbours"),
         ["its own shares sent back"] = (s => s.Mask(order => [.. order[..4], .. s.Shares.Replies[s.Ids[0]][32..112], .. order[84..]]), "of 1 neighbours"),
         ["shares twice"] = (s => s.Mask(order => [.. order[..84], .. order]), "twice"),
-        ["too few shares"] = (s => s.Mask(order => order[(3 * 84)..]), "6 clients gave shares"),
-        ["shares of another round"] = (s => s.Beside(s.Terms with { Round = 2 }), "do not open"),
-        ["shares of another attempt"] = (s => s.Beside(s.Terms with { Attempt = 2 }), "do not open"),
-        ["shares of another model"] = (s => s.Beside(s.Terms with { Model = new byte[32] }), "do not open"),
-        ["keys doubled"] = (s => s.Share(e => e[2] = e[2] with { Keys = e[1].Keys }), "a key twice"),
-        ["one key for both uses"] = (s => s.Share(e => e[2] = e[2] with { Keys = [.. e[2].Mask, .. e[2].Mask] }), "a key twice"),
-        ["keys not its own"] = (s => s.Share(e => (e[0], e[1]) = (e[0] with { Keys = e[1].Keys }, e[1] with { Keys = e[0].Keys })), "keys that it gave"),
-        ["a key beside the curve"] = (s => s.Share(e => e[2] = e[2] with { Keys = [4, .. new byte[63], 1, .. e[2].Mask] }), "no point"),
-        ["a client twice"] = (s => s.Share(e => e[2] = e[2] with { Client = e[1].Client }), "a client twice"),
-        ["a roster without it"] = (s => s.Client.Share(Scene.OrderOf(s.Entries[1..])), "keys that it gave"),
-        ["a roster of other keys"] = (s => s.Client.Share(ShareOrder.Write(10, new byte[32], s.Entries)), "not the hash"),
+        ["too few shares"] = (s => s.Mask(order => order[(3 * 84)..]), "6 clients sent shares"),
+        ["shares of another round"] = (s => s.Beside(s.Terms with { Round = 2 }), "cannot be decrypted"),
+        ["shares of another attempt"] = (s => s.Beside(s.Terms with { Attempt = 2 }), "cannot be decrypted"),
+        ["shares of another model"] = (s => s.Beside(s.Terms with { Model = new byte[32] }), "cannot be decrypted"),
+        ["keys doubled"] = (s => s.Share(e => e[2] = e[2] with { Keys = e[1].Keys }), "a duplicate key"),
+        ["one key for both uses"] = (s => s.Share(e => e[2] = e[2] with { Keys = [.. e[2].Mask, .. e[2].Mask] }), "a duplicate key"),
+        ["keys not its own"] = (s => s.Share(e => (e[0], e[1]) = (e[0] with { Keys = e[1].Keys }, e[1] with { Keys = e[0].Keys })), "keys that this client sent"),
+        ["a key beside the curve"] = (s => s.Share(e => e[2] = e[2] with { Keys = [4, .. new byte[63], 1, .. e[2].Mask] }), "not a point on the curve"),
+        ["a client twice"] = (s => s.Share(e => e[2] = e[2] with { Client = e[1].Client }), "list of clients has a duplicate"),
+        ["a roster without it"] = (s => s.Client.Share(Scene.OrderOf(s.Entries[1..])), "keys that this client sent"),
+        ["a roster of other keys"] = (s => s.Client.Share(ShareOrder.Write(10, new byte[32], s.Entries)), "does not match the hash"),
         ["fewer keys than clients"] = (s => s.Client.Share(ShareOrder.Write(200, new byte[32], s.Entries)), "keys of 151"),
         ["too few clients"] = (s => s.Client.Share(Scene.OrderOf(s.Entries[..2])), "has 2 clients"),
         ["too many clients"] = (s => s.Client.Share(ShareOrder.Write(4097, new byte[32], s.Entries)), "has 4097 clients"),
@@ -52,7 +52,7 @@ public sealed class SumClientTests
         var refusal = Assert.Throws<SumRefusedException>(() => _faults[fault].Order(scene));
 
         Assert.Contains(_faults[fault].Why, refusal.Message);
-        Assert.Contains("forgotten", Assert.Throws<SumRefusedException>(() => scene.Client.Share(Scene.OrderOf(scene.Entries))).Message);
+        Assert.Contains("erased its secrets", Assert.Throws<SumRefusedException>(() => scene.Client.Share(Scene.OrderOf(scene.Entries))).Message);
         Assert.Equal(scene.HasMasked ? 1 : 0, scene.Updates);
     }
 
@@ -72,8 +72,8 @@ public sealed class SumClientTests
     [Fact]
     public void ClientThatAsksForMore_RefusesInEveryPhaseWhereItSeesFewer()
     {
-        Assert.Contains("asks for 11", Assert.Throws<SumRefusedException>(() => new Scene(new(10, least: 11)).Shared()).Message);
-        Assert.Contains("9 clients gave shares", Assert.Throws<SumRefusedException>(() => new Scene(new(10, least: 10)).Masked()).Message);
+        Assert.Contains("requires 11", Assert.Throws<SumRefusedException>(() => new Scene(new(10, least: 11)).Shared()).Message);
+        Assert.Contains("9 clients sent shares", Assert.Throws<SumRefusedException>(() => new Scene(new(10, least: 10)).Masked()).Message);
         var scene = new Scene(new(10, least: 9));
         Assert.Contains("8 clients would be", Assert.Throws<SumRefusedException>(() => scene.Masked().Unmask(Words(scene.Ids[1]))).Message);
     }

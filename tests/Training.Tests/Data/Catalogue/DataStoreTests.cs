@@ -44,7 +44,7 @@ public sealed class DataStoreTests : IDisposable
         using var server = new FakeServer(Content);
         File.WriteAllText(_folder["tiny"], "a file where the folder should be");
 
-        Refusal.Says("Data set 'tiny': the data folder cannot be written (", () => Store(server).Fetch(Entry()));
+        Refusal.Says("Dataset 'tiny': cannot write to the data directory (", () => Store(server).Fetch(Entry()));
         Assert.Empty(server.Starts);
     }
 
@@ -54,7 +54,7 @@ public sealed class DataStoreTests : IDisposable
         using var server = new FakeServer([.. Content[..^1], (byte)(Content[^1] ^ 1)]);
         var store = Store(server);
 
-        Refusal.Says("not the file that is expected", () => store.Fetch(Entry()));
+        Refusal.Says("does not match the expected file", () => store.Fetch(Entry()));
         Assert.Null(store.Locate(Entry()));
         Assert.Throws<InputException>(() => store.Fetch(Entry()));
         Assert.Equal([null, null], server.Starts);

@@ -20,7 +20,7 @@ public sealed class ClientFilesTests : IDisposable
         Assert.Equal([3, 1, 2], Features(data.Train));
         Assert.Equal([0, 1, 0], data.Train.Labels.ToArray());
         Assert.Contains("clients, files: 2 clients; a.csv is client 0, b.csv is client 1", data.Notes[^1]);
-        Refusal.Says("holds 2 clients, not 3; give 2", () => Load(CsvSource.Kind, ("clients", 3)));
+        Refusal.Says("contains 2 clients, not 3; use 2", () => Load(CsvSource.Kind, ("clients", 3)));
 
         var packed = _folder["clients.zip"];
         System.IO.Compression.ZipFile.CreateFromDirectory(_folder["clients"], packed);
@@ -55,12 +55,12 @@ public sealed class ClientFilesTests : IDisposable
     [Fact]
     public void FilesThatDiffer_AreNamed()
     {
-        Refusal.Says("clients: there are no files in the folder; it needs one for each client", () => Load(CsvSource.Kind));
+        Refusal.Says("clients: the directory is empty; it must contain one file per client", () => Load(CsvSource.Kind));
         _folder.Write("clients/a.csv", "a,b,label\n1,2,0\n");
         _folder.Write("clients/b.csv", "b,a,label\n1,2,0\n");
-        Refusal.Says("clients/b.csv: the columns are not those of", () => Load(CsvSource.Kind));
+        Refusal.Says("clients/b.csv: the columns differ from those of", () => Load(CsvSource.Kind));
         _folder.Write("clients/b.csv", "a,b,label\n1,2,cat\n");
-        Refusal.Says("clients/b.csv, column 'label': samples have 2 features, and labels are text; those of", () => Load(CsvSource.Kind));
+        Refusal.Says("clients/b.csv, column 'label': samples have 2 features and labels are text, but in", () => Load(CsvSource.Kind));
         _folder.Write("clients/b.csv", "a,b,label\n1,x,0\n");
         Refusal.Says("clients/b.csv, line 2, column 'b': 'x'", () => Load(CsvSource.Kind));
     }

@@ -52,7 +52,7 @@ public sealed class ImageSourcesTests : IDisposable
     {
         WriteCifar(packed: true, batches: 5);
 
-        Refusal.Says("holds 5 of 6 batches", () => Load(CifarSource.Ten));
+        Refusal.Says("contains only 5 of 6 batches", () => Load(CifarSource.Ten));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class ImageSourcesTests : IDisposable
             _folder.Write($"mnist/{part}-labels-idx1-ubyte", [0, 0, 8, 1, 0, 0, 0, 1, 0]);
         }
 
-        Refusal.Says("shape (1, 1, 1), but mnist has (60000, 28, 28)", () => Load(IdxSource.Mnist));
+        Refusal.Says("the shape is (1, 1, 1), but mnist has (60000, 28, 28)", () => Load(IdxSource.Mnist));
     }
 
     private FederatedData Load(Kind<SourceData, DataTask> source) =>

@@ -28,7 +28,7 @@ public sealed class ImagesSourceTests : IDisposable
         Assert.Equal(["B", "b"], data.ClassNames);
         Assert.Equal([0, 1], data.Train.Labels.ToArray());
         Assert.Equal([1, 0, 0, 0, 0, 0, 0, 0.6f, 0.2f, 0.8f, 0.4f, 1], Features(data.Train));
-        Assert.Contains("2 labels are the classes 0 to 1: B is class 0, b is class 1", Assert.Single(data.Notes));
+        Assert.Contains("2 labels are mapped to classes 0 to 1: B is class 0, b is class 1", Assert.Single(data.Notes));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class ImagesSourceTests : IDisposable
         Assert.Equal([1], Features(data.Test!));
         Assert.Equal([1], data.Test!.Labels.ToArray());
         Write("test/dgo/1.png", Png(1, 1, 1, 255));
-        Refusal.Says("train/ has no folder 'dgo'; rename or remove this one", () => Load());
+        Refusal.Says("train/ has no directory 'dgo'; rename or remove this test directory", () => Load());
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class ImagesSourceTests : IDisposable
         }
 
         Write("my/notes.txt", [1]);
-        Refusal.Says("images/my/notes.txt: this is no PNG", () => Load());
+        Refusal.Says("images/my/notes.txt: expected a PNG", () => Load());
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class ImagesSourceTests : IDisposable
             archive.CreateEntry("a/1.jpg");
         }
 
-        Refusal.Says("b.zip: file a/1.jpg stands in the archive twice", () => Load(_folder["b.zip"]));
+        Refusal.Says("b.zip: the archive contains the file a/1.jpg twice", () => Load(_folder["b.zip"]));
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class ImagesSourceTests : IDisposable
         Write("a/1.png", Png(1, 2, 3, 0, 0, 0, 0, 0, 0));
         Write("b/2.png", Png(3, 2, 3, new byte[18]));
 
-        Refusal.Says($"{_folder["images"]}/b/2.png: the picture has 3x2 pixels and 3 channels, but {_folder["images"]}/a/1.png has 3x2 pixels and 1 channel;", () => Load());
+        Refusal.Says($"{_folder["images"]}/b/2.png: the image has 3x2 pixels and 3 channels, but {_folder["images"]}/a/1.png has 3x2 pixels and 1 channel;", () => Load());
     }
 
     [Fact]
@@ -182,10 +182,10 @@ public sealed class ImagesSourceTests : IDisposable
         var flipped = (byte[])png.Clone();
         flipped[45] ^= 1;
         foreach (var (content, expected) in ((byte[], string)[])[
-            (png[..^20], "damaged; get it again"), (flipped, "damaged"), (Jpeg[..^9], "damaged"), (Jpeg[..20], "damaged"),
-            ([.. "GIF89a"u8], "this is no PNG or JPEG image but a text file; convert it, or remove it"), ([], "but an empty file"),
-            (PngOf(16, 1, 1, 1, [0, 0]), "the picture has 16 bits a channel; save it with 8"),
-            (Png(1, 10_000, 10_000, 0), "10000x10000 pixels are more than")])
+            (png[..^20], "damaged; replace it"), (flipped, "damaged"), (Jpeg[..^9], "damaged"), (Jpeg[..20], "damaged"),
+            ([.. "GIF89a"u8], "expected a PNG or JPEG image, but found a text file; convert it, or remove it"), ([], "but found an empty file"),
+            (PngOf(16, 1, 1, 1, [0, 0]), "the image has 16 bits per channel; save it with 8"),
+            (Png(1, 10_000, 10_000, 0), "10000x10000 pixels exceed the maximum of")])
         {
             Write("a/1.png", content);
             Refusal.Says("a/1.png: ", () => Load());
@@ -197,14 +197,14 @@ public sealed class ImagesSourceTests : IDisposable
     public void OtherLayouts_AreRefused()
     {
         Refusal.Says("nothing: there is no such file", () => Load(_folder["nothing"]));
-        Refusal.Says("this is no folder and no zip archive but a text file", () => Load(_folder.Write("a.txt", "a")));
+        Refusal.Says("expected a directory or a zip archive, but found a text file", () => Load(_folder.Write("a.txt", "a")));
         Write("1.png", Png(1, 1, 1, 0));
-        Refusal.Says("images/1.png: pictures lie in CLASS/, or in train/CLASS/ and test/CLASS/; move or remove this file", () => Load());
+        Refusal.Says("images/1.png: images must be in CLASS/, or in train/CLASS/ and test/CLASS/; move or remove this file", () => Load());
         File.Delete(_folder["images/1.png"]);
         Refusal.Says("images: there are no training samples", () => Load());
         Write("a/1.png", Png(1, 1, 1, 0));
         Write("test/a/1.png", Png(1, 1, 1, 0));
-        Refusal.Says("images: both layouts are mixed", () => Load());
+        Refusal.Says("images: the two directory layouts are mixed", () => Load());
     }
 
     private static float[] Features(Dataset data)

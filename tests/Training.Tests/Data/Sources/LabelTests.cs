@@ -18,13 +18,13 @@ public sealed class LabelTests : IDisposable
         Assert.Equal(names, data.ClassNames);
         Assert.Equal(classes, data.Train.Labels.ToArray());
         Assert.Equal(names.Length, data.Train.Classes);
-        Assert.Contains($"column 'label': {names.Length} labels are the classes 0 to {names.Length - 1}: {names[0]} is class 0", Assert.Single(data.Notes));
+        Assert.Contains($"column 'label': {names.Length} labels are mapped to classes 0 to {names.Length - 1}: {names[0]} is class 0", Assert.Single(data.Notes));
     }
 
     [Theory]
-    [InlineData("CAT cat dog", "; CAT and cat are two, though they look much the same.")]
-    [InlineData("cat dog cat.", "; cat and cat. are two")]
-    [InlineData("cat dog ｃａｔ", "; cat and ｃａｔ are two")]
+    [InlineData("CAT cat dog", "; CAT and cat look alike but are treated as different.")]
+    [InlineData("cat dog cat.", "; cat and cat. look alike")]
+    [InlineData("cat dog ｃａｔ", "; cat and ｃａｔ look alike")]
     public void LabelsThatLookMuchTheSame_AreNamed(string labels, string note) => Assert.Contains(note, Assert.Single(Load(labels).Notes));
 
     [Theory]
@@ -50,12 +50,12 @@ public sealed class LabelTests : IDisposable
     {
         Assert.Equal(5, Load("0 1", LabelUse.Classes, ("classes", 5)).Train.Classes);
         Assert.Equal(5, Load("a b", LabelUse.Classes, ("classes", 5)).Train.Classes);
-        Refusal.Says("data.classes: 2, but the labels of", () => Load("0 2", LabelUse.Classes, ("classes", 2)));
+        Refusal.Says("data.classes: 2 is too small, because the labels of", () => Load("0 2", LabelUse.Classes, ("classes", 2)));
     }
 
     [Fact]
     public void LabelsThatAreAllDifferent_AreNoClasses() => Refusal.Says(
-        "200 different labels, such as '0.25', in 200 samples are no classes",
+        "200 distinct labels, such as '0.25', in 200 samples are too many to be classes",
         () => Load(string.Join(' ', Enumerable.Range(0, 200).Select(i => $"{i}.25"))));
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class LabelTests : IDisposable
 
     [Fact]
     public void TextTargets_AreRefused() =>
-        Refusal.Says("column 'label': 'a' is text, but half_squared_error needs numbers", () => Load("a b", LabelUse.Targets));
+        Refusal.Says("column 'label': 'a' is text, but half_squared_error needs numeric targets", () => Load("a b", LabelUse.Targets));
 
     [NumPyTheory]
     [InlineData("y=np.array([2774641, 3])", LabelUse.Targets, 0)]
@@ -117,7 +117,7 @@ public sealed class LabelTests : IDisposable
         Assert.Equal(0, DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("-1 1"))).Classes);
         Assert.Equal(0, DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("2774641 1"))).Classes);
         Assert.Equal(3, DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("2 1"))).Classes);
-        Refusal.Says("'a' is text; store whole numbers from 0 for classes, the same for all clients", () => DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("a b"))));
+        Refusal.Says("'a' is text; store class labels as integers >= 0 with the same numbering for all clients", () => DataLoader.LoadOwn(CsvSource.Kind, ("path", Write("a b"))));
     }
 
     private FederatedData Load(string labels, LabelUse use = LabelUse.Classes, params (string Name, object? Value)[] options) =>

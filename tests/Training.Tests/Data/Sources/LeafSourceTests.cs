@@ -50,9 +50,9 @@ public sealed class LeafSourceTests : IDisposable
         Assert.Equal([2, 52], data.Train.Labels.ToArray());
         Assert.Equal((80, 4), (data.Train.Classes, data.Train.Features));
         Assert.Equal(("\n", "}"), (data.ClassNames![0], data.ClassNames[79]));
-        Refusal.Says("a.json, user 'a', sample 1: character 'é' is none of the 80", () => Load(Write("a.json", ("a", """["ab", "é!"]""", """["a", "b"]"""))));
-        Refusal.Says("sample 1: it has 3 values, others have 2", () => Load(Write("a.json", ("a", """["ab", "abc"]""", """["a", "b"]"""))));
-        Refusal.Says("sample 1: it is a text, but its label (y) is not one character", () => Load(Write("a.json", ("a", """["a.jpg"]""", "[1]"))));
+        Refusal.Says("a.json, user 'a', sample 1: character 'é' is not one of the 80", () => Load(Write("a.json", ("a", """["ab", "é!"]""", """["a", "b"]"""))));
+        Refusal.Says("sample 1: the sample has 3 values and earlier samples have 2", () => Load(Write("a.json", ("a", """["ab", "abc"]""", """["a", "b"]"""))));
+        Refusal.Says("sample 1: the label (y) of a text sample must be a single character", () => Load(Write("a.json", ("a", """["a.jpg"]""", "[1]"))));
     }
 
     [Fact]
@@ -67,26 +67,26 @@ public sealed class LeafSourceTests : IDisposable
     [Fact]
     public void UnusableSamples_AreNamed()
     {
-        Refusal.Says("user 'a', sample 1: it has 1 values, others have 2", () => Load(Write("a.json", ("a", "[[1, 2], [3]]", "[0, 1]"))));
+        Refusal.Says("user 'a', sample 1: the sample has 1 values and earlier samples have 2", () => Load(Write("a.json", ("a", "[[1, 2], [3]]", "[0, 1]"))));
         Refusal.Says("user 'a': there are 2 samples (x), but 1 labels (y)", () => Load(Write("a.json", ("a", "[[1], [3]]", "[0]"))));
         Refusal.Says("user 'b': there are no samples; remove the user", () => Load(Write("a.json", ("a", "[[1]]", "[0]"), ("b", "[]", "[]"))));
-        Refusal.Says("user 'a', sample 0: '1e39' is no finite number in float32", () => Load(_folder.Write("a.json", """{"user_data": {"a": {"x": [[1e39]], "y": [1]}}}""")));
-        Refusal.Says("sample 0: it is neither a list of numbers nor a text", () => Load(Write("a.json", ("a", """[["id", "text"]]""", "[0]"))));
-        Refusal.Says("some labels (y) are numbers and others text", () => Load(Write("a.json", ("a", "[[1], [2]]", """[0, "b"]"""))));
+        Refusal.Says("user 'a', sample 0: '1e39' is not a finite number in float32", () => Load(_folder.Write("a.json", """{"user_data": {"a": {"x": [[1e39]], "y": [1]}}}""")));
+        Refusal.Says("sample 0: the sample must be a list of numbers or a string", () => Load(Write("a.json", ("a", """[["id", "text"]]""", "[0]"))));
+        Refusal.Says("some labels (y) are numbers and others are text", () => Load(Write("a.json", ("a", "[[1], [2]]", """[0, "b"]"""))));
         Directory.CreateDirectory(_folder["train"]);
         Write("train/1.json", ("a", "[[1]]", "[0]"));
         Write("train/2.json", ("a", "[[1]]", "[0]"));
-        Refusal.Says("train/2.json, user 'a': there was one of this name before", () => Load(_folder["train"]));
-        Refusal.Says("b.json: samples have 2 values, those of", () => Load(Write("a.json", ("a", "[[1]]", "[0]")), ("test_path", Write("b.json", ("a", "[[1, 2]]", "[0]")))));
+        Refusal.Says("train/2.json, user 'a': another user has the same name", () => Load(_folder["train"]));
+        Refusal.Says("b.json: the test samples have 2 values and those of", () => Load(Write("a.json", ("a", "[[1]]", "[0]")), ("test_path", Write("b.json", ("a", "[[1, 2]]", "[0]")))));
     }
 
     [Fact]
     public void UnusableFiles_AreRefused()
     {
         var text = File.ReadAllText(Write("a.json", ("a", "[[1, 2]]", "[0]")));
-        Refusal.Says("a.json: this is no JSON as LEAF writes it", () => Load(_folder.Write("a.json", text[..^8])));
-        Refusal.Says("a.json: this is no JSON as LEAF writes it", () => Load(_folder.Write("a.json", [.. "{\"user_data\": {\""u8, 0xff, .. "\": 1}}"u8])));
-        Refusal.Says("a.json: there are no samples; LEAF's files have them in user_data", () => Load(_folder.Write("a.json", """{"users": ["a"]}""")));
+        Refusal.Says("a.json: this is not JSON in the LEAF format", () => Load(_folder.Write("a.json", text[..^8])));
+        Refusal.Says("a.json: this is not JSON in the LEAF format", () => Load(_folder.Write("a.json", [.. "{\"user_data\": {\""u8, 0xff, .. "\": 1}}"u8])));
+        Refusal.Says("a.json: no samples were found; LEAF files store them under user_data", () => Load(_folder.Write("a.json", """{"users": ["a"]}""")));
         Refusal.Says("there is no such file", () => Load(_folder["nothing"]));
     }
 

@@ -24,7 +24,7 @@ public sealed class LibsvmSourceTests : IDisposable
         Assert.Equal([0, 0.5f, 0, 1, -300, 0, 0.25f, 0, 0, 0, 0, 0, 0, 0, 0, 7], Features(data.Train));
         Assert.Equal([0, 1, 0, 1], data.Train.Labels.ToArray());
         Assert.Equal(["-1", "1"], data.ClassNames);
-        Assert.Contains("a.svm, labels: 2 labels are the classes 0 to 1: -1 is class 0, 1 is class 1", Assert.Single(data.Notes));
+        Assert.Contains("a.svm, labels: 2 labels are mapped to classes 0 to 1: -1 is class 0, 1 is class 1", Assert.Single(data.Notes));
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class LibsvmSourceTests : IDisposable
         Assert.Equal((6, 2), (data.Train.Features, data.Train.Count));
         Assert.Equal([0, 0, 0, 0, 0, 1], Features(data.Test!));
         Assert.Equal(9, Load("0 2:1\n1 1:1\n"u8, ("test_path", test), ("features", 9)).Test!.Features);
-        Refusal.Says("a.t, line 1: index 6 is above data.features, 5", () => Load("0 2:1\n"u8, ("test_path", test), ("features", 5)));
+        Refusal.Says("a.t, line 1: index 6 exceeds data.features (5)", () => Load("0 2:1\n"u8, ("test_path", test), ("features", 5)));
     }
 
     [Fact]
@@ -67,20 +67,20 @@ public sealed class LibsvmSourceTests : IDisposable
     }
 
     [Theory]
-    [InlineData("1 0:1", "line 2: index 0, but indices begin at 1; add 1 to all")]
-    [InlineData("1 3:1 2:1", "line 2: index 2 follows 3, but indices must ascend; sort them")]
-    [InlineData("1 3:1 3:1", "line 2: index 3 stands there twice; keep one")]
-    [InlineData("1 8:1", "line 2: index 8 is above data.features, 7; raise it, or remove the key")]
-    [InlineData("1 2:x", "line 2: value 'x' of index 2 is no finite number in float32")]
-    [InlineData("1 2:nan", "line 2: value 'nan' of index 2 is no finite number")]
-    [InlineData("1 2:-inf", "line 2: value '-inf' of index 2 is no finite number")]
-    [InlineData("1 2:1e39", "line 2: value '1e39' of index 2 is no finite number")]
-    [InlineData("1 2:", "line 2: value '' of index 2 is no finite number")]
-    [InlineData("1 2", "line 2: '2' is no index:value")]
-    [InlineData("1 -2:1", "line 2: '-2:1' is no index:value")]
-    [InlineData("1 qid:3 2:1", "line 2: 'qid:3' groups samples for ranking, which is not learned here; remove qid from all lines")]
-    [InlineData("1,2 1:1", "line 2: label '1,2' is no finite number; write one number")]
-    [InlineData("nan 1:1", "line 2: label 'nan' is no finite number")]
+    [InlineData("1 0:1", "line 2: found index 0, but indices start at 1; add 1 to every index")]
+    [InlineData("1 3:1 2:1", "line 2: index 2 follows 3, but indices must be in ascending order; sort them")]
+    [InlineData("1 3:1 3:1", "line 2: index 3 appears twice; remove one")]
+    [InlineData("1 8:1", "line 2: index 8 exceeds data.features (7); increase data.features, or remove the key")]
+    [InlineData("1 2:x", "line 2: value 'x' at index 2 is not a finite number in float32")]
+    [InlineData("1 2:nan", "line 2: value 'nan' at index 2 is not a finite number")]
+    [InlineData("1 2:-inf", "line 2: value '-inf' at index 2 is not a finite number")]
+    [InlineData("1 2:1e39", "line 2: value '1e39' at index 2 is not a finite number")]
+    [InlineData("1 2:", "line 2: value '' at index 2 is not a finite number")]
+    [InlineData("1 2", "line 2: '2' does not have the form index:value")]
+    [InlineData("1 -2:1", "line 2: '-2:1' does not have the form index:value")]
+    [InlineData("1 qid:3 2:1", "line 2: 'qid:3' groups samples for ranking, which is not supported; remove qid from all lines")]
+    [InlineData("1,2 1:1", "line 2: label '1,2' must be a single finite number")]
+    [InlineData("nan 1:1", "line 2: label 'nan' must be a single finite number")]
     public void UnusableLine_IsNamed(string line, string expected) =>
         Refusal.Says($"a.svm, {expected}", () => Load(Encoding.UTF8.GetBytes($"1 1:1\n{line}\n"), ("features", 7)));
 
@@ -89,8 +89,8 @@ public sealed class LibsvmSourceTests : IDisposable
     {
         Refusal.Says("a.svm: there are no samples in the file", () => Load("# nothing\n"u8));
         Refusal.Says("no sample has a feature", () => Load("1\n0\n"u8));
-        Refusal.Says("this is no svmlight text but a zip archive", () => Load("PK\x03\x04"u8));
-        Refusal.Says("a.svm: 2 samples of 2000000000 features take 16 GB, and there is room for", () => Load("1 1:1\n0 2000000000:1\n"u8));
+        Refusal.Says("expected svmlight text, but found a zip archive", () => Load("PK\x03\x04"u8));
+        Refusal.Says("a.svm: 2 samples with 2000000000 features need 16 GB, but the limit is", () => Load("1 1:1\n0 2000000000:1\n"u8));
         foreach (var packing in (string[])["gzip", "bzip2"])
         {
             var whole = Packed(packing);

@@ -29,14 +29,14 @@ public sealed class NpzSourcesTests : IDisposable
     [Fact]
     public void WrongNpz_IsRefused() => AssertRefused(NpzSource.Kind, [
         ("X=np.zeros((3, 2))", "no array 'y'"),
-        ("X=np.zeros(3), y=np.zeros(3)", "shape (3,) where (samples, features) is needed"),
-        ("X=np.zeros((0, 2)), y=np.zeros(0)", "where (samples, features) is needed"),
-        ("X=np.zeros((3, 2)), y=np.zeros(4)", "shape (4,) where (3,) is needed"),
-        ("X=np.zeros((3, 2)), y=np.array([0, 1, 2]), X_test=np.zeros((1, 2)), y_test=np.array([0])", "there are arrays X_test, y_test that are not read; test data are test_X and test_y"),
-        ("X=np.zeros((3, 2)), y=np.array([0, 1, 2]), weights=np.ones(3)", "there is an array weights that is not read"),
+        ("X=np.zeros(3), y=np.zeros(3)", "the shape is (3,), but it must be (samples, features)"),
+        ("X=np.zeros((0, 2)), y=np.zeros(0)", "but it must be (samples, features)"),
+        ("X=np.zeros((3, 2)), y=np.zeros(4)", "the shape is (4,), but it must be (3,)"),
+        ("X=np.zeros((3, 2)), y=np.array([0, 1, 2]), X_test=np.zeros((1, 2)), y_test=np.array([0])", "unexpected arrays X_test, y_test; put training data in X and y, and test data in test_X and test_y"),
+        ("X=np.zeros((3, 2)), y=np.array([0, 1, 2]), weights=np.ones(3)", "unexpected array weights"),
         ("X=np.zeros((3, 2)), y=np.array([0, 1, 10**12])", "sample 2 has label 1000000000000"),
         ("X=np.array([[1, 2], [np.nan, 2]]), y=np.array([0, 1])", "array 'X': element [1, 0] is NaN"),
-        ("X=np.zeros((3, 2)), y=np.array([0, 1, 1]), test_X=np.zeros((1, 3)), test_y=np.array([0])", "both must be equal"),
+        ("X=np.zeros((3, 2)), y=np.array([0, 1, 1]), test_X=np.zeros((1, 3)), test_y=np.array([0])", "the shapes must match"),
         ("X=np.zeros((3, 2)), y=np.array([0, 1, 1]), test_X=np.zeros((1, 2)), test_y=np.array([0.5])", "save both as int64"),
         ("X=np.zeros((3, 2)), y=np.array([0, 1, 1]), test_X=np.zeros((1, 2))", "no array 'test_y'"),
         ("X=np.zeros((3, 2)), y=np.array([0, 1, 1]), test_X=np.array([[0, 1e39]]), test_y=np.array([0])", "array 'test_X': element [0, 1] is 1E+39, which float32 cannot hold"),
@@ -74,14 +74,14 @@ public sealed class NpzSourcesTests : IDisposable
     public void WrongFederatedNpz_IsRefused() => AssertRefused(FederatedNpzSource.Kind, [
         ("X=np.zeros(3)", "no array 'client0_X'"),
         ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client2_X=np.zeros((1, 2)), client2_y=np.zeros(1)", "no array 'client1_X'"),
-        ("client0_X=np.zeros((0, 2)), client0_y=np.zeros(0)", "both above 0"),
-        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client1_X=np.zeros((1, 3)), client1_y=np.zeros(1)", "array 'client1_X': samples have shape (3), those of 'client0_X' (2)"),
-        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client1_X=np.zeros((1, 2)), client1_y=np.array([-1])", "array 'client1_y': sample 0 has label -1; classes are numbered from 0"),
-        ("client0_X=np.zeros((1, 2)), client0_y=np.array(['a'])", "array 'client0_y': sample 0 has label a; classes are numbered from 0"),
-        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client0_test_x=np.zeros((1, 2))", "there is an array client0_test_x that is not read"),
-        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client0_test_X=np.zeros((1, 2)), client0_test_y=np.zeros(1), test_X=np.zeros((1, 2)), test_y=np.zeros(1)", "there are both 'test_X' and 'client0_test_X'"),
+        ("client0_X=np.zeros((0, 2)), client0_y=np.zeros(0)", "both > 0"),
+        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client1_X=np.zeros((1, 3)), client1_y=np.zeros(1)", "array 'client1_X': samples have shape (3), but those of 'client0_X' have shape (2)"),
+        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client1_X=np.zeros((1, 2)), client1_y=np.array([-1])", "array 'client1_y': sample 0 has label -1; class labels must be integers >= 0"),
+        ("client0_X=np.zeros((1, 2)), client0_y=np.array(['a'])", "array 'client0_y': sample 0 has label a; class labels must be integers >= 0"),
+        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client0_test_x=np.zeros((1, 2))", "unexpected array client0_test_x"),
+        ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client0_test_X=np.zeros((1, 2)), client0_test_y=np.zeros(1), test_X=np.zeros((1, 2)), test_y=np.zeros(1)", "the file contains both 'test_X' and 'client0_test_X'"),
         ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client0_test_X=np.zeros((1, 3)), client0_test_y=np.zeros(1)", "array 'client0_test_X': samples have shape (3)"),
-        ("client0_X=np.zeros((1, 2)), client0_y=np.array([1]), test_X=np.zeros((1, 2)), test_y=np.array([2])", "label 2 is held by no client"),
+        ("client0_X=np.zeros((1, 2)), client0_y=np.array([1]), test_X=np.zeros((1, 2)), test_y=np.array([2])", "no client has label 2"),
     ]);
 
     [Fact]

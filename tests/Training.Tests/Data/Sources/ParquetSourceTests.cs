@@ -39,7 +39,7 @@ public sealed class ParquetSourceTests : IDisposable
         Assert.Equal([0, 0.2f, 0.4f, 0.6f, 0.8f, 1, 0, 0.2f, 0.4f, 0.6f, 0.8f, 1], Features(data.Train));
         Assert.Equal(6, Load([new { image = Picture, label = 1 }]).Train.Features);
         Refusal.Says(
-            "a.parquet, column 'image', row 1: the picture is damaged",
+            "a.parquet, column 'image', row 1: the image is damaged",
             () => Load([new { image = Picture, label = 1 }, new { image = Picture[..60], label = 1 }]));
     }
 
@@ -52,9 +52,9 @@ public sealed class ParquetSourceTests : IDisposable
         Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8], Features(data.Train));
         Assert.Equal(new ImageShape(1, 2, 2), data.Train.Image);
         Assert.Equal([1, 2, 3, 4], Features(Load([new { x = new[] { new[] { 1, 2 }, [3, 4] }, label = 1 }]).Train));
-        Refusal.Says("column 'x', row 1: there is no value", () => Load([new { x = new[] { 1 }, label = 1 }, new { x = Array.Empty<int>(), label = 1 }]));
+        Refusal.Says("column 'x', row 1: the value is missing", () => Load([new { x = new[] { 1 }, label = 1 }, new { x = Array.Empty<int>(), label = 1 }]));
         Refusal.Says(
-            "column 'x', row 2: the list has 1 numbers, others have 2",
+            "column 'x', row 2: the list has 1 numbers, but other lists have 2",
             () => Load([new { x = new[] { 1, 2 }, label = 1 }, new { x = new[] { 1, 2 }, label = 1 }, new { x = new[] { 5 }, label = 0 }]));
     }
 
@@ -83,13 +83,13 @@ public sealed class ParquetSourceTests : IDisposable
 
         Assert.Equal([1.5f, 40], Features(data.Train));
         Assert.EndsWith(
-            "a.parquet: ward (text), day (dates or times), at (dates or times), patient (an index), stay (dates or times) are left out, and "
-            + "the features are dose, age; data.columns chooses others.",
+            "a.parquet: ward (text), day (dates or times), at (dates or times), patient (an index), stay (dates or times) are ignored, and "
+            + "the features are dose, age; set data.columns to choose other columns.",
             Assert.Single(data.Notes),
             StringComparison.Ordinal);
         Assert.Equal([17], Features(Load(path, ("columns", new ValueList<string>(["patient"]))).Train));
         Refusal.Says(
-            "column 'at': it holds dates or times, and features are numbers or pictures",
+            "column 'at': the column contains dates or times, but features must be numbers or images",
             () => Load(path, ("columns", new ValueList<string>(["at"]))));
         Assert.Equal([2], Features(Load([new { __index_level_0__ = 1, a = 2, label = 0 }]).Train));
     }
@@ -120,9 +120,9 @@ public sealed class ParquetSourceTests : IDisposable
         Write("table/data/part-11.parquet", [new { b = 1, label = 0 }]);
         Refusal.Says("part-11.parquet: there is no column 'a'", () => Load(_folder["table"]));
         Write("table/data/part-11.parquet", [new { a = "x", label = 0 }]);
-        Refusal.Says("part-11.parquet: column 'a' holds text, which in", () => Load(_folder["table"]));
+        Refusal.Says("part-11.parquet: column 'a' contains text, but in", () => Load(_folder["table"]));
         Write("table/data/b=1/part-12.parquet", [new { a = 1, label = 0 }]);
-        Refusal.Says("its folder has the value of a column that is in no file", () => Load(_folder["table"]));
+        Refusal.Says("the table is partitioned into directories by a column that is not stored in the files", () => Load(_folder["table"]));
     }
 
     [Fact]
@@ -134,12 +134,12 @@ public sealed class ParquetSourceTests : IDisposable
 
         Assert.Equal([1], Features(data.Train));
         Assert.Equal([2], Features(data.Test!));
-        Assert.Contains("files of validation samples are left out, such as validation-00000-of-00001.parquet", data.Notes[0]);
+        Assert.Contains("validation files, such as validation-00000-of-00001.parquet, are ignored", data.Notes[0]);
         File.Delete(_folder["table/train-00000-of-00001.parquet"]);
-        Refusal.Says("none to train on", () => Load(_folder["table"]));
+        Refusal.Says("but no training files", () => Load(_folder["table"]));
         File.Delete(_folder["table/test-00000-of-00001.parquet"]);
         Assert.Equal([3], Features(Load(_folder["table"]).Train));
-        Refusal.Says("no file there ends in .parquet", () => Load(Directory.CreateDirectory(_folder["none"]).FullName));
+        Refusal.Says("no .parquet files were found", () => Load(Directory.CreateDirectory(_folder["none"]).FullName));
     }
 
     [Fact]
@@ -161,27 +161,27 @@ public sealed class ParquetSourceTests : IDisposable
             "there is no column 'z'; set data.columns to one of a, label",
             () => Load([new { a = 1, label = 0 }], ("columns", new ValueList<string>(["z"]))));
         Refusal.Says(
-            "a.parquet, column 't': it holds text, and features are numbers or pictures",
+            "a.parquet, column 't': the column contains text, but features must be numbers or images",
             () => Load([new { t = "x", label = 0 }], ("columns", new ValueList<string>(["t"]))));
-        Refusal.Says("no column holds features; the columns are t (text), label (numbers): set data.columns", () => Load([new { t = "x", label = 0 }]));
-        Refusal.Says("column 'label': it holds bytes; labels are numbers or text", () => Load([new { a = 1, label = Picture }]));
+        Refusal.Says("no column contains features; the columns are t (text), label (numbers). Set data.columns", () => Load([new { t = "x", label = 0 }]));
+        Refusal.Says("column 'label': the column contains bytes, but labels must be numbers or text", () => Load([new { a = 1, label = Picture }]));
         Refusal.Says(
-            "data.columns: name each feature once", () => Load([new { a = 1, label = 0 }], ("columns", new ValueList<string>(["a", "label"]))));
+            "data.columns: list each feature column once", () => Load([new { a = 1, label = 0 }], ("columns", new ValueList<string>(["a", "label"]))));
     }
 
     [Fact]
     public void UnusableRow_IsNamed()
     {
-        Refusal.Says("column 'a', row 1: there is no value (null)", () => Load([new { a = (int?)1, label = 0 }, new { a = (int?)null, label = 0 }]));
-        Refusal.Says("column 'label', row 1: there is no value", () => Load([new { a = 1, label = (string?)"a" }, new { a = 1, label = (string?)null }]));
-        Refusal.Says("column 'a', row 1: there is no finite number", () => Load([new { a = 1.0, label = 0 }, new { a = double.NaN, label = 0 }]));
-        Refusal.Says("column 'a', row 0: there is no finite number in float32", () => Load([new { a = 1e39, label = 0 }]));
+        Refusal.Says("column 'a', row 1: the value is missing (null)", () => Load([new { a = (int?)1, label = 0 }, new { a = (int?)null, label = 0 }]));
+        Refusal.Says("column 'label', row 1: the value is missing", () => Load([new { a = 1, label = (string?)"a" }, new { a = 1, label = (string?)null }]));
+        Refusal.Says("column 'a', row 1: the value is not a finite number", () => Load([new { a = 1.0, label = 0 }, new { a = double.NaN, label = 0 }]));
+        Refusal.Says("column 'a', row 0: the value is not a finite number in float32", () => Load([new { a = 1e39, label = 0 }]));
     }
 
     [Fact]
     public void UnusableFile_IsRefused()
     {
-        Refusal.Says("this is no Parquet file but a text file; choose the data.source for it", () => Load(_folder.Write("a.txt", "a,label\n")));
+        Refusal.Says("expected a Parquet file, but found a text file; set data.source to match the file", () => Load(_folder.Write("a.txt", "a,label\n")));
         var whole = File.ReadAllBytes(Write("a.parquet", Enumerable.Range(0, 1000).Select(i => new { a = i / 7.0, label = 0 })));
         Refusal.Says("cut.parquet: the file is damaged", () => Load(_folder.Write("cut.parquet", whole[..^9])));
         var endless = (byte[])whole.Clone();

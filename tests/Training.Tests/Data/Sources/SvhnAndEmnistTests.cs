@@ -31,7 +31,7 @@ public sealed class SvhnAndEmnistTests : IDisposable
         foreach (var damaged in (byte[][])[[], whole[..128], whole[..200], whole[..^1], [.. whole[..^1], (byte)~whole[^1]]])
             Refusal.Says(_folder.Write(name, damaged), () => Load(SvhnSource.Kind));
         PublishedFiles.WriteSvhn(_folder.Path, 0, 2);
-        Refusal.Says("labels y of 1 to 10", () => Load(SvhnSource.Kind));
+        Refusal.Says("y with n labels from 1 to 10", () => Load(SvhnSource.Kind));
     }
 
     [Theory]
@@ -57,8 +57,8 @@ public sealed class SvhnAndEmnistTests : IDisposable
     {
         PublishedFiles.WriteEmnist(_folder.Path, "letters", 0, 1);
 
-        Refusal.Says("there is no gzip/emnist-balanced-train-images", () => Load(EmnistSource.Kind));
-        Refusal.Says("2 labels of 1 to 26 are needed", () => Load(EmnistSource.Kind, ("split", "letters")));
+        Refusal.Says("the archive does not contain gzip/emnist-balanced-train-images", () => Load(EmnistSource.Kind));
+        Refusal.Says("expected 2 labels from 1 to 26", () => Load(EmnistSource.Kind, ("split", "letters")));
     }
 
     [Fact]

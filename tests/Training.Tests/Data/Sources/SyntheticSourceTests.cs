@@ -50,9 +50,9 @@ public sealed class SyntheticSourceTests
     public void SameSeed_SameSamples() => Assert.Equal(Load(7, 0.2).Sha256, Load(7, 0.2).Sha256);
 
     [Theory]
-    [InlineData(null, "is missing")]
-    [InlineData(60, "60 clients cannot share 50 synthetic samples")]
-    [InlineData(45, "each of the 45 clients keeps one to train on")]
+    [InlineData(null, "the number of clients is required")]
+    [InlineData(60, "cannot partition 50 synthetic samples across 60 clients")]
+    [InlineData(45, "each of the 45 clients needs one training sample")]
     public void ImpossibleClients_AreRefused(int? clients, string expected) =>
         Refusal.Says(expected, () => Load(clients, 0.5, ("samples", 50)));
 
@@ -114,7 +114,7 @@ public sealed class SyntheticSourceTests
     [Fact]
     public void FCube_HasFourClients()
     {
-        Refusal.Says("synthetic holds 4 clients, not 10; give 4, or deal", () => Load(10, 0, ("kind", "fcube")));
+        Refusal.Says("synthetic contains 4 clients, not 10; use 4, or repartition", () => Load(10, 0, ("kind", "fcube")));
         Assert.Equal(1000, Load(0, 0, ("kind", "fcube")).Test!.Count);
     }
 

@@ -61,7 +61,7 @@ public sealed class TextSourceTests : IDisposable
         var data = Load(Given.Task, Forty, ("stride", 1), ("loss_samples", 4));
 
         Assert.Equal([0, 9, 18, 27], data.Partition.Thinned(data.LossSpacing).Samples(0).ToArray());
-        Assert.Contains("one of every 9 samples", Assert.Single(data.Notes));
+        Assert.Contains("one in every 9 samples", Assert.Single(data.Notes));
     }
 
     [Fact]
@@ -78,9 +78,9 @@ public sealed class TextSourceTests : IDisposable
     }
 
     [Theory]
-    [InlineData(64, "data.path: b.txt has 40 characters, a sample takes 65")]
-    [InlineData(36, "data.path: b.txt keeps 36 of its 40 characters for training, a sample takes 37")]
-    [InlineData(4, "data.test_fraction: it sets at most 4 characters of a file aside, a sample takes 5")]
+    [InlineData(64, "data.path: b.txt has 40 characters, but one sample needs 65")]
+    [InlineData(36, "data.path: b.txt has 36 of its 40 characters left for training, but one sample needs 37")]
+    [InlineData(4, "data.test_fraction: at most 4 characters of a file are held out, but one sample needs 5")]
     public void TooShortAText_IsRefused(int context, string message) => Refusal.Says(
         message, () => Given.Task.Load(TextSource.Kind, ("path", _folder.Write("b.txt", Forty)), ("context", context), ("clients", 1)));
 
