@@ -144,8 +144,8 @@ public sealed class LowCommunicationTests : IDisposable
 
     [Theory]
     [InlineData("ring, 10 steps and 4.3 kB per client and round; clients compute")]
-    [InlineData("it gains nothing with 6 clients", "compression.up={ kind: top_k, fraction: 0.2 }")]
-    [InlineData("what the last 2 steps of a round do to the exchanged fragment is lost", "algorithm.delay=2")]
+    [InlineData("it saves nothing with 6 clients", "compression.up={ kind: top_k, fraction: 0.2 }")]
+    [InlineData("the changes that the last 2 steps of a round make to the exchanged fragment are lost", "algorithm.delay=2")]
     public void ThePlan_SaysWhatTheExchangeCosts(string text, params string[] sets)
     {
         var setup = ExperimentSetup.Load(Digits.Of("diloco", [Devices, Links, Ring, .. sets]));
@@ -153,31 +153,31 @@ public sealed class LowCommunicationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("network.all_reduce: scaffold does more than add one vector; allowed: ", "scaffold", Ring)]
-    [InlineData("network.all_reduce: noloco has neighbours; leave it away", "noloco", Ring)]
-    [InlineData("network.all_reduce needs every client in every round; leave schedule away, or use a server", "diloco", Ring, "schedule.wait_for=2")]
-    [InlineData("network.server: with all_reduce there is none", "diloco", Ring, "network.server.up=1Gbit")]
-    [InlineData("network.all_reduce: halving is for 2, 4, 8, … clients, not 6; use ring", "diloco", "network.all_reduce=halving")]
+    [InlineData("network.all_reduce: all-reduce sums a single vector, which is not enough for scaffold; allowed: ", "scaffold", Ring)]
+    [InlineData("network.all_reduce: noloco communicates with neighbours and does not use all-reduce; remove this key", "noloco", Ring)]
+    [InlineData("network.all_reduce needs every client in every round; use full participation without a schedule, or use a server", "diloco", Ring, "schedule.wait_for=2")]
+    [InlineData("network.server: with all_reduce there is no server", "diloco", Ring, "network.server.up=1Gbit")]
+    [InlineData("network.all_reduce: halving needs a power of two (2, 4, 8, …) as the number of clients, not 6; use ring", "diloco", "network.all_reduce=halving")]
     [InlineData(
-        "network.sites: hierarchical needs sites of equal size; with 4 and 2 clients use ring", "diloco", "network.all_reduce=hierarchical",
+        "network.sites: hierarchical needs sites of equal size; with 4 and 2 clients, use ring", "diloco", "network.all_reduce=hierarchical",
         $"network.sites=[{{ clients: 4, {Site}, {{ clients: 2, {Site}]")]
-    [InlineData("network.sites have 4 clients, data.clients is 6", "diloco", Ring, Sites)]
-    [InlineData("network.all_reduce: compressed updates cannot be added on the way; use ring", "diloco", "network.all_reduce=star", "compression.up.kind=qsgd")]
+    [InlineData("network.sites have 4 clients in total, but data.clients is 6", "diloco", Ring, Sites)]
+    [InlineData("network.all_reduce: this pattern sums updates in transit, which is not possible for compressed updates; use ring", "diloco", "network.all_reduce=star", "compression.up.kind=qsgd")]
     [InlineData("network.root: there is no client 6", "diloco", "network.all_reduce=star", "network.root=6")]
-    [InlineData("network.root: it is the client that adds up in a star", "diloco", Ring, "network.root=1")]
-    [InlineData("schedule.grace begins when wait_for uploads are there; give wait_for", "diloco", "schedule.grace=1s")]
-    [InlineData("algorithm.fragments: a client that misses a round would keep an old fragment; use fragments: 1", "diloco", "algorithm.fragments=2", "schedule.wait_for=2")]
-    [InlineData("algorithm.delay is 5, and a round has 5 steps; at most 4", "diloco", Ring, "algorithm.delay=5", "local.steps=5")]
-    [InlineData("algorithm.delay needs network.all_reduce, to know when the answer comes", "diloco", "algorithm.delay=1")]
-    [InlineData("is for servers", "diloco", "local.optimizer={ kind: delayed_nesterov, buffer: 2 }")]
-    [InlineData("topology.kind: noloco works in pairs", "noloco", "topology.kind=ring")]
-    [InlineData("Each of the 5 fragments is compressed as if", "diloco", "algorithm.fragments=5", "compression.up={ kind: top_k, k: 200 }")]
+    [InlineData("network.root: applies only to all_reduce: star", "diloco", Ring, "network.root=1")]
+    [InlineData("schedule.grace starts when wait_for updates have arrived; set wait_for", "diloco", "schedule.grace=1s")]
+    [InlineData("algorithm.fragments: a client that misses a round would keep a stale model fragment; use fragments: 1", "diloco", "algorithm.fragments=2", "schedule.wait_for=2")]
+    [InlineData("algorithm.delay is 5, but a round has only 5 steps; use at most 4", "diloco", Ring, "algorithm.delay=5", "local.steps=5")]
+    [InlineData("algorithm.delay needs network.all_reduce, which determines when the aggregate arrives", "diloco", "algorithm.delay=1")]
+    [InlineData("is a server optimiser", "diloco", "local.optimizer={ kind: delayed_nesterov, buffer: 2 }")]
+    [InlineData("topology.kind: noloco communicates in pairs", "noloco", "topology.kind=ring")]
+    [InlineData("Each of the 5 fragments is compressed separately, as if", "diloco", "algorithm.fragments=5", "compression.up={ kind: top_k, k: 200 }")]
     public void WhatCannotBeDoneRight_IsRefused(string message, string algorithm, params string[] sets) => Assert.Contains(
         message, string.Join('\n', Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of(algorithm, [Devices, Links, .. sets]))).Faults));
 
     [Theory]
-    [InlineData("ring", "network.path: no line for 1 → 2, which the ring needs")]
-    [InlineData("star", "network.path: no line for 0 → 2, which the star needs")]
+    [InlineData("ring", "network.path: there is no line for 1 → 2, which the ring pattern needs")]
+    [InlineData("star", "network.path: there is no line for 0 → 2, which the star pattern needs")]
     public void ALinkThatThePatternUses_MustBeThere(string word, string message)
     {
         var links = _folder.Write("links.csv", "from,to,bits_per_second,latency_s\n0,1,1,0\n1,0,1,0\n2,0,1,0\n");

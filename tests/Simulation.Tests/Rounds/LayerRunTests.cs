@@ -26,8 +26,8 @@ public sealed class LayerRunTests
         Model(algorithm, "local.batch_size=full"), Model(algorithm, "local.batch_size=300"), (a, b) => Math.Abs(a - b) < 1e-6);
 
     [Theory]
-    [InlineData("moon", "model={ kind: linear }", "model.kind: moon needs a representation of each sample, which linear does not show")]
-    [InlineData("fedntd", "model={ kind: subspace, components: 2 }", "model.kind: fedntd needs an output for each class of a sample")]
+    [InlineData("moon", "model={ kind: linear }", "model.kind: moon needs a representation of each sample, which linear does not expose")]
+    [InlineData("fedntd", "model={ kind: subspace, components: 2 }", "model.kind: fedntd needs the per-class outputs of each sample")]
     [InlineData("moon", "bilevel={ upper: { kind: ridge } }", "bilevel: moon adds a term to the loss")]
     [InlineData("fedntd", "local.adversarial={ radius: 0.1 }", "local.adversarial: fedntd compares")]
     public void WhereTheLayerIsNotShown_ItIsRefused(string algorithm, string set, string fault) =>
@@ -35,7 +35,7 @@ public sealed class LayerRunTests
 
     [Fact]
     public void FedNtd_NeedsClasses() => Assert.Equal(
-        "model.loss: fedntd needs an output for each class; use cross_entropy.",
+        "model.loss: fedntd needs one output per class; use cross_entropy.",
         Assert.Throws<InputException>(() => Model(
             "{ name: fedntd }", "model.loss=half_squared_error", $"data={{ source: federated-npz, path: {Claims.LeastSquares.Path} }}")).Message);
 

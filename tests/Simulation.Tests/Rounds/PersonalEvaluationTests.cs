@@ -88,7 +88,7 @@ public sealed class PersonalEvaluationTests : IDisposable
         Assert.Equal(Hash(Run("fedavg", data)), Hash(Run("fedavg", data, on)));
         using var results = NpzReader.Open(Path.Combine(Run("fedavg", data, on), "personal_clients.npz"));
         Assert.Equal([3, 4, 5], results.ReadAsInt64("test_samples").Data);
-        AssertRefused("evaluation.client_test_fraction: the data bring test samples of each client", data, Personalised);
+        AssertRefused("evaluation.client_test_fraction: the dataset already has per-client test samples", data, Personalised);
     }
 
     [Fact]

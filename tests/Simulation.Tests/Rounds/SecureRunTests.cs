@@ -144,7 +144,7 @@ public sealed class SecureRunTests : IDisposable
 
         Assert.InRange(records[0].Extra!["cut"], 0.1, 0.9);
         Assert.StartsWith(
-            "In 5 of 5 rounds more than 0.1 % of the elements", Manifest.Read(Path.Combine(recorder.Directory, "manifest.json")).Observations[0]);
+            "In 5 of 5 rounds, more than 0.1 % of the update elements", Manifest.Read(Path.Combine(recorder.Directory, "manifest.json")).Observations[0]);
         Assert.Equal([("cut", true), ("silent", false)], curves.Metrics.Select(curve => (curve.Name, curve.IsShare)));
     }
 

@@ -33,8 +33,8 @@ public sealed class TorchScriptRunTests : IDisposable
     {
         Save("nn.Flatten(), nn.Linear(64, 10)");
 
-        Says("model.init: what layers torchscript has is not known here", "model.init=kaiming_uniform");
-        Says("model.init: linear brings no parameters", "model={ kind: linear, init: stored }");
+        Says("model.init: Starling cannot initialise the layers of torchscript", "model.init=kaiming_uniform");
+        Says("model.init: linear has no stored parameters", "model={ kind: linear, init: stored }");
     }
 
     private void Says(string start, string set)

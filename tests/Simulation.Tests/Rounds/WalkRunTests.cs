@@ -37,9 +37,9 @@ public sealed class WalkRunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("participation.target=[0.5, 0.5]", "participation.target: 2 shares for 6 clients; give one per client.")]
-    [InlineData("participation.target=[0.1, 0.1, 0.1, 0.1, 0.1, 0.1]", "participation.target: the shares sum to 0.6; they must sum to 1.")]
-    [InlineData("participation.start=6", "participation.start: 6 is not one of 6 clients; use a number from 0 to 5.")]
+    [InlineData("participation.target=[0.5, 0.5]", "participation.target: there are 2 values for 6 clients; give one per client.")]
+    [InlineData("participation.target=[0.1, 0.1, 0.1, 0.1, 0.1, 0.1]", "participation.target: the values sum to 0.6; they must sum to 1.")]
+    [InlineData("participation.start=6", "participation.start: client 6 does not exist among 6 clients; use an integer from 0 to 5.")]
     public void OptionsThatDoNotFitTheClients_AreRefused(string set, string fault) =>
         Assert.Equal(fault, Assert.Throws<InputException>(() => Run(Walk, Ring, set)).Message);
 

@@ -8,9 +8,10 @@ public sealed class FrozenMomentTests
     {
         var (result, report) = Run();
 
-        Assert.Matches(@"^\d+ weights are beyond 1000, the largest at \d(\.\d)?e\d+, because the second moment v", result.Remark);
+        Assert.Matches(
+            @"^The result is unreliable: \d+ weights exceed 1000 \(the largest is \d(\.\d)?e\d+\) because their second moment v", result.Remark);
         Assert.Contains("algorithm.frozen_mask: zero_inputs", result.Remark);
-        Assert.Contains("the result is not to be trusted", report);
+        Assert.Contains("The result is unreliable", report);
     }
 
     [Fact]
@@ -27,7 +28,7 @@ public sealed class FrozenMomentTests
         string Message(params string[] sets) => Assert.Throws<DivergedException>(
             () => new Recorder().Run(Digits.In(folder.Path, "onebit_adam", ["rounds=30", .. sets]))).Message;
 
-        Assert.Contains("The second moment v is frozen since round 2", Message("algorithm.epsilon=1e-38", "local.learning_rate=1e20"));
+        Assert.Contains("The second moment v has been frozen since round 2", Message("algorithm.epsilon=1e-38", "local.learning_rate=1e20"));
         Assert.Contains("A smaller local.learning_rate", Message("algorithm.warmup_rounds=30", "local.learning_rate=1e38"));
     }
 

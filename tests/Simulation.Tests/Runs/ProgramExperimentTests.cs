@@ -54,6 +54,6 @@ public sealed class ProgramExperimentTests : IDisposable
 
         var fault = Assert.Throws<InputException>(() => new Recorder().Run(experiment with { Algorithm = scaffold })).Message;
 
-        Assert.StartsWith("experiment: local.privacy: scaffold does more with the data", fault);
+        Assert.StartsWith("experiment: local.privacy: scaffold uses the data in ways that", fault);
     }
 }

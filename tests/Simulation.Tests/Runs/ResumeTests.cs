@@ -36,7 +36,7 @@ public sealed class ResumeTests : IDisposable
                 () => Simulator.Resume(directory, new Recorder(), CancellationToken.None)),
         }, CancellationToken.None);
 
-        Assert.StartsWith($"{directory}: another process is at work on this run (process {Environment.ProcessId} on ", refused!.Message);
+        Assert.StartsWith($"{directory}: this run is locked by another process (process {Environment.ProcessId} on ", refused!.Message);
         Assert.Equal(5, MetricsCsv.Read(Path.Combine(directory, "metrics.csv")).Count);
     }
 
@@ -53,7 +53,7 @@ public sealed class ResumeTests : IDisposable
         var directory = Interrupted(Digits.In(_folder.Path, "fedavg", "compression.up={ kind: top_k, fraction: 0.05 }"), afterRound: 3);
 
         var observation = Assert.Single(Manifest.Read(Path.Combine(directory, "manifest.json")).Observations);
-        Assert.StartsWith("Only uploads are compressed, and 9", observation);
+        Assert.StartsWith("Only uploads are compressed, and downloads from the server account for 9", observation);
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class ResumeTests : IDisposable
         byte[] newer = [.. "starling-checkpoint-10\n"u8, 1, 2, 3];
         File.WriteAllBytes(checkpoint, newer);
 
-        Assert.StartsWith($"{checkpoint}: a newer version of Starling wrote this checkpoint", FaultOf(directory));
+        Assert.StartsWith($"{checkpoint}: this checkpoint was written by a newer version of Starling", FaultOf(directory));
         Assert.Equal(newer, File.ReadAllBytes(checkpoint));
     }
 
@@ -190,7 +190,7 @@ public sealed class ResumeTests : IDisposable
         File.Delete(file);
         if (empty)
             File.Create(file).Dispose();
-        var message = $"{file}: this file of the run is missing or empty; `starling resume {directory}` makes it anew, or says what it takes.";
+        var message = $"{file}: this file is missing or empty; `starling resume {directory}` regenerates it or tells you what is needed.";
 
         Assert.Equal(message, Assert.Throws<InputException>(() => Simulator.Verify(directory, CancellationToken.None)).Message);
         Assert.Equal(message, Assert.Throws<InputException>(() => RunReport.Read(directory)).Message);

@@ -9,9 +9,9 @@ public sealed class RunReportTests : IDisposable
     [Fact]
     public void AFileOfANewerVersion_IsNotCalledDamaged()
     {
-        Assert.Contains("update this one", Assert.Throws<InputException>(() => Manifest.Parse("{ \"format\": 2, \"name\": [] }"u8, "m")).Message);
-        Assert.Contains("update this one", Assert.Throws<InputException>(() => RunViews.Parse("{ \"format\": 2 }"u8, "v")).Message);
-        Assert.Contains("this file is damaged", Assert.Throws<InputException>(() => RunViews.Parse("{ \"format\": 1 }"u8, "v")).Message);
+        Assert.Contains("upgrade Starling", Assert.Throws<InputException>(() => Manifest.Parse("{ \"format\": 2, \"name\": [] }"u8, "m")).Message);
+        Assert.Contains("upgrade Starling", Assert.Throws<InputException>(() => RunViews.Parse("{ \"format\": 2 }"u8, "v")).Message);
+        Assert.Contains("the file is corrupt", Assert.Throws<InputException>(() => RunViews.Parse("{ \"format\": 1 }"u8, "v")).Message);
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class RunReportTests : IDisposable
     [Theory]
     [InlineData("fedavg", "<span>simulated time</span>", "<span>mean staleness of updates</span>", "devices={ kind: constant, per_sample: 1ms }", "schedule.kind=asynchronous")]
     [InlineData("fedavg", "<span>epsilon, with delta 0.001</span>", "<th scope=\"col\">declared rate</th>", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
-    [InlineData("fedavg", "F1 macro", "<span>sent down</span>", "evaluation.metrics=[f1]")]
+    [InlineData("fedavg", "F1 macro", "<span>downloaded</span>", "evaluation.metrics=[f1]")]
     [InlineData("dfedavg", "<span>sent to neighbours</span>", "<title>to neighbours</title>")]
     public void WhatMattersInARun_IsSaidAtTheTop(string algorithm, string one, string other, params string[] sets)
     {
@@ -61,8 +61,8 @@ public sealed class RunReportTests : IDisposable
     }
 
     [Theory]
-    [InlineData("fedavg", new[] { "Loss", "Test accuracy", "Bytes so far", "Wall time so far" })]
-    [InlineData("dfedavg", new[] { "Loss", "Test accuracy", "Consensus distance", "Bytes so far", "Wall time so far" })]
+    [InlineData("fedavg", new[] { "Loss", "Test accuracy", "Cumulative bytes", "Cumulative wall time" })]
+    [InlineData("dfedavg", new[] { "Loss", "Test accuracy", "Consensus distance", "Cumulative bytes", "Cumulative wall time" })]
     public void Curves_ShowWhatWasMeasured(string algorithm, string[] titles)
     {
         var figure = XElement.Load(Path.Combine(Run(algorithm), "curves.svg"));

@@ -44,7 +44,7 @@ public sealed class RunnerTests : IDisposable
         foreach (var name in (string[])["fedau", "fedavgg"])
         {
             var fault = Assert.Throws<InputException>(() => (experiment with { Algorithm = experiment.Algorithm with { Name = name } }).Run());
-            Assert.Contains("a kind and its options go together", fault.Message, StringComparison.Ordinal);
+            Assert.Contains("a kind and its options must be changed together", fault.Message, StringComparison.Ordinal);
         }
 
         Assert.Single(Directory.GetDirectories(_folder["runs/experiment"]));

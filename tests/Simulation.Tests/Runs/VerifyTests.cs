@@ -61,7 +61,7 @@ public sealed class VerifyTests : IDisposable
         Simulator.Resume(directory, recorder, CancellationToken.None);
         var verified = Simulator.Verify(directory, CancellationToken.None);
 
-        Assert.StartsWith("The run began under other kernels", recorder.Setup!.Notes[0], StringComparison.Ordinal);
+        Assert.StartsWith("The run started with different kernels", recorder.Setup!.Notes[0], StringComparison.Ordinal);
         Assert.True(Manifest.Read(Path.Combine(directory, "manifest.json")).MixedKernels);
         Assert.Equal((false, true), (verified.SameKernels, verified.Agrees));
     }

@@ -42,7 +42,7 @@ public sealed partial class PartitionSvgTests
     {
         var picture = Draw(PartitionReportTests.Of([0, 1, 1], [0, 1, 1]), "<a>");
 
-        Assert.Equal("Samples of each class at each client (<a>: 3 samples, 2 clients)", picture.Element("title")!.Value);
+        Assert.Equal("Samples per class and client (<a>: 3 samples, 2 clients)", picture.Element("title")!.Value);
     }
 
     private static XElement Draw(PartitionReport report, string name = "x") => XElement.Parse($"<svg>{new PartitionSvg(report, name).Draw()}</svg>");

@@ -47,7 +47,7 @@ public sealed class RunComparisonTests : IDisposable
         var comparison = RunComparison.Load([often, rarely], target: 0.9);
 
         Assert.Equal([("2", "32 B"), ("≤ 3", "≤ 48 B")], comparison.Table.Select(row => (row[6], row[7])));
-        Assert.StartsWith("≤ means at most", comparison.Note);
+        Assert.StartsWith("≤ marks an upper bound", comparison.Note);
         Assert.Null(RunComparison.Load([often], target: 0.9).Note);
     }
 
@@ -82,8 +82,8 @@ public sealed class RunComparisonTests : IDisposable
         Assert.Equal(4, faults.Count);
         Assert.StartsWith(missing, faults[0]);
         Assert.StartsWith(damaged, faults[1]);
-        Assert.Contains("named twice", faults[2]);
-        Assert.Contains("2 is not an accuracy", faults[3]);
+        Assert.Contains("listed twice", faults[2]);
+        Assert.Contains("2 is not a valid accuracy", faults[3]);
     }
 
     [Fact]

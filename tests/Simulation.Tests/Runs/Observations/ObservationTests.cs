@@ -18,18 +18,18 @@ public sealed class ObservationTests
     {
         ["cut"] = (
             Run(t => With("cut", t <= 2 ? 0.02 * t : 0), sets: "secure_aggregation={}"),
-            "In 2 of 100 rounds more than 0.1 % of the elements of the updates were cut, up to 4.0 % in round 2, which biases the sum. Raise "
+            "In 2 of 100 rounds, more than 0.1 % of the update elements were clipped, up to 4.0 % in round 2, which biases the sum. Raise "
                 + "secure_aggregation.range above 8.",
             Run(_ => With("cut", 0.001), sets: "secure_aggregation={}")),
         ["void"] = (
             Run(t => With("silent", 2) with { Participants = t <= 3 ? 0 : 6 }),
-            "3 of 100 rounds were void: too many of their clients fell silent for the sum to be unmasked. With more clients in a round, "
-                + "chance does that less often.",
+            "3 of 100 rounds were discarded because too many clients dropped out to unmask the sum. "
+                + "More clients per round make this less likely.",
             Run(_ => With("silent", 0) with { Participants = 0 })),
         ["no_better_than_one_class"] = (
             Run(_ => _round with { TestAccuracy = 0.1 }) with { LargestClass = 0.1 },
-            "The final test accuracy, 10.0 %, is no better than always answering with the most frequent class (10.0 %). "
-                + "Try more rounds, or another local.learning_rate.",
+            "The final test accuracy, 10.0 %, is no better than always predicting the most frequent class (10.0 %). "
+                + "Try more rounds, or a different local.learning_rate.",
             Run(_ => _round with { TestAccuracy = 0.101 }) with { LargestClass = 0.1 }),
         ["overfits"] = (
             Run(t => _round with { TrainLoss = 1.0 / t, TestLoss = 0.5 + (Math.Abs(t - 40) / 500.0) }),
@@ -38,53 +38,53 @@ public sealed class ObservationTests
             Run(t => _round with { TrainLoss = 1.0 / t, TestLoss = 0.5 + (Math.Abs(t - 40) / 1500.0) })),
         ["has_fallen"] = (
             Run(t => _round with { TestAccuracy = 0.9 - (Math.Abs(t - 40) / 1000.0) }) with { CanGoOn = true },
-            "Test accuracy was best in round 40 (90.0 %) and has fallen to 84.0 % since. The saved model is that of the last round; run it "
-                + "again with `--set rounds=40` for the better one.",
+            "Test accuracy peaked in round 40 (90.0 %) and then fell to 84.0 %. The saved model is from the last round; rerun "
+                + "with `--set rounds=40` to get the better one.",
             Run(t => _round with { TestAccuracy = 0.9 - (Math.Abs(t - 40) / 3000.0) })),
         ["oscillates"] = (
             Run(t => _round with { TestAccuracy = t % 2 == 0 ? 0.85 : 0.79, Participants = 3 }),
-            "Test accuracy goes up and down by 6 percentage points on average from one evaluation to the next. Try more participants in a round, and if "
+            "Test accuracy fluctuates by 6 percentage points on average between evaluations. Try more participants per round, and if "
                 + "that does not help, a smaller local.learning_rate.",
             Run(t => _round with { TestAccuracy = t % 2 == 0 ? 0.85 : 0.81, Participants = 3 })),
         ["still_improves"] = (
             Run(t => _round with { TestAccuracy = 0.5 + (0.002 * t) }) with { CanGoOn = true },
-            "Test accuracy was still rising at the end: on average 69.1 % in the last 10 rounds, 67.1 % in the 10 before. "
-                + "Go on with `starling resume RUN_DIR --rounds 200`.",
+            "Test accuracy was still rising at the end: it averaged 69.1 % in the last 10 rounds and 67.1 % in the previous 10. "
+                + "Continue training with `starling resume RUN_DIR --rounds 200`.",
             Run(t => _round with { TestAccuracy = 0.5 + (0.0009 * t) }) with { CanGoOn = true }),
         ["never_took_part"] = (
             Run(_ => _round, participants: [0, 1, 2, 4]),
-            "Clients 3 and 5 never took part, so that the model has learned nothing from their data. It takes more rounds, or more "
-                + "participants in a round, to reach all.",
+            "Clients 3 and 5 never participated, so the model learned nothing from their data. Use more rounds, or more "
+                + "participants per round, to reach every client.",
             Run(_ => _round, participants: [0, 1, 2, 3, 4, 5])),
         ["empty_rounds"] = (
             Run(t => _round with { Participants = t % 20 == 0 ? 0 : 6 }, sets: "participation={ kind: bernoulli, probability: 0.3 }"),
-            "5 of 100 rounds had no participants and left the model as it was. Set participation: { kind: uniform, count: … } for rounds "
-                + "that always have some.",
+            "5 of 100 rounds had no participants and left the model unchanged. Set participation: { kind: uniform, count: … } so that "
+                + "every round has participants.",
             Run(t => _round with { Participants = t % 20 == 0 && t < 100 ? 0 : 6 })),
         ["few_did_most"] = (
             Run(_ => _round with { Participants = 2 }, participants: [1, 2]) with { Clients = 10 },
-            "At least half of all updates came from 1 of the 10 clients, so that the model may fit the data of the others less well. "
-                + "Algorithms such as fedau make up for it.",
+            "At least half of all updates came from 1 of the 10 clients, so the model may fit the other clients' data less well. "
+                + "Algorithms such as fedau correct this bias.",
             Run(_ => _round with { Participants = 5 }, participants: [1, 2, 3, 4, 5]) with { Clients = 10 }),
         ["nodes_stay_apart"] = (
             Gossip(_ => _round with { ConsensusDistance = 0.5, MeanNodeAccuracy = 0.87 }),
-            "The nodes' models do not come closer: their own test accuracy is 87.0 % on average, and that of their average model 90.0 %. "
-                + "A graph with more edges brings them closer: the spectral gap is 0.33, and 1 where all nodes are neighbours.",
+            "The nodes are not reaching consensus: their mean test accuracy is 87.0 %, but their averaged model reaches 90.0 %. "
+                + "A denser graph improves consensus: the spectral gap is 0.33, compared with 1 for a complete graph.",
             Gossip(t => _round with { ConsensusDistance = 0.5 - (0.0015 * t), MeanNodeAccuracy = 0.87 })),
         ["waiting"] = (
             Run(t => Timed(t, idle: 0.5)),
-            "Clients in use are idle for 50.0 % of the simulated time, since rounds wait for the slowest, most often for client 3 (90 of 100 "
-                + "rounds). Set schedule.wait_for to end a round before the last have answered.",
+            "Participating clients are idle for 50.0 % of the simulated time because rounds wait for stragglers, most often for client 3 "
+                + "(90 of 100 rounds). Set schedule.wait_for to end a round before the slowest clients reply.",
             Run(t => Timed(t, idle: 0.49))),
         ["transfers"] = (
             Run(_ => _round) with { Times = [new(Down: 20, Work: 40, Up: 60, Late: 0, Lost: 0)] },
-            "Clients spend 66.7 % of their simulated time on sending and receiving, and the rest on computing. Set compression to make "
-                + "messages shorter.",
+            "Clients spend 66.7 % of their simulated time on communication and the rest on computation. Set compression to reduce "
+                + "the message size.",
             Run(_ => _round) with { Times = [new(Down: 20, Work: 90, Up: 60, Late: 0, Lost: 0)] }),
         ["one_direction_compressed"] = (
             Run(_ => _round with { BytesDown = 400 }, sets: "compression.up={ kind: top_k, fraction: 0.1 }"),
-            "Only uploads are compressed, and 80.0 % of all bytes went down, from the server to the clients. Set compression.down to make "
-                + "those fewer.",
+            "Only uploads are compressed, and downloads from the server account for 80.0 % of all bytes. Set compression.down to "
+                + "reduce them.",
             Run(_ => _round with { BytesDown = 399 }, sets: "compression.up={ kind: top_k, fraction: 0.1 }")),
     };
 
@@ -105,7 +105,7 @@ public sealed class ObservationTests
 
     [Fact]
     public void WaitingForSilentClients_IsNotBlamedOnTheSlowestAlone() => Assert.Contains(
-        "and 100 of 100 for clients that fell silent. Lower secure_aggregation.phase_seconds",
+        "and 100 of 100 waited for clients that dropped out. Lower secure_aggregation.phase_seconds",
         CostObservations.Waiting.In(Run(t => Timed(t, idle: 0.5) with { Extra = new Dictionary<string, double>(Timed(t, 0.5).Extra!) { ["silent"] = 1 } })));
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class ObservationTests
 
     [Fact]
     public void ARunThatCannotBeMadeLonger_IsToBeRunAgain() => Assert.EndsWith(
-        "Run it again with `--set rounds=200`.", LearningObservations.StillImproves.In(Run(t => _round with { TestAccuracy = 0.002 * t })));
+        "Rerun with `--set rounds=200`.", LearningObservations.StillImproves.In(Run(t => _round with { TestAccuracy = 0.002 * t })));
 
     [Fact]
     public void WhatMoreRoundsTellOfTheData_IsSaid()
@@ -144,7 +144,7 @@ public sealed class ObservationTests
 
     [Fact]
     public void WithoutAccuracy_TheTrainingLossTells() => Assert.StartsWith(
-        "Training loss was still falling at the end: on average 1.045 in the last 10 rounds, 1.145 in the 10 before.",
+        "Training loss was still falling at the end: it averaged 1.045 in the last 10 rounds and 1.145 in the previous 10.",
         LearningObservations.StillImproves.In(Run(t => _round with { TestAccuracy = null, TestLoss = null, TrainLoss = 2 - (0.01 * t) })));
 
     [Fact]

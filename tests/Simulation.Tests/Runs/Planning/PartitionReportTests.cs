@@ -34,7 +34,7 @@ public class PartitionReportTests
 
     [Theory]
     [InlineData(0, "there are no simulated clients")]
-    [InlineData(1_000_001, "the samples of 1,000,001 clients take too long")]
+    [InlineData(1_000_001, "1,000,001 clients are too many to analyse")]
     public void NoClients_AndTooMany_AreRefused(int clients, string expected)
     {
         var partition = clients == 0 ? ClientPartition.FromOwners([], 0) : ClientPartition.Drawn(1, clients, 1, new(1));

@@ -52,7 +52,7 @@ public sealed class LabelledRunTests : IDisposable
     {
         var error = Assert.Throws<InputException>(() => Experiment(_ => "1", "half_squared_error", "evaluation.stop_at_accuracy=0.9"));
 
-        Assert.Contains("evaluation.stop_at_accuracy: half_squared_error is a regression, which has no accuracy; remove it", Assert.Single(error.Faults));
+        Assert.Contains("evaluation.stop_at_accuracy: half_squared_error is a regression loss, so there is no accuracy; remove this key", Assert.Single(error.Faults));
     }
 
     [Fact]

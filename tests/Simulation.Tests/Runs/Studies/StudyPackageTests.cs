@@ -9,10 +9,10 @@ public sealed class StudyPackageTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("{}", "study.json", "this is not the package of a study")]
-    [InlineData("""{ "/etc/run": { "a.npz": "00" } }""", "inputs.json", "it lacks a.npz")]
-    [InlineData("""{ "run": { "../../../a.npz": "00" } }""", "inputs.json", "it lacks")]
-    [InlineData("[", "inputs.json", "inputs.json is damaged")]
+    [InlineData("{}", "study.json", "not a study package")]
+    [InlineData("""{ "/etc/run": { "a.npz": "00" } }""", "inputs.json", "a.npz was too large to include")]
+    [InlineData("""{ "run": { "../../../a.npz": "00" } }""", "inputs.json", "was too large to include")]
+    [InlineData("[", "inputs.json", "inputs.json is corrupt")]
     public void APackage_ThatIsNone_IsRefused(string content, string name, string expected)
     {
         using (var zip = ZipFile.Open(_folder["study.zip"], ZipArchiveMode.Create))

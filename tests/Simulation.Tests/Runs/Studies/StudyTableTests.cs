@@ -17,19 +17,24 @@ public sealed class StudyTableTests : IDisposable
             _folder.Arm("scaffold", [0.759775, 0.759675, 0.763525, 0.774512, 0.768900], bytes: 200),
             _folder.Arm("fedspeed", [0.787462, 0.769588, 0.785162, 0.781000, 0.790050]),
         ];
-        var table = new StudyTable(new(arms, new())).ToString();
+        var study = new StudyTable(new(arms, new()));
+        var table = study.ToString();
 
         Assert.Equal(
             """
-                        accuracy     more than fedavg            to 74 %  bytes  grads
+                        accuracy            vs fedavg                   to 74 %  bytes
             ──────────────────────────────────────────────────────────────────────────
-            fedavg    74.4 ± 1.0                       baseline  4 (3/5)   ×1.0   ×1.0
-            fedprox   75.0 ± 0.6  +0.6 (−1.7 to +2.8)  open            4   ×1.0   ×1.0
-            scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  open            4   ×2.0   ×1.0
-            fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better          4   ×1.0   ×1.0
+            fedavg    74.4 ± 1.0                       baseline         4 (3/5)   ×1.0
+            fedprox   75.0 ± 0.6  +0.6 (−1.7 to +2.8)  not significant        4   ×1.0
+            scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  not significant        4   ×2.0
+            fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better                 4   ×1.0
             """, string.Join('\n', table.Split('\n')[..6]));
-        Assert.Contains("Seeds that would show an open difference: fedprox about 53, scaffold about 7.", table);
+        Assert.Contains("Seeds needed for a significant difference: fedprox about 53, scaffold about 7.", table);
         Assert.All(table.Split('\n'), line => Assert.InRange(line.Length, 0, 80));
+
+        // The last column does not fit in 80 characters, so the text omits it.
+        Assert.Equal("grads", study.Headings.Last());
+        Assert.All(study.Comparison.Rows, row => Assert.Equal("×1.0", study.Cells(row).Last()));
     }
 
     [Fact]
@@ -54,7 +59,7 @@ public sealed class StudyTableTests : IDisposable
             new("scaffold", [.. Enumerable.Range(1, 3).Select(seed => _folder.Run("scaffold", (ulong)seed, [0.1, 0.4, 0.5, 0.8], bytes: 200))]),
         ];
 
-        Assert.Contains("With the bytes of fedavg: scaffold −22.0 (−24.5 to −19.5), worse.", new StudyTable(new(arms, new())).ToString());
+        Assert.Contains("Within the bytes used by fedavg: scaffold −22.0 (−24.5 to −19.5), worse.", new StudyTable(new(arms, new())).ToString());
     }
 
     [Fact]
@@ -66,7 +71,7 @@ public sealed class StudyTableTests : IDisposable
         var table = new StudyTable(comparison).ToString();
 
         Assert.Equal(["baseline", "same", ""], comparison.Rows.Select(row => row.Verdict));
-        Assert.Contains("same is the same as fedavg to the bit; does its option take effect?", table);
+        Assert.Contains("same is bit-identical to fedavg; check that its options take effect.", table);
         Assert.Contains("1 of 2 diverged", table);
     }
 
@@ -75,7 +80,7 @@ public sealed class StudyTableTests : IDisposable
     {
         var table = new StudyTable(new([_folder.Arm("fedavg", [0.5]), _folder.Arm("fedprox", [0.6])], new())).ToString().ReplaceLineEndings(" ");
 
-        Assert.Contains("of one seed: another one may turn the order round", table);
+        Assert.Contains("from a single seed. Another seed may change the ranking", table);
         Assert.DoesNotContain("better", table);
         Assert.DoesNotContain("±", table);
     }
@@ -96,7 +101,7 @@ public sealed class StudyTableTests : IDisposable
     {
         Arm[] arms = [_folder.Arm("fedavg", [0.5, 0.6]), _folder.Arm("fedprox", [0.5, 0.7])];
 
-        Assert.Contains("there are fedavg, fedprox", Assert.Throws<InputException>(() => new ArmComparison(arms, new() { Baseline = "x" })).Message);
+        Assert.Contains("the arms are fedavg, fedprox", Assert.Throws<InputException>(() => new ArmComparison(arms, new() { Baseline = "x" })).Message);
         Assert.Contains("devices", Assert.Throws<InputException>(() => new ArmComparison(arms, new() { At = Budget.Seconds })).Message);
         Assert.Equal(["fedprox", "fedavg"], new ArmComparison(arms, new() { Baseline = "fedprox" }).Rows.Select(row => row.Name));
     }

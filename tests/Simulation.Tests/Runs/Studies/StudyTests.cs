@@ -71,7 +71,7 @@ public sealed class StudyTests : IDisposable
 
         Assert.Equal(2, fault.Faults.Count);
         Assert.Contains("this study also has scaffold", fault.Faults[0]);
-        Assert.Contains("fedavg.yaml: this study has another experiment of that name", fault.Faults[1]);
+        Assert.Contains("fedavg.yaml: the study already has an arm of this name", fault.Faults[1]);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class StudyTests : IDisposable
             Assert.Equal((1_000_003UL, "validation"), (step.Run.Experiment.Seed, step.Run.Experiment.Evaluation.Split)));
         Assert.All(steps.Where(step => !step.IsTrial && step.Run.Arm == "fedavg"), step =>
             Assert.Equal((0.5, "test"), (step.Run.Experiment.Local.LearningRate, step.Run.Experiment.Evaluation.Split)));
-        Assert.Contains("fedavg: local.learning_rate 0.5 is the best and the largest that was tried", text.ReplaceLineEndings(" "));
+        Assert.Contains("fedavg: the best local.learning_rate, 0.5, is the largest value tried", text.ReplaceLineEndings(" "));
         Assert.Equal("0.5", StudyFile.Read(study.Folder)!.Arms[0].Search!.Chosen["local.learning_rate"]);
     }
 
@@ -101,7 +101,7 @@ public sealed class StudyTests : IDisposable
 
         Assert.Equal(2, fault.Faults.Count);
         Assert.Contains("fedavg.yaml, copy.yaml: these are the same experiment", fault.Faults[0]);
-        Assert.Contains("scaffold.yaml: data: it is tested on other samples", fault.Faults[1]);
+        Assert.Contains("scaffold.yaml: data: the test set differs", fault.Faults[1]);
     }
 
     private static PlannedArm Arm(string algorithm, params string[] sets) => new(algorithm, $"{algorithm}.yaml", [One(algorithm, sets)]);
