@@ -1,4 +1,4 @@
-"""Finds the engine, or builds it."""
+"""Locates the Starling engine (the `starling` command), falling back to the bundled sources, which build themselves."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import List, Optional
 
 IS_WORKER = False
-"""Whether this process computes for a run."""
+"""Whether this process is a worker that the engine started for a run."""
 
 
 def command() -> List[str]:
-    """The command line of the engine: what $STARLING names, else `starling` on the PATH, else the sources that came with this package."""
+    """Returns the command that starts the engine: $STARLING if set, otherwise `starling` on the PATH, otherwise the bundled sources."""
     if (named := shlex.split(os.environ.get("STARLING", ""))) and not _leads_here(shutil.which(named[0])):
         return named
     for folder in os.get_exec_path():
@@ -24,7 +24,7 @@ def command() -> List[str]:
     if (checkout / "starling").is_file() and (checkout / "src").is_dir():
         return [str(checkout / "starling")]
     if not own.is_dir():
-        raise RuntimeError("the engine is not installed: put `starling` on the PATH, or name it in $STARLING")
+        raise RuntimeError("the Starling engine is not installed: add `starling` to your PATH, or set $STARLING to its path")
     return [str(_copy(own) / "starling")]
 
 

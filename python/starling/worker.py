@@ -1,6 +1,7 @@
 """
-The Python end of a run, started by the engine: it reads a call per line, [name, argument, …], and answers with a line. Vectors and samples lie
-in memory that both ends share. Nothing is kept between calls that could change a result, and the process ends when its input does.
+The Python worker process that the engine starts for a run. It reads one JSON call per line, [name, argument, …], and replies with one line.
+Vectors and samples are exchanged through shared memory. No state that could affect a result is kept between calls, and the process exits when
+its standard input is closed.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ GATHERED = 1 << 16      # numbers
 
 
 class Client(Local):
-    """f on this side: with the user's module here, or with the engine's model over there."""
+    """The client's objective f. It is computed by the user's module in this process, or by a built-in model in the engine."""
 
     def __init__(self, worker: Worker, call: Dict[str, Any]) -> None:
         self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
@@ -70,7 +71,7 @@ class Client(Local):
 
 
 class Worker:
-    """Answers the calls, each by the method of its name."""
+    """Handles calls from the engine by dispatching each to the method of the same name."""
 
     def __init__(self, program: Program, answers: TextIO) -> None:
         self._program, self._answers = program, answers
@@ -84,7 +85,7 @@ class Worker:
     def own(self) -> Network:
         """The user's module."""
         if self._network is None:
-            raise RuntimeError("the model of this experiment is the engine's: use f.gradient, or a module of this file")
+            raise RuntimeError("this experiment's model is computed by the engine: use f.gradient, or select a module defined in this file")
         return self._network
 
     # What the file has, and an experiment.
@@ -93,7 +94,7 @@ class Worker:
         return self._program.describe()
 
     def signature(self) -> str:
-        """What the bits of a module's results depend on."""
+        """Returns the Python version, PyTorch version and CPU instruction set, which must match for results to be bit-identical."""
         build = torch.__config__.show()  # type: ignore[no-untyped-call]
         instructions = build.split("CPU capability usage: ")[-1].split()[0].lower()
         return f"python {sys.version.split()[0]}; torch {torch.__version__}; {instructions}"
@@ -105,7 +106,7 @@ class Worker:
         return self._network.layout, self._network.width
 
     def start(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int, seed: int) -> None:
-        """The parameters with which a module begins. Its buffers are those of every seed."""
+        """Writes the module's initial parameters for a seed to shared memory. Buffers are the same for every seed."""
         self._vector(0).copy_(self._made(kind, options, told, loss, outputs, seed).start)
 
     def use(self, kind: str, options: Dict[str, Any], dim: int) -> None:
@@ -119,7 +120,10 @@ class Worker:
         self._network = None
 
     def samples(self, kind: str, options: Dict[str, Any]) -> List[int]:
-        """Reads a data set into a file, which the engine opens by its descriptor and then closes; and its length. Each time it draws the same."""
+        """
+        Writes a dataset to a file and returns its descriptor and size. The engine opens the file by its descriptor and then closes it.
+        The random seed is fixed, so every call produces the same samples.
+        """
         torch.manual_seed(0)
         file = shared_memory.create("samples")
         with os.fdopen(file, "wb", closefd=False) as stream:
@@ -132,7 +136,7 @@ class Worker:
     # Where things lie: the model's parameters, its gradient, other vectors, then samples.
 
     def arena(self, numbers: int, count: int) -> int:
-        """Makes memory that both ends share; the engine opens it by this process's descriptor."""
+        """Allocates shared memory and returns the file descriptor through which the engine opens it."""
         file = shared_memory.create("starling", 4 * numbers)
         self._memory, self._vectors = mmap.mmap(file, 4 * numbers), count
         if self._file is not None:
@@ -148,7 +152,7 @@ class Worker:
     # Work.
 
     def gradient(self, rows: int, scale: float, of_representation: Optional[bool] = None) -> bool:
-        """With a layer, the engine is asked for the slopes of a term on it."""
+        """Computes the gradient. If a layer is given, asks the engine for the derivatives of an extra loss term on that layer."""
         inputs, labels, end = self._samples(rows)
 
         def term(z: Tensor, representation: Tensor) -> Tensor:
@@ -192,7 +196,7 @@ class Worker:
     # Lines.
 
     def request(self, v: Tensor, *call: Any) -> Tensor:
-        """Asks the engine for something, while it waits for an answer itself."""
+        """Sends a request to the engine while the engine is waiting for the reply to its own call."""
         self._vector(0).copy_(v)
         self._ask(*call)
         return self._vector(1).clone()

@@ -27,7 +27,7 @@ internal sealed class PythonProcess : IDisposable
     public PythonProcess(string path)
     {
         if (!OperatingSystem.IsLinux())
-            throw new InputException($"{path}: programs in Python need Linux; on Windows, use the Linux subsystem.");
+            throw new InputException($"{path}: Python plug-ins require Linux; on Windows, use the Windows Subsystem for Linux (WSL).");
         var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named : "python3";
         var start = new ProcessStartInfo(python, ["-c", Main, Path.Combine(AppContext.BaseDirectory, "python"), path])
         {
@@ -49,7 +49,8 @@ internal sealed class PythonProcess : IDisposable
         }
         catch (Win32Exception e)
         {
-            throw new InputException($"{path}: '{python}' cannot be started: {e.Message}. Install Python, or name one in STARLING_PYTHON.");
+            throw new InputException(
+                $"{path}: cannot start '{python}': {e.Message}. Install Python, or set STARLING_PYTHON to a Python interpreter.");
         }
     }
 
@@ -206,6 +207,7 @@ internal sealed class PythonProcess : IDisposable
     {
         _process.WaitForExit();
         return new(
-            $"A process of Python ended within a call, with exit code {_process.ExitCode}; 137 usually means that memory was short.");
+            $"A Python worker process ended within a call, with exit code {_process.ExitCode}. "
+            + "Exit code 137 usually means that it ran out of memory.");
     }
 }

@@ -65,7 +65,7 @@ internal sealed class ProgramBuild(string source)
             return;
         var lines = (output + errors.Result).Split('\n').Where(line => line.Contains("error", StringComparison.Ordinal));
         string[] faults = [.. lines.Select(Short).Distinct()];
-        throw new InputException(faults.Length > 0 ? faults : [$"{source}: the build failed: {output}"]);
+        throw new InputException(faults.Length > 0 ? faults : [$"{source}: the plug-in failed to build: {output}"]);
     }
 
     // my.cs(12,5): error CS0103: … [/…/program.csproj] becomes my.cs:12: ….
