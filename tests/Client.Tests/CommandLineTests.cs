@@ -39,7 +39,7 @@ public sealed class CommandLineTests
     }
 
     [Theory]
-    [InlineData("bench w1 --runs 3", "use `bench/run`")]
+    [InlineData("bench w1 --runs 3", "run `bench/run`")]
     [InlineData("algorithms --markdown", "use --pages DIR")]
     [InlineData("algorithms --page", "use --pages DIR")]
     public async Task WhatIsGone_NamesItsSuccessor(string line, string remedy)
@@ -86,7 +86,7 @@ public sealed class CommandLineTests
         var (code, _, error) = await Captured.RunAsync(line.Split(' '));
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.Contains($"{option}: give a whole number from 0", error);
+        Assert.Contains($"{option}: expected an integer >= 0", error);
     }
 
     [Theory]
@@ -106,7 +106,7 @@ public sealed class CommandLineTests
         var (code, _, error) = await Captured.RunAsync("data", "fetch", "imagenet");
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith("error: data: there is no public data set 'imagenet'", error);
+        Assert.StartsWith("error: data: there is no public dataset 'imagenet'", error);
     }
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class DataShowTests : IDisposable
         var (code, output, _) = await ShowAsync("data.partition={ kind: pathological, classes_per_client: 3 }");
 
         Assert.Equal(ExitCode.Done, code);
-        Assert.Contains("classes   10, of which a client has 3\n", output);
+        Assert.Contains("classes   10 in total; a client has 3\n", output);
         Assert.Equal(["clients.svg", "small.yaml"], Directory.GetFileSystemEntries(_folder.Path).Select(Path.GetFileName).Order());
         Assert.Equal("svg", XDocument.Load(_folder["clients.svg"]).Root!.Name.LocalName);
     }
@@ -26,7 +26,7 @@ public sealed class DataShowTests : IDisposable
             "data={ source: synthetic, synthetic: { kind: least-squares }, clients: 4 }", "model.loss=half_squared_error");
 
         Assert.Equal(ExitCode.Done, code);
-        Assert.Contains("classes  none, since labels are numbers\n", output);
+        Assert.Contains("classes  none (the labels are continuous)\n", output);
         Assert.Contains(" client samples \n", output);
     }
 
@@ -36,7 +36,7 @@ public sealed class DataShowTests : IDisposable
         var (code, _, error) = await ShowAsync("data.partition={ kind: pathological, classes_per_client: 2 }");
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.Contains("4 clients × 2 leave some of the 10 classes to nobody; give at least 3", error);
+        Assert.Contains("4 clients × 2 classes do not cover all 10 classes; use at least 3", error);
         Assert.False(File.Exists(_folder["clients.svg"]));
     }
 

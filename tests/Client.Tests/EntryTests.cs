@@ -15,8 +15,8 @@ public sealed class EntryTests : IDisposable
     [Theory]
     [InlineData("exit 127", "starling: the .NET 10 SDK is missing (found: none). Install it from https://dotnet.microsoft.com/download/dotnet/10.0 ")]
     [InlineData("echo '9.0.308 [somewhere]'", "starling: the .NET 10 SDK is missing (found: 9.0.308). Install it from ")]
-    [InlineData(Sdk + "echo 'a.csproj : error NU1301: Unable to load the service index'; exit 1", "starling: NuGet packages could not be fetched. Check the network, ")]
-    [InlineData(Sdk + "echo 'error : No space left on device'; exit 1", "starling: the disk is full. Make room in ")]
+    [InlineData(Sdk + "echo 'a.csproj : error NU1301: Unable to load the service index'; exit 1", "starling: NuGet packages could not be downloaded. Check the network, ")]
+    [InlineData(Sdk + "echo 'error : No space left on device'; exit 1", "starling: the disk is full. Free up space in ")]
     public void WhatIsMissing_IsSaidInOneLine(string dotnet, string expected)
     {
         var (code, errors) = Run(dotnet);

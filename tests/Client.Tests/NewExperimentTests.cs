@@ -29,13 +29,13 @@ public sealed partial class NewExperimentTests : IDisposable
         var written = Run(command);
         var text = File.ReadAllText(_folder[$"{name}.yaml"]);
 
-        Assert.Equal((0, $"{name}.yaml is written; run it with: starling run {name}.yaml\n"), (written.Code, written.Output));
+        Assert.Equal((0, $"Created {name}.yaml. Run it with: starling run {name}.yaml\n"), (written.Code, written.Output));
         Assert.Contains($"starling run {name}.yaml", text, StringComparison.Ordinal);
         var run = Run([.. written.Output.Trim().Split("starling ")[1].Split(' '), "--quiet"]);
         Assert.Equal((0, ""), (run.Code, run.Errors));
         File.AppendAllText(_folder[$"{name}.yaml"], "# mine\n");
         var again = Run(command);
-        Assert.Equal((2, $"error: {name}.yaml: there is such a file already; choose another name, or remove it\n"), (again.Code, again.Errors));
+        Assert.Equal((2, $"error: {name}.yaml: the file already exists; choose another name, or remove it\n"), (again.Code, again.Errors));
         Assert.EndsWith("# mine\n", File.ReadAllText(_folder[$"{name}.yaml"]), StringComparison.Ordinal);
     }
 

@@ -7,10 +7,10 @@ public sealed class ObservationTests : IDisposable
 {
     private static readonly string[] _sentences =
     [
-        "The final test accuracy, 11.1 %, is no better than always answering with the most frequent class (12.0 %). "
-            + "Try more rounds, or another local.learning_rate.",
-        "Only uploads are compressed, and 98.2 % of all bytes went down, from the server to the clients. "
-            + "Set compression.down to make those fewer.",
+        "The final test accuracy, 11.1 %, is no better than always predicting the most frequent class (12.0 %). "
+            + "Try more rounds, or a different local.learning_rate.",
+        "Only uploads are compressed, and downloads from the server account for 98.2 % of all bytes. "
+            + "Set compression.down to reduce them.",
     ];
 
     private readonly TempFolder _folder = new();

@@ -27,7 +27,7 @@ public sealed class PageComparisonTests : IDisposable
         var table = File.ReadAllLines(_folder["study/table.csv"]).Select(line => line.Split(',')).ToArray();
         var verdict = Array.IndexOf(table[0], "verdict");
         var said = await TextsAsync(browser, "#better tbody tr", "row => row.cells[0].innerText.trim() + ' ' + row.cells[1].innerText.replace(/[▲▼] /, '')");
-        Assert.Equal(table[1..].Select(row => $"{row[0]} {row[verdict]}"), said);
+        Assert.Equal(table[1..].Select(row => $"{row[0]} {(row[verdict] == "open" ? "not significant" : row[verdict])}"), said);
         Assert.Contains("better", said.Select(text => text.Split(' ')[1]));
         Assert.Equal(["local.learning_rate 0.01 0.02 0.05 0.2"], await TextsAsync(browser, "#differ tbody tr", "row => [...row.cells].map(cell => cell.innerText).join(' ')"));
         Assert.Equal(4, (int?)await browser.EvaluateAsync("document.querySelectorAll('.legend tbody tr').length"));

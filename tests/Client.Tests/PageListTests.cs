@@ -76,7 +76,7 @@ public sealed class PageListTests : IDisposable
             Assert.Equal("event: runs", await events.ReadLineAsync());
         await server.DisposeAsync();
 
-        await browser.WaitAsync("document.getElementById('status').innerText.includes('a proxy on the way answers 502 Bad Gateway')");
+        await browser.WaitAsync("document.getElementById('status').innerText.includes('a proxy returned 502 Bad Gateway')");
     }
 
     [BrowserFact]
@@ -89,7 +89,7 @@ public sealed class PageListTests : IDisposable
         await browser.WaitAsync("document.querySelectorAll('#charts canvas').length === 3");
 
         relay.FallSilent();
-        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling does not answer')");
+        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling is not responding')");
         await RunAsync();
 
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('2 runs')");

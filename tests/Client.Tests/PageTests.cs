@@ -52,7 +52,7 @@ public sealed class PageTests : IDisposable
         await browser.EvaluateAsync("document.querySelector('[value=simulated_seconds]').click()");
 
         Assert.Equal(
-            "No simulated time, since the experiment has no section devices: small.",
+            "No simulated time (the experiment has no devices section): small.",
             (string?)await browser.EvaluateAsync("document.getElementById('lacking').innerText"));
         Assert.True((bool?)await browser.EvaluateAsync("document.getElementById('charts').hidden"));
     }
@@ -84,10 +84,10 @@ public sealed class PageTests : IDisposable
         Directory.CreateDirectory(_folder["runs"]);
         var server = await PageServer.StartAsync(_folder["runs"], 0);
         await using var browser = await Browser.OpenAsync(server.Url);
-        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('There is no run')");
+        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('No runs yet')");
 
         await server.DisposeAsync();
-        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling does not answer')");
+        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling is not responding')");
         await RunAsync();
         await using var next = await PageServer.StartAsync(_folder["runs"], server.Url.Port);
 
@@ -146,7 +146,7 @@ public sealed class PageTests : IDisposable
         var listed = Assert.Single((await NextListAsync(server.Url)).Runs);
 
         Assert.Equal(("copy", "unreadable"), ((string?)listed!["folder"], (string?)listed["state"]));
-        Assert.Contains("follows no links", (string?)listed["message"]);
+        Assert.Contains("does not follow symbolic links", (string?)listed["message"]);
     }
 
     [Theory]
@@ -210,11 +210,11 @@ public sealed class PageTests : IDisposable
         var (code, output, error) = await Captured.RunAsync("page", _folder.Path, "--port", $"{((IPEndPoint)other.LocalEndpoint).Port}");
 
         Assert.Equal((ExitCode.BadInput, ""), (code, output));
-        Assert.Contains("choose one with --port", error);
+        Assert.Contains("choose another port with --port", error);
     }
 
     [Theory]
-    [InlineData("there is no such folder", "nowhere")]
+    [InlineData("there is no such directory", "nowhere")]
     [InlineData("--port", ".", "--port", "70000")]
     public async Task WhatCannotBeServed_IsBadInput(string why, params string[] args)
     {

@@ -61,7 +61,7 @@ public sealed class PageViewTests : IDisposable
 
         var records = MetricsCsv.Read(run.Metrics);
         Assert.Equal([records.Sum(r => r.BytesUp), 0, records.Sum(r => r.BytesDown), 0], await NumbersAsync(browser, "traffic"));
-        Assert.Contains("has a server", await TextAsync(browser, "graph"));
+        Assert.Contains("every client is connected to the server", await TextAsync(browser, "graph"));
         Assert.Empty(browser.Errors);
     }
 

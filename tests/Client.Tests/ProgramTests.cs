@@ -28,16 +28,16 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.Contains("\"states\": \"ModelState(Vector X); None()\"", File.ReadAllText(Path.Combine(directory, "manifest.json")), StringComparison.Ordinal);
         Assert.Contains("identical", Run("verify", "mine.cs", directory).Output, StringComparison.Ordinal);
         foreach (var command in (string[])["verify", "resume", "report"])
-            Refused(Run(command, directory), $"it was made with mine.cs; use `starling {command} mine.cs {directory}`");
-        Assert.Contains("For curves, name the program of these runs", Run("compare", directory).Output, StringComparison.Ordinal);
-        Refused(Run("submit", "mine.yaml"), "use `starling submit mine.cs mine.yaml`");
+            Refused(Run(command, directory), $"this run used the plug-in mine.cs; use `starling {command} mine.cs {directory}`");
+        Assert.Contains("To plot curves, pass the plug-in that these runs used", Run("compare", directory).Output, StringComparison.Ordinal);
+        Refused(Run("submit", "mine.yaml"), "run `starling submit mine.cs mine.yaml`");
         _folder.Write("other.cs", File.ReadAllText(In("mine.cs")).Replace("\"mine\"", "\"other\"", StringComparison.Ordinal));
-        Refused(Run("compare", "other.cs", directory), "put what mine.cs adds into other.cs, too");
+        Refused(Run("compare", "other.cs", directory), "copy the definitions of mine.cs into other.cs");
         Assert.Contains("Largest norm of an update.", Run("algorithms", "mine.cs", "mine").Output, StringComparison.Ordinal);
         Assert.Equal(0, Run("algorithms", "mine.cs", "--pages", "pages").Code);
         Assert.True(File.Exists(In("pages/algorithms/mine.md")));
         var check = Run("check", "mine.cs");
-        Assert.Equal((0, 5), (check.Code, check.Output.Split("holds").Length - 1));
+        Assert.Equal((0, 5), (check.Code, check.Output.Split("passed").Length - 1));
     }
 
     // Vector means something else in the file, and starling is the name of the tool's own assembly.
@@ -48,7 +48,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
     public void NewAlgorithm_RunsAsItSays_AndIsFedAvgWithoutItsBound(string name)
     {
         var written = Run("new", "algorithm", name);
-        var command = written.Output.Trim().Split("run them with: starling ")[1].Split(' ');
+        var command = written.Output.Trim().Split("Run them with: starling ")[1].Split(' ');
 
         var (bounded, unbounded) = (Run(command), Run([.. command, "--set", "algorithm.bound=1e9"]));
 
@@ -100,7 +100,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         var shown = Run("data", "show", "halves.cs", "small.yaml", "--set", "data.partition.kind=halves");
 
         Assert.Contains("each with 33 to 100 samples", shown.Output, StringComparison.Ordinal);
-        Refused(Run("data", "show", "none.cs", "small.yaml"), "there is no such program");
+        Refused(Run("data", "show", "none.cs", "small.yaml"), "plug-in not found");
     }
 
     [Fact]
@@ -112,13 +112,13 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         _folder.Write("typo.cs", source.Replace("down.X.Value", "down.Y.Value", StringComparison.Ordinal));
         Refused(Run("run", "typo.cs", "mine.yaml"), "typo.cs:40: 'ModelMessage' does not contain a definition for 'Y'");
         _folder.Write("taken.cs", source.Replace("\"mine\"", "\"fedavg\"", StringComparison.Ordinal));
-        Refused(Run("run", "taken.cs", "mine.yaml"), "'fedavg' is there already");
+        Refused(Run("run", "taken.cs", "mine.yaml"), "'fedavg' is already registered");
         _folder.Write("later.cs", Regex.Replace(source, @"\(o, settings\) => .*", "(o, settings) => throw new NotImplementedException(\"later\"))"));
         foreach (var command in (string[])["run", "plan"])
             Refused(Run(command, "later.cs", "mine.yaml"), "later.cs:25: NotImplementedException: later");
         _folder.Write("silent.cs", "_ = args.Length;");
-        Refused(Run("run", "silent.cs", "mine.yaml"), "it does not call the command line");
-        Refused(Run("run", "none.cs", "mine.yaml"), "there is no such program");
+        Refused(Run("run", "silent.cs", "mine.yaml"), "the plug-in does not call Starling");
+        Refused(Run("run", "none.cs", "mine.yaml"), "plug-in not found");
         Assert.False(Directory.Exists(In("runs")));
     }
 
@@ -156,7 +156,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         var source = File.ReadAllText(In("states.cs"));
         _folder.Write("states.cs", source.Replace("None", "Kept", StringComparison.Ordinal) + "\ninternal sealed record Kept(int Rounds) { public static Kept Value { get; } = new(0); }\n");
 
-        Refused(Run("resume", "states.cs", directory, "--rounds", "3"), "it keeps ModelState(Vector X); None(), and states.cs has ModelState(Vector X); Kept(Int32 Rounds) now");
+        Refused(Run("resume", "states.cs", directory, "--rounds", "3"), "the checkpoint stores ModelState(Vector X); None(), but states.cs now has ModelState(Vector X); Kept(Int32 Rounds);");
         Assert.Equal(0, Run("resume", Path.Combine(directory, "inputs", "states.cs"), directory, "--rounds", "3").Code);
     }
 
@@ -171,9 +171,9 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         var check = Run("check", "bad.cs");
 
         Assert.Equal(1, check.Code);
-        Assert.Contains("FAILS  A round that is interrupted", check.Output, StringComparison.Ordinal);
-        Assert.Contains("FAILS  A run that is stopped", check.Output, StringComparison.Ordinal);
-        Assert.Contains("holds  Memory", check.Output, StringComparison.Ordinal);
+        Assert.Contains("FAILED A round that is interrupted", check.Output, StringComparison.Ordinal);
+        Assert.Contains("FAILED A run that is stopped", check.Output, StringComparison.Ordinal);
+        Assert.Contains("passed Results do not depend on the contents of reused memory", check.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
 
         var check = Run("check", "losses.cs");
 
-        Assert.Equal((0, 5), (check.Code, check.Output.Split("holds").Length - 1));
+        Assert.Equal((0, 5), (check.Code, check.Output.Split("passed").Length - 1));
     }
 
     public void Dispose() => Directory.CreateDirectory(In("runs")).Delete(recursive: true);

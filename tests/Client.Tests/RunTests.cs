@@ -62,7 +62,7 @@ public sealed class RunTests : IDisposable
 
         Assert.Equal(ExitCode.BadInput, code);
         Assert.Contains(
-            "data.external_clients: 2 clients join a server; start `starling serve` and submit the file with `starling submit FILE`.", error);
+            "data.external_clients: 2 external clients need a server; start `starling serve` and submit the file with `starling submit FILE`.", error);
         Assert.False(Directory.Exists(Path.Combine(_folder.Path, "runs")));
     }
 
@@ -72,7 +72,7 @@ public sealed class RunTests : IDisposable
         var (code, output, _) = await RunAsync("plan", File(), "--set", "data.external_clients=2");
 
         Assert.Equal(ExitCode.Done, code);
-        Assert.Contains("6 (2 external), 6 in a round, each with 2 local steps", output);
+        Assert.Contains("6 (2 external), 6 per round, each with 2 local steps", output);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class RunTests : IDisposable
         var (code, _, error) = await RunAsync("run", File(), second);
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith($"error: {second}:3: data.clients: 5000 clients cannot share", error);
+        Assert.StartsWith($"error: {second}:3: data.clients: cannot partition 1438 training samples across 5000 clients", error);
         Assert.False(Directory.Exists(Path.Combine(_folder.Path, "runs")));
     }
 
@@ -103,7 +103,7 @@ public sealed class RunTests : IDisposable
         var (code, _, error) = await RunAsync("run", File(), "--set", "data.train_samples=9999");
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith("error: --set data.train_samples=9999: data.train_samples: 9999 of", error);
+        Assert.StartsWith("error: --set data.train_samples=9999: data.train_samples: cannot select 9999 of", error);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class RunTests : IDisposable
         var (code, _, error) = await RunAsync("run", File(), "--quiet", "--json");
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith("error: --quiet and --json exclude each other.", error);
+        Assert.StartsWith("error: --quiet and --json cannot be used together.", error);
     }
 
     [Fact]
@@ -172,8 +172,8 @@ public sealed class RunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("error: rounds: 3 is not beyond the 3 rounds that ")]
-    [InlineData("error: --rounds: a run on a server ends as submitted", "--server", "http://127.0.0.1:1")]
+    [InlineData("error: rounds: DIRECTORY already has 3 rounds; use a number greater than 3 instead of 3.")]
+    [InlineData("error: --rounds: a run on a server cannot be extended", "--server", "http://127.0.0.1:1")]
     public async Task Resume_ToRoundsThatARunCannotHave_IsRefused(string fault, params string[] server)
     {
         var (_, output, _) = await RunAsync("run", File(), "--quiet");
@@ -181,7 +181,7 @@ public sealed class RunTests : IDisposable
         var (code, _, error) = await Captured.RunAsync(["resume", output.Trim(), "--rounds", "3", .. server]);
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith(fault, error);
+        Assert.StartsWith(fault.Replace("DIRECTORY", output.Trim()), error);
     }
 
     [Theory]

@@ -30,7 +30,7 @@ public sealed class TopologyTests
     {
         var (_, output, _) = await Captured.RunAsync("topology", "one-peer-exponential", "--nodes", "16");
 
-        Assert.Contains("over a cycle  lambda 0 in 4 mixings\n", output);
+        Assert.Contains("over a cycle  lambda 0 in 4 mixing steps\n", output);
     }
 
     [Theory]

@@ -126,23 +126,23 @@ public sealed class AdviseCommandTests : IDisposable
             ["0,1,100000000,0.00025", "0,2,300000000,0.0045", "1,0,200000000,0.00025", "1,2,400000000,0.000015", "2,0,300000000,0.0045", "2,1,500000000,0.000015"],
             File.ReadLines(_folder["advice/links.csv"]).Skip(1));
         Assert.Equal(
-            ["Clients: 0 is a, 1 is b, 2 is c.", "Not measured, and taken from the other direction: a → c."], advice["notes"]!.AsArray().GetValues<string>());
+            ["Clients: 0 is a, 1 is b, 2 is c.", "These directions were not measured, so the reverse direction is used: a → c."], advice["notes"]!.AsArray().GetValues<string>());
     }
 
     [Theory]
-    [InlineData("from;to;bits_per_second;latency_s\n0;1;1000;0,1\n", "nothing is known between 0 and 2, 0 and 3")]
+    [InlineData("from;to;bits_per_second;latency_s\n0;1;1000;0,1\n", "there is no measurement between 0 and 2, 0 and 3")]
     [InlineData("{ \"error\": \"unable to connect\" }", "iperf3 failed (unable to connect)")]
-    [InlineData("{ \"start\": { \"test_start\": { \"protocol\": \"UDP\" } } }", "no test of TCP")]
+    [InlineData("{ \"start\": { \"test_start\": { \"protocol\": \"UDP\" } } }", "not a one-way TCP test")]
     [InlineData("{ \"start\": [] }", "local_host is missing")]
-    [InlineData("{}\n{}", "line 2: this is not one report")]
+    [InlineData("{}\n{}", "line 2: this is not a single JSON report")]
     public async Task LinksThatAreNotKnown_AreRefused(string text, string message) =>
         await WhatCannotBeAdvised_IsRefused(message, "--links", _folder.Write("measured", text));
 
     [Theory]
     [InlineData("network: missing")]
-    [InlineData("advice is for algorithms that add one vector", "--set", "algorithm.name=scaffold")]
-    [InlineData("schedule: advice begins with rounds", "--set", "schedule.wait_for=2")]
-    [InlineData("give local.steps", "--set", "local={ epochs: 1, batch_size: 8, learning_rate: 0.1 }")]
+    [InlineData("advise supports only algorithms that sum one vector", "--set", "algorithm.name=scaffold")]
+    [InlineData("schedule: advise starts from synchronous all-reduce rounds", "--set", "schedule.wait_for=2")]
+    [InlineData("set local.steps instead", "--set", "local={ epochs: 1, batch_size: 8, learning_rate: 0.1 }")]
     [InlineData("--steps: '0' is not", "--steps", "4,0")]
     public async Task WhatCannotBeAdvised_IsRefused(string message, params string[] options)
     {

@@ -73,10 +73,10 @@ public sealed class StudyCommandTests : IDisposable
         Directory.Delete(_folder["study"], recursive: true);
         var (code, verified, _) = await Captured.RunAsync("verify", _folder["sent.zip"], "--runs", "3");
 
-        Assert.Contains("more than scaffold", bytes);
+        Assert.Contains("vs scaffold", bytes);
         Assert.Equal(2, lines.Trim().Split('\n').Count(line => line.Contains("\"event\":\"compared\"", StringComparison.Ordinal)));
         Assert.True(System.IO.File.Exists(_folder["figures/figure.pdf"]));
-        Assert.Equal((ExitCode.Done, "identical: every round of 3 runs agrees to the last bit, and table and figure follow from them."), (code, verified.Trim()));
+        Assert.Equal((ExitCode.Done, "identical: every round of 3 runs is bit-identical, and the tables match the runs."), (code, verified.Trim()));
     }
 
     [Fact]
@@ -88,11 +88,11 @@ public sealed class StudyCommandTests : IDisposable
             "run", File("fedavg"), file, "--seeds", "2", "--tune", "local.learning_rate=0.01,0.1", "--out", _folder["study"]);
 
         Assert.Equal(ExitCode.BadInput, plain);
-        Assert.Contains("fedprox.yaml:8: tune: values are tried in a study", refused);
+        Assert.Contains("fedprox.yaml:8: tune: hyperparameter search runs only in a study", refused);
         Assert.True(code == ExitCode.Done, error);
-        Assert.Contains("6 runs to choose values, then 2 arms, 2 seeds: 4 runs", text);
-        Assert.Contains("Chosen among 2: local.learning_rate", text);
-        Assert.Contains("Chosen among 4: algorithm.mu", text);
+        Assert.Contains("6 tuning runs, then 2 arms, 2 seeds: 4 runs", text);
+        Assert.Contains("Best of 2 tuning candidates: local.learning_rate", text);
+        Assert.Contains("Best of 4 tuning candidates: algorithm.mu", text);
     }
 
     [Fact]
@@ -117,19 +117,19 @@ public sealed class StudyCommandTests : IDisposable
         Assert.Equal((ExitCode.Done, lines[2]), (code, again.Trim()));
         Assert.Contains("local.rate: unknown", unknown);
         Assert.Equal(ExitCode.BadInput, refused);
-        Assert.Contains("--tune -, line 1: give the values to try", unread);
+        Assert.Contains("--tune -, line 1: expected a JSON object of values to try", unread);
 
         static double AccuracyOf(string line) => JsonNode.Parse(line)!["accuracy"]!.GetValue<double>();
     }
 
     [Theory]
-    [InlineData("--tune -: it tries values for one file", "--tune", "-")]
-    [InlineData("--seeds: give a number from 1", "--seeds", "0")]
-    [InlineData("--seeds: give a number from 1 to 1000 instead of five.", "--seeds", "five")]
-    [InlineData("--tune: the best values are compared with several seeds; add --seeds 5", "--tune", "local.learning_rate=1,2")]
+    [InlineData("--tune -: this mode tunes one file", "--tune", "-")]
+    [InlineData("--seeds: expected an integer from 1", "--seeds", "0")]
+    [InlineData("--seeds: expected an integer from 1 to 1000, got five.", "--seeds", "five")]
+    [InlineData("--tune: tuning requires a study with several seeds; add --seeds 5", "--tune", "local.learning_rate=1,2")]
     [InlineData("--tune x: give a key and the values to try", "--seeds", "2", "--tune", "x")]
     [InlineData("error: --tune local.learning_rat=1,2: local.learning_rat: unknown", "--seeds", "2", "--tune", "local.learning_rat=1,2")]
-    [InlineData("these are the same experiment", "--seeds", "2", "--set", "algorithm.name=fedavg")]
+    [InlineData("these files describe the same experiment", "--seeds", "2", "--set", "algorithm.name=fedavg")]
     public async Task WhatCannotBeCompared_IsRefused_AndNothingIsWritten(string expected, params string[] options)
     {
         var (code, _, error) = await Captured.RunAsync(["run", File("fedavg"), File("scaffold"), "--out", _folder["study"], .. options]);

@@ -57,8 +57,8 @@ public sealed partial class AlgorithmPageTests
     }
 
     [Theory]
-    [InlineData("fedvag", "there is no algorithm 'fedvag'; `starling algorithms` lists all; did you mean fedavg?")]
-    [InlineData("nothing-like-it", "there is no algorithm 'nothing-like-it'; `starling algorithms` lists all")]
+    [InlineData("fedvag", "unknown algorithm 'fedvag'; `starling algorithms` lists all algorithms; did you mean fedavg?")]
+    [InlineData("nothing-like-it", "unknown algorithm 'nothing-like-it'; `starling algorithms` lists all algorithms")]
     public async Task UnknownAlgorithm_IsRefusedWithTheNearestName(string name, string fault)
     {
         var (code, output, error) = await Captured.RunAsync("algorithms", name);

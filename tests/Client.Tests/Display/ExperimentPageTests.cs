@@ -63,6 +63,6 @@ public sealed partial class ExperimentPageTests
         }
     }
 
-    [GeneratedRegex(@"\| as `[a-z_.]+`")]
+    [GeneratedRegex(@"\| same as `[a-z_.]+`")]
     private static partial Regex SameKeys();
 }

@@ -43,7 +43,7 @@ public sealed class StateFolderTests : IDisposable
         File.WriteAllBytes(file, newer);
 
         var refused = Assert.Throws<StarlingException>(() => states.Find(1, 0, Kind.Local));
-        Assert.StartsWith($"{file}: a newer version of Starling keeps this client's state", refused.Message);
+        Assert.StartsWith($"{file}: this client state was written by a newer version of Starling", refused.Message);
         Assert.Equal(newer, File.ReadAllBytes(file));
     }
 
@@ -65,7 +65,7 @@ public sealed class StateFolderTests : IDisposable
         using var states = new StateFolder(_folder.Path, "e", 0);
         using var other = new StateFolder(_folder.Path, "e", 1);
 
-        Assert.Contains("another process works as client 0 of e", Assert.Throws<StarlingException>(() => new StateFolder(_folder.Path, "e", 0)).Message);
+        Assert.Contains("another process is running as client 0 of e", Assert.Throws<StarlingException>(() => new StateFolder(_folder.Path, "e", 0)).Message);
     }
 
     [Theory]

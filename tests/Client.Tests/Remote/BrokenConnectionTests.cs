@@ -35,7 +35,7 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
 
         Assert.Equal((ExitCode.Done, ""), (code, errors.ToString()));
         Assert.Equal(Enumerable.Range(1, 2000), display.Rounds);
-        Assert.Contains(display.Told, text => text.StartsWith($"The connection to {relay.Address} is broken; connecting again.", StringComparison.Ordinal));
+        Assert.Contains(display.Told, text => text.StartsWith($"Lost the connection to {relay.Address}; reconnecting.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
         var folder = await FetchedRun.FetchAsync(server, experiment, served.In("fetched"), told.Add, CancellationToken.None);
 
         Assert.True(File.Exists(Path.Combine(folder, "model.npz")));
-        Assert.StartsWith("The download broke off and begins again.", Assert.Single(told));
+        Assert.StartsWith("The download was interrupted and is restarting.", Assert.Single(told));
         Assert.Empty(Directory.GetDirectories(served.In("fetched"), "*.tmp", SearchOption.AllDirectories));
     }
 

@@ -37,7 +37,7 @@ public sealed class ProxyTests : IDisposable
         var (code, error) = await End(Tool(["http_proxy"], "list", "--server", "http://server.test:5080"), limit.Token);
 
         Assert.Equal(ExitCode.Unreachable, code);
-        Assert.Contains("the proxy http://127.0.0.1:9, which http_proxy or all_proxy names; to ask it directly, set no_proxy=server.test", error);
+        Assert.Contains("the proxy http://127.0.0.1:9, which is set in http_proxy or all_proxy; to connect directly, set no_proxy=server.test", error);
         Assert.DoesNotContain("secret", error);
         Assert.Single(error.TrimEnd().Split('\n'));
     }

@@ -57,11 +57,11 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
 
     [Fact]
     public void ProgramWithoutLibtorch_SaysWithWhatCommandItComes() => Assert.Equal(
-        $"error: torch.yaml:3: model.kind: torch computes this model, and libtorch is not there; add it to the program: {packages.LibtorchCommand}\n",
+        $"error: torch.yaml:3: model.kind: this model requires torch, but libtorch is not installed; add it to your project: {packages.LibtorchCommand}\n",
         packages.WithoutLibtorch);
 
     [Theory]
-    [InlineData(nameof(ShippedPackages.Published), "and run ./starling again, which fetches it")]
+    [InlineData(nameof(ShippedPackages.Published), "and run ./starling again to download it")]
     [InlineData(nameof(ShippedPackages.Installed), "remove the tool with `dotnet tool uninstall` and install it again")]
     public void ToolWithoutLibtorch_SaysHowItComesBack(string way, string remedy)
     {

@@ -125,7 +125,7 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         Assert.Equal("complete", (string)Line(lines, id)["state"]!);
         Assert.Equal((string)Line(lines, id)["final_hash"]!, HashOf(directory.Trim()));
         Assert.Equal(ExitCode.BadInput, again);
-        Assert.Contains("is there already", error);
+        Assert.Contains("already exists", error);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         while ((string)Line(lines, id)["message"]! == "" || !plain.Output.Contains("waiting") || !json.Output.Contains("waiting"));
         await served.RunAsync("cancel", id);
 
-        Assert.Contains("for client 3 (not joined); it needs 4 replies.", (string)Line(lines, id)["message"]!);
+        Assert.Matches(@"for client 3 \(not joined\) until [-0-9 :]+ UTC at the latest; it needs 4 replies\.", (string)Line(lines, id)["message"]!);
         Assert.Equal((ExitCode.Failed, ExitCode.Failed), (await plain.Code, await json.Code));
         Assert.Contains($"waiting: {(string)Line(lines, id)["message"]!}", plain.Output);
         Assert.Equal(["started", "waiting"], Events(json.Output));
@@ -194,9 +194,9 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         Assert.Equal(ExitCode.Done, cancelled);
         Assert.Contains("was cancelled after round", text);
         Assert.Equal(ExitCode.Failed, watched);
-        Assert.Contains($"Go on with: starling resume {id}", stopped);
+        Assert.Contains($"Resume with: starling resume {id}", stopped);
         Assert.Equal(ExitCode.Failed, again);
-        Assert.Contains("only one that is queued or running can be cancelled", refused);
+        Assert.Contains("only a queued or running experiment can be cancelled", refused);
         Assert.Equal(ExitCode.Done, resumed);
         Assert.Matches("^[0-9a-f]{64}\n$", hash);
     }
@@ -209,7 +209,7 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         var (code, _, error) = await served.RunAsync("submit", file);
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith($"error: {file}:4: data.clients: 5000 clients cannot share", error);
+        Assert.StartsWith($"error: {file}:4: data.clients: cannot partition 200 training samples across 5000 clients", error);
     }
 
     [Fact]
@@ -238,8 +238,8 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         var (_, after, _) = await served.RunAsync("list", "--json");
 
         Assert.Equal((ExitCode.BadInput, ""), (code, output));
-        Assert.Contains($"{one}:4: data.clients: 5000 clients cannot share", error);
-        Assert.Contains($"{other}:4: data.clients: 6000 clients cannot share", error);
+        Assert.Contains($"{one}:4: data.clients: cannot partition 200 training samples across 5000 clients", error);
+        Assert.Contains($"{other}:4: data.clients: cannot partition 200 training samples across 6000 clients", error);
         Assert.Equal(before.Split('\n').Length, after.Split('\n').Length);
     }
 
@@ -276,13 +276,13 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         var (code, _, error) = await served.RunAsync(command, Unknown);
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.Equal($"error: There is no experiment {Unknown}; `starling list` shows those that are there.\n", error);
+        Assert.Equal($"error: There is no experiment {Unknown}; run `starling list` to see all experiments.\n", error);
     }
 
     [Theory]
     [InlineData("http://127.0.0.1:1", ExitCode.Unreachable, "the server cannot be reached")]
-    [InlineData("127.0.0.1:5080", ExitCode.BadInput, "is not the address of a server")]
-    [InlineData("http://127.0.0.1:5080/api", ExitCode.BadInput, "is not the address of a server")]
+    [InlineData("127.0.0.1:5080", ExitCode.BadInput, "is not a server address")]
+    [InlineData("http://127.0.0.1:5080/api", ExitCode.BadInput, "is not a server address")]
     public async Task AServerThatIsNotThere_IsNamed(string url, int expected, string why)
     {
         var (code, _, error) = await Captured.RunAsync("list", "--server", url);

@@ -31,7 +31,7 @@ public sealed class ServeCommandTests : IDisposable
 
             Assert.Equal(("Healthy", ExitCode.Done, ExitCode.Done), (alive, listed, process.ExitCode));
             Assert.Equal(ExitCode.BadInput, second);
-            Assert.Contains("another server uses this data directory", error);
+            Assert.Contains("this data directory is in use by another server", error);
         }
         finally
         {
@@ -43,8 +43,8 @@ public sealed class ServeCommandTests : IDisposable
     [Theory]
     [InlineData("TLS and tokens are missing", "--urls", "http://0.0.0.0:0,http://127.0.0.1:0")]
     [InlineData("needs a certificate", "--urls", "https://127.0.0.1:0,https://127.0.0.1:0")]
-    [InlineData("give two", "--urls", "http://127.0.0.1:0")]
-    [InlineData("no certificate with a private key", "--cert", "cert.pem", "--key", "key.pem")]
+    [InlineData("expected two addresses", "--urls", "http://127.0.0.1:0")]
+    [InlineData("cannot read a certificate with a private key", "--cert", "cert.pem", "--key", "key.pem")]
     [InlineData("device: 'cuda:9' is not available", "--device", "cuda:9")]
     public async Task WhatMustNotBeServed_IsBadInput(string why, params string[] args)
     {
