@@ -24,7 +24,7 @@ public sealed class CatalogueTests
     [Fact]
     public void ItsOptions_AreCheckedAsOthersAre()
     {
-        Assert.EndsWith("compression.up.left_out: 6 is out of range; allowed: a whole number >= 1 and <= 5", FaultOf("compression.up={ kind: most, left_out: 6 }"));
+        Assert.EndsWith("compression.up.left_out: 6 is out of range; allowed: an integer >= 1 and <= 5", FaultOf("compression.up={ kind: most, left_out: 6 }"));
         Assert.EndsWith(", most; did you mean most?", FaultOf("compression.up={ kind: mots }"));
     }
 

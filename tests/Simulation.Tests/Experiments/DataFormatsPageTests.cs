@@ -100,7 +100,7 @@ public sealed partial class DataFormatsPageTests : IDisposable
 
         static string Rows(IEnumerable<RoundColumn> columns) => string.Concat(columns.Select(column =>
         {
-            var type = column.Type == typeof(string) ? "text" : column.Type == typeof(double) || column.Type == typeof(decimal) ? "float64" : "whole number";
+            var type = column.Type == typeof(string) ? "text" : column.Type == typeof(double) || column.Type == typeof(decimal) ? "float64" : "integer";
             return $"| `{column.Name}` | {type} | {column.Summary} |\n";
         }));
     }

@@ -45,15 +45,15 @@ public sealed class ExperimentFileTests
 
         Assert.Equal(
         [
-            "exp.yaml:1: rounds: 'ten' is not allowed; allowed: a whole number >= 1",
-            "exp.yaml:2: dta: unknown key; keys here: name, seed, rounds, device, parallelism, data, model, bilevel, local, algorithm, compression, participation, aggregation, attack, secure_aggregation, federation, topology, devices, network, availability, schedule, evaluation, output, max_memory; did you mean data?",
-            "exp.yaml:5: data.clients: 0 is out of range; allowed: a whole number >= 1, or 0 with external_clients",
+            "exp.yaml:1: rounds: 'ten' is not allowed; allowed: an integer >= 1",
+            "exp.yaml:2: dta: unknown key; allowed keys: name, seed, rounds, device, parallelism, data, model, bilevel, local, algorithm, compression, participation, aggregation, attack, secure_aggregation, federation, topology, devices, network, availability, schedule, evaluation, output, max_memory; did you mean data?",
+            "exp.yaml:5: data.clients: 0 is out of range; allowed: an integer >= 1, or 0 with external_clients",
             "exp.yaml:6: data.partition.alpha: -1 is out of range; allowed: a number > 0",
             "exp.yaml:7: model.kind: 'mpl' is unknown; allowed: linear, mlp, cnn, lenet5, resnet18-gn, char-lstm, gpt, torchscript, game, subspace, external; did you mean mlp?",
             "exp.yaml:9: local.learning_rate: missing; allowed: a number > 0",
             "exp.yaml:10: local.epochs: given together with steps; give exactly one of steps, epochs",
-            "exp.yaml:12: local.learning_rte: unknown key; keys here: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy; did you mean learning_rate?",
-            "exp.yaml:13: algorithm.mu: not a key of fedavg, but of fedprox, fedacg, moon, fedasync, fedzo, dadao; keys of fedavg: name, weighting, server_learning_rate",
+            "exp.yaml:12: local.learning_rte: unknown key; allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy; did you mean learning_rate?",
+            "exp.yaml:13: algorithm.mu: not a key of fedavg (it belongs to fedprox, fedacg, moon, fedasync, fedzo, dadao); keys of fedavg: name, weighting, server_learning_rate",
         ],
         faults);
     }
@@ -85,7 +85,7 @@ public sealed class ExperimentFileTests
         var faults = Sample.FaultsOf("");
 
         Assert.Equal(5, faults.Count);
-        Assert.Equal("exp.yaml:1: rounds: missing; allowed: a whole number >= 1", faults[0]);
+        Assert.Equal("exp.yaml:1: rounds: missing; allowed: an integer >= 1", faults[0]);
         Assert.Contains("exp.yaml:1: algorithm: missing; allowed: a mapping such as { name: fedavg }", faults);
     }
 
@@ -104,7 +104,7 @@ public sealed class ExperimentFileTests
         var path = folder.Write("old.yaml", [.. System.Text.Encoding.Latin1.GetBytes("rounds: 1\n# für alle\n")]);
 
         Assert.EndsWith(
-            "old.yaml:2: this is not UTF-8, but perhaps '# für alle' in Windows-1252; save the file as UTF-8",
+            "old.yaml:2: this is not valid UTF-8 (it may be '# für alle' in Windows-1252); save the file as UTF-8",
             Assert.Throws<InputException>(() => ExperimentFile.Load(path)).Message);
     }
 
@@ -116,7 +116,7 @@ public sealed class ExperimentFileTests
 
         var fault = Assert.Throws<InputException>(() => ExperimentFile.Load(path));
 
-        Assert.Equal([$"{path}: larger than 1 MiB; an experiment file is a page of YAML"], fault.Faults);
+        Assert.Equal([$"{path}: larger than 1 MiB, the limit for an experiment file; check that this is the right YAML file"], fault.Faults);
     }
 
     [Fact]

@@ -31,14 +31,14 @@ public sealed class DataRulesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("{ source: csv, path: @ }", "data.clients: missing; allowed: a whole number >= 0")]
-    [InlineData("{ source: npz, path: @, partition: { kind: iid } }", "data.clients: missing; allowed: a whole number >= 0")]
-    [InlineData("{ source: libsvm, path: @ }", "data.clients: missing; allowed: a whole number >= 0")]
+    [InlineData("{ source: csv, path: @ }", "data.clients: missing; allowed: an integer >= 0")]
+    [InlineData("{ source: npz, path: @, partition: { kind: iid } }", "data.clients: missing; allowed: an integer >= 0")]
+    [InlineData("{ source: libsvm, path: @ }", "data.clients: missing; allowed: an integer >= 0")]
     [InlineData("{ source: parquet, path: @, clients: 3, columns: a }", "data.columns: 'a' is not allowed; allowed: a list of names")]
-    [InlineData("{ source: digits, clients: 3, partition: { kind: column } }", "data.partition.kind: column is for source csv or parquet; with digits use another, such as file")]
-    [InlineData("{ source: csv, path: @, clients: 3, image: [28, 28] }", "data.image: [28, 28] is no image; give [channels, height, width]")]
-    [InlineData("{ source: csv, path: @, clients: 3, image: [100000, 100000, 3] }", "data.image: [100000, 100000, 3] is no image; give [channels, height, width]")]
-    [InlineData("{ source: external, features: 784, classes: 10, image: [1, 28, 27], external_clients: 3 }", "is no image of data.features numbers; give [channels, height, width], whose product is features")]
+    [InlineData("{ source: digits, clients: 3, partition: { kind: column } }", "data.partition.kind: column needs source csv or parquet; with digits, use another kind such as file")]
+    [InlineData("{ source: csv, path: @, clients: 3, image: [28, 28] }", "data.image: [28, 28] is not a valid image shape; give [channels, height, width]")]
+    [InlineData("{ source: csv, path: @, clients: 3, image: [100000, 100000, 3] }", "data.image: [100000, 100000, 3] is not a valid image shape; give [channels, height, width]")]
+    [InlineData("{ source: external, features: 784, classes: 10, image: [1, 28, 27], external_clients: 3 }", "is not a valid image shape for data.features; give [channels, height, width], whose product equals data.features")]
     public void WhatDoesNotFit_IsRefused(string data, string expected) =>
         Assert.Contains(expected, Assert.Single(Assert.Throws<InputException>(() => Parse(data)).Faults));
 

@@ -8,25 +8,25 @@ public sealed class PrivacyRulesTests
     private const string WithoutDelta = "algorithm={ name: dp_fedavg, clip: 1, noise_multiplier: 1 }";
 
     [Theory]
-    [InlineData("participation={ kind: uniform, count: 2 }", "participation.kind: the accountant needs every client to take part with the same probability")]
-    [InlineData("participation={ kind: markov, mean: 0.5, min: 0.5 }", "participation.kind: the accountant needs every client")]
-    [InlineData("participation={ kind: bernoulli, probabilities: [1, 1, 1, 1, 1, 0.5] }", "participation.kind: the accountant needs every client")]
+    [InlineData("participation={ kind: uniform, count: 2 }", "participation.kind: the privacy accountant needs the same participation probability for every client")]
+    [InlineData("participation={ kind: markov, mean: 0.5, min: 0.5 }", "participation.kind: the privacy accountant needs the same participation probability")]
+    [InlineData("participation={ kind: bernoulli, probabilities: [1, 1, 1, 1, 1, 0.5] }", "participation.kind: the privacy accountant needs the same participation probability")]
     [InlineData("compression.up={ kind: top_k, k: 10 }", "compression.up: ")]
     [InlineData(WithoutDelta, "algorithm.delta: missing; allowed: a number > 0 and < 1")]
     [InlineData("algorithm={ name: dp_fedavg, clip: 1, delta: 0.001 }", "algorithm: give exactly one of noise_multiplier, target_epsilon")]
-    [InlineData("algorithm={ name: dp_fedavg, clip: 1, target_epsilon: 1, accounting: none }", "algorithm.target_epsilon: it needs accounting: rdp")]
-    [InlineData("local.privacy={ kind: dp_sgd, clip: 1, target_epsilon: 5, delta: 0.001 }", "local.privacy.target_epsilon: the epsilon of dp_fedavg is that of its clients")]
+    [InlineData("algorithm={ name: dp_fedavg, clip: 1, target_epsilon: 1, accounting: none }", "algorithm.target_epsilon: needs accounting: rdp")]
+    [InlineData("local.privacy={ kind: dp_sgd, clip: 1, target_epsilon: 5, delta: 0.001 }", "local.privacy.target_epsilon: dp_fedavg reports a client-level epsilon")]
     public void OfClients(string set, string fault) => AssertFault("dp_fedavg", fault, WithAccount, set);
 
     [Theory]
-    [InlineData("local.privacy.sampling=shuffled", "local.privacy.sampling: the accountant does not cover shuffled batches")]
-    [InlineData("data.normalise=true", "data.normalise: true asks the samples that are to be hidden; give numbers known")]
-    [InlineData("local.clip_norm=1", "local.clip_norm: local.privacy.clip takes its place; remove it")]
-    [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: it looks at the losses that local.privacy is to hide")]
-    [InlineData("local.optimizer={ kind: sgd, sam: { rho: 0.1 } }", "local.optimizer.sam: it uses the samples twice")]
-    [InlineData("local.privacy={ kind: dicesgd, clip: 1, error_clip: 1, noise_multiplier: 1, delta: 0.1 }", "local.privacy.accounting: no guarantee is known for dicesgd; use none")]
-    [InlineData("participation={ kind: bernoulli, mean: 0.5, min: 0.1, label_alpha: 0.5 }", "participation.label_alpha: who takes part would depend on the data")]
-    [InlineData("algorithm.name=scaffold", "local.privacy: scaffold does more with the data than local.privacy makes private; use fedavg")]
+    [InlineData("local.privacy.sampling=shuffled", "local.privacy.sampling: the privacy accountant does not cover shuffled batches")]
+    [InlineData("data.normalise=true", "data.normalise: true computes statistics from the private samples; give values that do not depend on them")]
+    [InlineData("local.clip_norm=1", "local.clip_norm: cannot be combined with local.privacy.clip; remove it")]
+    [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: depends on losses that local.privacy must keep private")]
+    [InlineData("local.optimizer={ kind: sgd, sam: { rho: 0.1 } }", "local.optimizer.sam: uses each batch twice")]
+    [InlineData("local.privacy={ kind: dicesgd, clip: 1, error_clip: 1, noise_multiplier: 1, delta: 0.1 }", "local.privacy.accounting: no privacy guarantee is known for dicesgd; use none")]
+    [InlineData("participation={ kind: bernoulli, mean: 0.5, min: 0.1, label_alpha: 0.5 }", "participation.label_alpha: participation would depend on the private data")]
+    [InlineData("algorithm.name=scaffold", "local.privacy: scaffold uses the data in ways that local.privacy does not protect; use one of fedavg")]
     public void OfSamples(string set, string fault) => AssertFault("fedavg", fault, DpSgd, set);
 
     // What one client sends is counted, and the others that hold the sample send it, too.
@@ -57,8 +57,8 @@ public sealed class PrivacyRulesTests
     {
         var notes = ExperimentSetup.Load(Digits.Of("dp_fedavg", "algorithm.accounting=rdp", "algorithm.delta=0.5", "evaluation.stop_at_accuracy=0.9")).Notes;
 
-        Assert.Contains(notes, note => note.StartsWith("delta is not below 1/6", StringComparison.Ordinal));
-        Assert.Contains(notes, note => note.StartsWith("when evaluation.stop_at_accuracy ends the run", StringComparison.Ordinal));
+        Assert.Contains(notes, note => note.StartsWith("delta is not less than 1/6", StringComparison.Ordinal));
+        Assert.Contains(notes, note => note.StartsWith("evaluation.stop_at_accuracy makes the stopping round depend on the data", StringComparison.Ordinal));
     }
 
     // The noise found for a target stands in the resolved file, and the last round's epsilon is below it.

@@ -3,20 +3,20 @@ namespace Starling.Simulation.Tests.Experiments.Reading;
 public sealed class RobustnessRulesTests
 {
     [Theory]
-    [InlineData("aggregation.kind=median", "algorithm.weighting: updates count equally under median, not by samples; use uniform")]
-    [InlineData("attack={ kind: ipm, count: 1 }", "algorithm.weighting: updates count equally under ipm, not by samples; use uniform")]
-    [InlineData("aggregation={ kind: krum, attackers: 2 }", "aggregation.attackers: 2 attackers need at least 7 updates, and a round has 6; use at most 1")]
-    [InlineData("aggregation={ kind: multi_krum, attackers: 1, select: 6 }", "aggregation.select: 6 of 6 updates are not all honest; use at most 5")]
-    [InlineData("attack={ kind: sign_flip, clients: [1, 6] }", "attack.clients: 6 is not one of 6 simulated clients; use numbers from 0 to 5")]
-    [InlineData("attack={ kind: sign_flip, count: 6 }", "attack.count: nobody of 6 simulated clients is honest; use fewer")]
+    [InlineData("aggregation.kind=median", "algorithm.weighting: median weights all updates equally and does not support samples; use uniform")]
+    [InlineData("attack={ kind: ipm, count: 1 }", "algorithm.weighting: ipm weights all updates equally and does not support samples; use uniform")]
+    [InlineData("aggregation={ kind: krum, attackers: 2 }", "aggregation.attackers: 2 attackers need at least 7 updates, but a round has 6; use at most 1")]
+    [InlineData("aggregation={ kind: multi_krum, attackers: 1, select: 6 }", "aggregation.select: selecting 6 of 6 updates would include Byzantine ones; use at most 5")]
+    [InlineData("attack={ kind: sign_flip, clients: [1, 6] }", "attack.clients: 6 is not one of the 6 simulated clients; use IDs from 0 to 5")]
+    [InlineData("attack={ kind: sign_flip, count: 6 }", "attack.count: all 6 simulated clients would attack; use fewer attackers")]
     [InlineData("attack={ kind: sign_flip }", "attack: give exactly one of clients, count")]
     [InlineData("aggregation={ kind: trimmed_mean, trim: 0.5 }", "aggregation.trim: 0.5 is out of range")]
     public void OfFedAvg(string set, string fault) => AssertFault("fedavg", fault, set);
 
     [Theory]
-    [InlineData("scaffold", "aggregation.kind=median", "aggregation: scaffold does more with updates than to average them; use fedavg")]
-    [InlineData("scaffold", "attack={ kind: sign_flip, count: 1 }", "attack: scaffold does more with updates than to average them; use fedavg")]
-    [InlineData("dfedavg", "attack={ kind: alie, z: 1, count: 1 }", "attack.kind: alie looks at all updates of a round")]
+    [InlineData("scaffold", "aggregation.kind=median", "aggregation: not supported by scaffold, which does more than average the updates; use one of fedavg")]
+    [InlineData("scaffold", "attack={ kind: sign_flip, count: 1 }", "attack: not supported by scaffold, which does more than average the updates; use one of fedavg")]
+    [InlineData("dfedavg", "attack={ kind: alie, z: 1, count: 1 }", "attack.kind: alie needs all updates of a round")]
     public void OfOthers(string algorithm, string set, string fault) => AssertFault(algorithm, fault, set);
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class RobustnessRulesTests
             "fedavg", "algorithm.weighting=uniform", "aggregation.kind=median", "model={ kind: mlp, hidden: [1000] }", "max_memory=1MB");
 
         Assert.StartsWith(
-            "aggregation: the updates of a round take 1.8 MB together, and max_memory is 1 MB;",
+            "aggregation: the updates of a round need 1.8 MB in total, but max_memory is 1 MB;",
             Assert.Throws<InputException>(() => ExperimentSetup.Load(experiment)).Message);
     }
 

@@ -6,39 +6,39 @@ public sealed class TimeRulesTests
     private const string Devices = "devices={ kind: constant, per_sample: 1ms }";
 
     [Theory]
-    [InlineData("fedavg", "schedule.kind=asynchronous", "schedule.kind: asynchronous needs section devices, to know how long clients take")]
-    [InlineData("fedavg", "schedule={ deadline: 5s }", "schedule.deadline: it needs section devices")]
-    [InlineData("fedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit }", "network: it needs section devices")]
-    [InlineData("fedavg", "evaluation.stop_at_seconds=5s", "evaluation.stop_at_seconds: it needs section devices")]
-    [InlineData("fedasync", "schedule={ kind: buffered, size: 2 }", "fedasync aggregates one upload at a time")]
+    [InlineData("fedavg", "schedule.kind=asynchronous", "schedule.kind: asynchronous needs a devices section, which sets the clients' computation times")]
+    [InlineData("fedavg", "schedule={ deadline: 5s }", "schedule.deadline: needs a devices section")]
+    [InlineData("fedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit }", "network: needs a devices section")]
+    [InlineData("fedavg", "evaluation.stop_at_seconds=5s", "evaluation.stop_at_seconds: needs a devices section")]
+    [InlineData("fedasync", "schedule={ kind: buffered, size: 2 }", "fedasync aggregates one update at a time")]
     public void WithoutDevices_TimesAreRefused(string algorithm, string set, string fault) => Refuses(fault, algorithm, set);
 
     [Theory]
-    [InlineData("onebit_adam", "schedule.kind=asynchronous", "schedule.kind: onebit_adam works in rounds; use kind: rounds")]
+    [InlineData("onebit_adam", "schedule.kind=asynchronous", "schedule.kind: onebit_adam needs synchronous rounds; use kind: rounds")]
     [InlineData("onebit_adam", "schedule.deadline=5s", "schedule.deadline: onebit_adam needs every client in every round")]
     [InlineData("onebit_adam", "availability={ kind: on-off, on: 1h, off: 1h }", "availability: onebit_adam needs every client in every round")]
-    [InlineData("dfedavg", "schedule.kind=rounds", "schedule: it belongs to algorithms with a server, and dfedavg has none")]
+    [InlineData("dfedavg", "schedule.kind=rounds", "schedule: applies only to algorithms with a server, but dfedavg is decentralised")]
     [InlineData("dfedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit, server: { up: 1Mbit } }", "network.server: dfedavg has no server")]
-    [InlineData("fedavg", "schedule={ over_selection: 1.5 }", "schedule.over_selection: it needs participation: { kind: uniform }")]
-    [InlineData("fedavg", "schedule={ deadline: 1s, tolerate: { slowness: 1, at_most: 1 } }", "schedule.tolerate: it decides alone")]
-    [InlineData("fedavg", "schedule={ kind: buffered, size: 7 }", "schedule.size: 7 updates never arrive from 6 clients")]
-    [InlineData("fedavg", "schedule={ kind: buffered, size: 4, concurrency: 3, refill: aggregation }", "but only 3 clients work at a time")]
-    [InlineData("fedavg", "schedule={ kind: asynchronous, concurrency: 7 }", "schedule.concurrency: 7 of 6 clients cannot work at a time")]
+    [InlineData("fedavg", "schedule={ over_selection: 1.5 }", "schedule.over_selection: needs participation: { kind: uniform }")]
+    [InlineData("fedavg", "schedule={ deadline: 1s, tolerate: { slowness: 1, at_most: 1 } }", "schedule.tolerate: cannot be combined with wait_for or deadline")]
+    [InlineData("fedavg", "schedule={ kind: buffered, size: 7 }", "schedule.size: 6 clients cannot fill a buffer of 7 updates")]
+    [InlineData("fedavg", "schedule={ kind: buffered, size: 4, concurrency: 3, refill: aggregation }", "because only 3 clients train at a time")]
+    [InlineData("fedavg", "schedule={ kind: asynchronous, concurrency: 7 }", "schedule.concurrency: 7 is more than the 6 clients")]
     [InlineData("fedavg", "schedule={ deadline: 0s }", "schedule.deadline: 0s is out of range")]
-    [InlineData("fedavg", "schedule={ deadline: 5 }", "schedule.deadline: '5' is not allowed; allowed: a time with its unit, such as 5ms")]
+    [InlineData("fedavg", "schedule={ deadline: 5 }", "schedule.deadline: '5' is not allowed; allowed: a duration with a unit, such as 5ms")]
     [InlineData("fedavg", "network={ kind: constant, up: 0Mbit, down: 1Mbit }", "network.up: 0Mbit is out of range")]
     [InlineData("fedavg", "devices={ kind: durations, seconds: [1, 2] }", "devices.seconds: 2 numbers for 6 clients")]
-    [InlineData("fedavg", "devices={ kind: profiles, per_sample: 1ms, shares: { phone: 0.5 } }", "devices.shares: the shares add up to 0.5, not to 1")]
-    [InlineData("fedavg", "devices={ kind: durations, seconds: [1, 1, 1, 1, 1, 1], jitter: 0.1 }", "devices.jitter: durations are those of whole dispatches")]
+    [InlineData("fedavg", "devices={ kind: profiles, per_sample: 1ms, shares: { phone: 0.5 } }", "devices.shares: the shares sum to 0.5, not 1")]
+    [InlineData("fedavg", "devices={ kind: durations, seconds: [1, 1, 1, 1, 1, 1], jitter: 0.1 }", "devices.jitter: devices.kind: durations gives the total time of a dispatch")]
     public void WithDevices_WhatDoesNotFitIsRefused(string algorithm, string set, string fault) => Refuses(fault, algorithm, Devices, set);
 
     [Fact]
     public void DownlinkCompression_NeedsRounds() => Refuses(
-        "compression.down: it needs schedule.kind: rounds", "fedavg", Devices, "schedule.kind=asynchronous", "compression.down={ kind: top_k, k: 5 }");
+        "compression.down: needs schedule.kind: rounds", "fedavg", Devices, "schedule.kind=asynchronous", "compression.down={ kind: top_k, k: 5 }");
 
     [Fact]
     public void MoreVersionsThanMemoryHolds_AreRefused() => Refuses(
-        "schedule: clients may work with up to 6 versions of the model", "fedavg", Devices, "schedule.kind=asynchronous", "model={ kind: mlp, hidden: [4000] }", "max_memory=5MB");
+        "schedule: up to 6 model versions", "fedavg", Devices, "schedule.kind=asynchronous", "model={ kind: mlp, hidden: [4000] }", "max_memory=5MB");
 
     [Fact]
     public void ResolvedFile_HasTheSectionsAndReadsBack()

@@ -31,19 +31,19 @@ public sealed class BilevelSetupTests : IDisposable
         Assert.Equal([2, 2], [with.Data.Partition.Count(0), with.Data.Partition.Count(1)]);
         Assert.Equal(with.Data.Train.Sha256, without.Data.Train.Sha256);
         Assert.NotEqual(ExperimentSetup.DataHash(with.Data), ExperimentSetup.DataHash(without.Data));
-        Assert.Contains(Load(Npz(upper: 2)).Notes, note => note.Contains("client0_upper_X, are for section bilevel and not used"));
+        Assert.Contains(Load(Npz(upper: 2)).Notes, note => note.Contains("client0_upper_X are ignored without a bilevel section"));
     }
 
     [Fact]
     public void WhatDoesNotFitTheData_IsRefused()
     {
         Assert.Equal(
-            "bilevel.samples: the data bring samples of the upper level, such as client0_upper_X; remove the key.",
+            "bilevel.samples: the dataset already has upper-level samples, such as client0_upper_X; remove this key.",
             Refusal(Npz(upper: 2), "bilevel={ upper: { kind: ridge }, samples: 0.5 }"));
         Assert.Contains("client1_upper_X", Refusal(Npz(upper: 1), Ridge));
         Assert.Equal(
-            "bilevel: client 0 has 1 training samples and 0 for the upper level, and needs one of each; deal the samples to fewer clients, or "
-                + "more evenly.",
+            "bilevel: client 0 has 1 training samples and 0 upper-level samples, but needs at least one of each; use fewer clients or "
+                + "a more even partition.",
             Refusal(Npz(upper: 0, each: 1), Ridge));
     }
 

@@ -77,7 +77,7 @@ public sealed class ExternalClientsTests : IDisposable
 
         var rows = File.ReadAllLines(folder.In("clients.csv"));
         Assert.Equal($"6,,{string.Concat(Enumerable.Repeat(",", 10))}1,1,2,4,", rows[^1]);
-        Assert.Contains("1 of 7, with samples of their own", File.ReadAllText(folder.In("report.html")));
+        Assert.Contains("1 of 7, with their own data", File.ReadAllText(folder.In("report.html")));
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class ExternalClientsTests : IDisposable
     {
         var experiment = Digits.In(_folder.Path, "fedavg", "data.external_clients=3");
         void Refused(Action run) => Assert.Equal(
-            "data.external_clients: 3 clients join a server; start `starling serve` and submit the file with `starling submit FILE`.",
+            "data.external_clients: 3 external clients need a server; start `starling serve` and submit the file with `starling submit FILE`.",
             Assert.Single(Assert.Throws<InputException>(run).Faults));
 
         Refused(() => new Simulator(TimeProvider.System).Run(experiment, new Recorder(), CancellationToken.None));

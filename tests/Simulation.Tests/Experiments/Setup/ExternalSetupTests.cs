@@ -118,7 +118,7 @@ public sealed class ExternalSetupTests : IDisposable
         var faults = Assert.Throws<InputException>(() => ExternalSetup.Load(text, new float[Digits.Dim], Dataset.OfFloats([], 64, [], 1))).Faults;
 
         Assert.Contains("local.next: unknown key", faults[0], StringComparison.Ordinal);
-        Assert.Contains("update this client", faults[1], StringComparison.Ordinal);
+        Assert.Contains("Update the client", faults[1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,8 +151,8 @@ public sealed class ExternalSetupTests : IDisposable
         var (text, data) = (ExternalConfiguration.Write(setup), OwnData(setup));
 
         Assert.StartsWith("The server sent 3 initial parameters, but", Fault(() => ExternalSetup.Load(text, new float[3], data)));
-        Assert.EndsWith("infinite or NaN.", Fault(() => ExternalSetup.Load(text, [.. new float[Digits.Dim - 1], float.NaN], data)));
-        Assert.Contains("not meant for external clients", Fault(() => ExternalSetup.Load(setup.File.Text, new float[Digits.Dim], data)));
+        Assert.EndsWith("an infinite or NaN value.", Fault(() => ExternalSetup.Load(text, [.. new float[Digits.Dim - 1], float.NaN], data)));
+        Assert.Contains("not configured for external clients", Fault(() => ExternalSetup.Load(setup.File.Text, new float[Digits.Dim], data)));
         Assert.Contains("longer than", Fault(() => ExternalSetup.Load(text + new string(' ', 1 << 20), new float[Digits.Dim], data)));
         Assert.Throws<InputException>(() => ExternalSetup.Load("rounds: 0", new float[Digits.Dim], data));
     }
@@ -164,7 +164,7 @@ public sealed class ExternalSetupTests : IDisposable
         var secret = _folder.Write("secret.npz", "");
         var text = ExternalConfiguration.Write(setup).Replace("init: kaiming_uniform", $"init: {{ path: {secret} }}");
 
-        Assert.Contains("names files of this machine", Fault(() => ExternalSetup.Load(text, new float[Digits.Dim], OwnData(setup))));
+        Assert.Contains("refers to files on this machine", Fault(() => ExternalSetup.Load(text, new float[Digits.Dim], OwnData(setup))));
     }
 
     [Fact]
@@ -173,9 +173,9 @@ public sealed class ExternalSetupTests : IDisposable
         var text = ExternalConfiguration.Write(ExperimentSetup.Load(Digits.Of("fedavg")));
         string FaultOf(Dataset data) => Fault(() => ExternalSetup.Load(text, new float[Digits.Dim], data, ComputeTarget.Host));
 
-        Assert.Contains("3 features, but the model takes 64", FaultOf(Dataset.OfFloats(new float[3], 3, [0], 1)));
-        Assert.Contains("label 10, but the model has the classes 0 to 9", FaultOf(Dataset.OfFloats(new float[64], 64, [10], 11)));
-        Assert.Contains("numbers as labels", FaultOf(Dataset.OfTargets(new float[64], 64, [0.5f])));
+        Assert.Contains("3 features, but the model expects 64", FaultOf(Dataset.OfFloats(new float[3], 3, [0], 1)));
+        Assert.Contains("label 10, but the model's classes are 0 to 9", FaultOf(Dataset.OfFloats(new float[64], 64, [10], 11)));
+        Assert.Contains("the samples have regression targets", FaultOf(Dataset.OfTargets(new float[64], 64, [0.5f])));
     }
 
     private static string Fault(Action load) => Assert.Single(Assert.Throws<InputException>(load).Faults);

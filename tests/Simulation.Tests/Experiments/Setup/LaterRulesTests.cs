@@ -8,8 +8,8 @@ public sealed class LaterRulesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("clients: [1, 3]", "attack.clients: 3 is not one of 3 simulated clients; use numbers from 0 to 2.")]
-    [InlineData("count: 3", "attack.count: nobody of 3 simulated clients is honest; use fewer.")]
+    [InlineData("clients: [1, 3]", "attack.clients: 3 is not one of the 3 simulated clients; use IDs from 0 to 2.")]
+    [InlineData("count: 3", "attack.count: all 3 simulated clients would attack; use fewer attackers.")]
     public void AttackersThatAreNotThere_AreRefusedInANewRunAlone(string attackers, string fault)
     {
         _folder.Write("data.csv", "a,label,who\n" + string.Concat(Enumerable.Range(0, 30).Select(i => $"{i},{i % 2},{i % 3}\n")));
@@ -26,7 +26,7 @@ public sealed class LaterRulesTests : IDisposable
         var stored = ExperimentSetup.Load(ExperimentFile.LoadStored(file, catalogue: null));
 
         Assert.Equal(fault, Assert.Single(refused.Faults));
-        Assert.Contains($"A new run would be refused: {fault}", stored.Notes);
+        Assert.Contains($"A new run would be rejected: {fault}", stored.Notes);
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class LaterRulesTests : IDisposable
         var refused = Assert.Throws<InputException>(() => ExperimentSetup.Load(experiment));
         var stored = ExperimentSetup.Load(ExperimentFile.LoadStored(file, catalogue: null));
 
-        Assert.Contains($"A new run would be refused: {Assert.Single(refused.Faults)}", stored.Notes);
+        Assert.Contains($"A new run would be rejected: {Assert.Single(refused.Faults)}", stored.Notes);
         Assert.Equal(stored.Experiment.Local.Privacy is null, stored.Privacy?.After(5) is null);
     }
 
@@ -54,7 +54,7 @@ public sealed class LaterRulesTests : IDisposable
         Assert.Contains("data.csv, line 2: this is not UTF-8", Assert.Throws<InputException>(() => ExperimentSetup.Load(ExperimentFile.Load(file))).Message);
         var stored = ExperimentSetup.Load(ExperimentFile.LoadStored(file, catalogue: null));
         Assert.Equal(["B\uFFFDr", "Rat"], stored.Data.ClassNames);
-        Assert.Contains(stored.Notes, note => note.StartsWith("A new run would be refused: ", StringComparison.Ordinal));
+        Assert.Contains(stored.Notes, note => note.StartsWith("A new run would be rejected: ", StringComparison.Ordinal));
     }
 
     [Fact]

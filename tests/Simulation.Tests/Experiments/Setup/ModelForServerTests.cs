@@ -35,7 +35,7 @@ public sealed class ModelForServerTests : IDisposable
         Assert.Equal(("mine", 3), (client.Experiment.Model.Kind, client.Experiment.Model.Options.Integer("width")));
         Assert.Equal(ExternalConfiguration.Write(own), text);
         Assert.Contains(
-            "join by the program", Assert.Throws<InputException>(() => ExternalSetup.Load(text, [], Samples())).Faults[^1], StringComparison.Ordinal);
+            "join with the plug-in", Assert.Throws<InputException>(() => ExternalSetup.Load(text, [], Samples())).Faults[^1], StringComparison.Ordinal);
     }
 
     [PyTorchFact]
@@ -50,7 +50,7 @@ public sealed class ModelForServerTests : IDisposable
 
         Assert.DoesNotContain("net.pt", text);
         Assert.Equal(served.Kernels, Join(_folder["net.pt"]).Kernels);
-        Assert.Contains("give this client its own with --model FILE", Assert.Throws<InputException>(() => Join(null)).Message);
+        Assert.Contains("pass your copy with --model FILE", Assert.Throws<InputException>(() => Join(null)).Message);
     }
 
     [Fact]
@@ -62,9 +62,9 @@ public sealed class ModelForServerTests : IDisposable
     }
 
     [Theory]
-    [InlineData("  kind: linear\nrounds: 9\n", "is no section of an experiment file")]
-    [InlineData("", "is no section of an experiment file")]
-    [InlineData(null, "what an external model computes is not known here")]
+    [InlineData("  kind: linear\nrounds: 9\n", "is not a valid section of an experiment file")]
+    [InlineData("", "is not a valid section of an experiment file")]
+    [InlineData(null, "the code of this external model is not available here")]
     public void AFileThatTellsClientsNothing_IsRefused(string? section, string fault)
     {
         SafeTensorsWriter.Write(
@@ -78,7 +78,7 @@ public sealed class ModelForServerTests : IDisposable
 
     [Fact]
     public void SamplesOnTheServer_AreRefused() => Assert.Contains(
-        "external clients alone compute it, and digits has samples here",
+        "only external clients can compute this model, but digits is a local dataset",
         Sample.FaultOf($"model={{ kind: external, path: {_folder.Write("a.safetensors", "")} }}"),
         StringComparison.Ordinal);
 

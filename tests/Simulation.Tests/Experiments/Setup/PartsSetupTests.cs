@@ -23,28 +23,28 @@ public sealed class PartsSetupTests
     }
 
     [Theory]
-    [InlineData("fedavg", "", "model.parts: it names nothing")]
+    [InlineData("fedavg", "", "model.parts: the section is empty")]
     [InlineData("fedavg", "personal: 0", "model.parts.personal: 0 is out of range")]
     [InlineData("fedavg", "personal: []", "model.parts.personal: an empty list")]
-    [InlineData("fedavg", "personal: 3", $"model.parts.personal: the model has no 3 layers, but {All}; use at most 2")]
-    [InlineData("fedavg", "personal: ['2.*', 'fc*']", $"model.parts.personal: 'fc*' matches none of {All};")]
-    [InlineData("fedavg", "personal: 1, frozen: '*.bias'", "model.parts.frozen: 2.bias cannot be frozen and personal")]
-    [InlineData("fedavg", "frozen: '*'", $"model.parts.frozen: nothing is left to train of {All};")]
-    [InlineData("fedavg", "frozen: 1, personal_steps: 2", "model.parts.personal_steps: nothing is personal")]
-    [InlineData("fedavg", "adapters: { rank: 2, on: '*.bias' }", "adapters.on: '*.bias' matches none of 0.weight, 2.weight;")]
+    [InlineData("fedavg", "personal: 3", $"model.parts.personal: the model has fewer than 3 layers (its tensors are {All}); use at most 2")]
+    [InlineData("fedavg", "personal: ['2.*', 'fc*']", $"model.parts.personal: 'fc*' matches none of the tensors {All};")]
+    [InlineData("fedavg", "personal: 1, frozen: '*.bias'", "model.parts.frozen: 2.bias cannot be both frozen and personal")]
+    [InlineData("fedavg", "frozen: '*'", $"model.parts.frozen: none of the tensors {All} is left to train;")]
+    [InlineData("fedavg", "frozen: 1, personal_steps: 2", "model.parts.personal_steps: no parameters are personal")]
+    [InlineData("fedavg", "adapters: { rank: 2, on: '*.bias' }", "adapters.on: '*.bias' matches none of the tensors 0.weight, 2.weight;")]
     [InlineData("fedavg", "adapters: { rank: 10000000 }", "model.parts.adapters.rank: ")]
-    [InlineData("fedavg", "adapters: { rank: 2 }, frozen: '*B.weight'", "0.lora_B.weight stays 0")]
-    [InlineData("fedavg", "personal: 1", "not by local.optimizer", "local.optimizer={ kind: adam }")]
-    [InlineData("fedavg", "personal: 1", "local.privacy does not hide", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
-    [InlineData("fedavg", "personal: '*'", "compression: model.parts shares nothing", "compression.up={ kind: sign }")]
-    [InlineData("fedavg", "personal: '*'", "data.external_clients: model.parts shares nothing", "data.external_clients=1")]
-    [InlineData("scaffold", "personal: '*'", "every client trains alone; use fedavg")]
-    [InlineData("ditto", "personal: 1", "model.parts.personal: ditto has personal models of its own; remove parts.personal")]
-    [InlineData("apfl", "personal: 1", "model.parts.personal: apfl has personal models of its own")]
-    [InlineData("per_fedavg", "shared: 1", "model.parts.shared: per_fedavg has personal models of its own")]
+    [InlineData("fedavg", "adapters: { rank: 2 }, frozen: '*B.weight'", "0.lora_B.weight is frozen at 0")]
+    [InlineData("fedavg", "personal: 1", "does not support local.optimizer", "local.optimizer={ kind: adam }")]
+    [InlineData("fedavg", "personal: 1", "local.privacy does not cover", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
+    [InlineData("fedavg", "personal: '*'", "compression: model.parts shares no parameters", "compression.up={ kind: sign }")]
+    [InlineData("fedavg", "personal: '*'", "data.external_clients: model.parts shares no parameters", "data.external_clients=1")]
+    [InlineData("scaffold", "personal: '*'", "every client trains on its own; use fedavg")]
+    [InlineData("ditto", "personal: 1", "model.parts.personal: ditto already has personalised models; remove parts.personal")]
+    [InlineData("apfl", "personal: 1", "model.parts.personal: apfl already has personalised models")]
+    [InlineData("per_fedavg", "shared: 1", "model.parts.shared: per_fedavg already has personalised models")]
     [InlineData("onebit_adam", "shared: 1", "zero_inputs needs 0.weight to be shared", "algorithm.frozen_mask=zero_inputs")]
-    [InlineData("flexlora", "frozen: 1", "model.parts.adapters: missing; flexlora needs them")]
-    [InlineData("flexlora", "adapters: { rank: 2 }, frozen: '*A.weight'", "flexlora needs both of 0.lora_A.weight and 0.lora_B.weight")]
+    [InlineData("flexlora", "frozen: 1", "model.parts.adapters: missing; flexlora needs LoRA adapters")]
+    [InlineData("flexlora", "adapters: { rank: 2 }, frozen: '*A.weight'", "flexlora needs both 0.lora_A.weight and 0.lora_B.weight")]
     public void WhatCannotBeDone_IsRefused(string algorithm, string parts, string fault, params string[] sets) =>
         Assert.Contains(fault, Assert.Throws<InputException>(() => Load(algorithm, parts, sets)).Message, StringComparison.Ordinal);
 
@@ -61,7 +61,7 @@ public sealed class PartsSetupTests
 
     [Fact]
     public void StoredAdapters_OfAnotherRank_AreRefused() => WhatCannotBeDone_IsRefused(
-        "fedavg", "adapters: { rank: 3 }", "has 180 numbers in 'adapters', but model.parts.adapters has 270",
+        "fedavg", "adapters: { rank: 3 }", "has 180 values in 'adapters', but model.parts.adapters needs 270",
         $"model.init={{ path: {SourceTree.Path("tests/golden/p1-flexlora-full/init.npz")} }}");
 
     private static RunSetup Load(string algorithm, string parts, params string[] sets) =>

@@ -90,11 +90,11 @@ public sealed class SamplePreparationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("data.normalise={ mean: [0.5] }", "mean and deviation go together")]
+    [InlineData("data.normalise={ mean: [0.5] }", "set both mean and deviation")]
     [InlineData("data.normalise={ mean: [0.5], deviation: [0] }", "data.normalise.deviation[0]: 0 is out of range")]
-    [InlineData("data.augment={ crop: 0 }", "data.augment: it changes nothing so; give flip: true or crop: 4")]
+    [InlineData("data.augment={ crop: 0 }", "data.augment: no augmentation is enabled; set flip: true or crop: 4")]
     [InlineData("data.normalise=1", "data.normalise: this must be true or a mapping with the keys mean, deviation or null")]
-    [InlineData("data={ source: digits, clients: 0, external_clients: 2, normalise: true }", "no client has its samples here, which true would ask; give numbers")]
+    [InlineData("data={ source: digits, clients: 0, external_clients: 2, normalise: true }", "true computes statistics from the samples of simulated clients, but there are none; give explicit values")]
     public void WhatTheFileTells_IsRefusedThere(string set, string expected) =>
         Assert.Contains(expected, Assert.Single(Assert.Throws<InputException>(() => Digits.Of("fedavg", set)).Faults));
 
@@ -104,7 +104,7 @@ public sealed class SamplePreparationTests : IDisposable
         string[] sets = ["algorithm.frozen_mask=zero_inputs", "data.augment={ crop: 1 }"];
 
         Assert.Contains(
-            "zero_inputs of onebit_adam looks at images before they change",
+            "zero_inputs of onebit_adam inspects the images before augmentation",
             Assert.Single(Assert.Throws<InputException>(() => Digits.Of("onebit_adam", sets)).Faults));
     }
 
@@ -124,14 +124,14 @@ public sealed class SamplePreparationTests : IDisposable
         {
             var experiment = Digits.Of("fedavg", $"data={{ {data}, normalise: true }}", "model={ kind: char-lstm }");
             Assert.StartsWith(
-                "data.normalise: features are numbers of characters", Assert.Throws<InputException>(() => ExperimentSetup.Load(experiment)).Message);
+                "data.normalise: the features are character indices", Assert.Throws<InputException>(() => ExperimentSetup.Load(experiment)).Message);
         }
     }
 
     [Theory]
-    [InlineData("data={ source: synthetic, clients: 6, augment: { flip: true } }", "data.augment: the samples are no images")]
-    [InlineData("data.augment.crop=8", "data.augment.crop: images of 8x8 pixels cannot be shifted by 8; give at most 7.")]
-    [InlineData("data.normalise={ mean: [1, 2], deviation: [1, 2] }", "number of channels is 1; give one of both for each")]
+    [InlineData("data={ source: synthetic, clients: 6, augment: { flip: true } }", "data.augment: the samples are not images")]
+    [InlineData("data.augment.crop=8", "data.augment.crop: images of 8x8 pixels cannot be shifted by 8; use at most 7.")]
+    [InlineData("data.normalise={ mean: [1, 2], deviation: [1, 2] }", "number of channels is 1; specify one mean and one deviation for each")]
     public void WhatTheSamplesTell_IsRefusedBeforeRoundOne(string set, string expected) =>
         Assert.Contains(expected, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("fedavg", set))).Message);
 

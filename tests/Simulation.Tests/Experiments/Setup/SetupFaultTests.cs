@@ -21,12 +21,12 @@ public sealed class SetupFaultTests : IDisposable
     }
 
     [Theory]
-    [InlineData("participation: difficulty declares none", "participation={ kind: difficulty }")]
-    [InlineData("lets rounds end without some who take part", "schedule={ deadline: 2s }")]
-    [InlineData("lets rounds end without some who take part", "schedule={ wait_for: 3 }")]
-    [InlineData("lets rounds end without some who take part", "schedule={ drop_out: 0.5 }")]
-    [InlineData("lets rounds end without some who take part", "schedule={ over_selection: 1.5 }", "participation={ kind: uniform, count: 2 }")]
-    [InlineData("lets rounds end without some who take part", "availability={ kind: on-off, on: 1h, off: 1h }")]
+    [InlineData("participation: difficulty does not define one", "participation={ kind: difficulty }")]
+    [InlineData("updates that a round misses because of schedule or availability", "schedule={ deadline: 2s }")]
+    [InlineData("updates that a round misses because of schedule or availability", "schedule={ wait_for: 3 }")]
+    [InlineData("updates that a round misses because of schedule or availability", "schedule={ drop_out: 0.5 }")]
+    [InlineData("updates that a round misses because of schedule or availability", "schedule={ over_selection: 1.5 }", "participation={ kind: uniform, count: 2 }")]
+    [InlineData("updates that a round misses because of schedule or availability", "availability={ kind: on-off, on: 1h, off: 1h }")]
     public void InverseProbability_WhereTheDeclaredOneIsNotTheRealOne_IsRefused(string why, params string[] sets)
     {
         string[] devices = sets[0].Contains("difficulty") ? [] : ["devices={ kind: constant, per_sample: 1ms }"];
@@ -48,12 +48,12 @@ public sealed class SetupFaultTests : IDisposable
 
     [Fact]
     public void AModelBeyondCounting_IsRefused() => Assert.StartsWith(
-        "model: with 2.weight it has 10,006,500,000 parameters, and at most 2,147,483,647 are possible", Assert.Single(Faults("fedavg", ["model={ kind: mlp, hidden: [100000, 100000] }"])));
+        "model: tensor 2.weight brings it to 10,006,500,000 parameters, but at most 2,147,483,647 are supported", Assert.Single(Faults("fedavg", ["model={ kind: mlp, hidden: [100000, 100000] }"])));
 
     [Theory]
-    [InlineData("evaluation.metrics: auc is for 2 classes, and the data have 10; remove it.", "evaluation.metrics=[auc, f1]")]
+    [InlineData("evaluation.metrics: auc needs 2 classes, but the dataset has 10; remove it.", "evaluation.metrics=[auc, f1]")]
     [InlineData(
-        "evaluation.metrics: they are measured on test samples, and there are none; set some aside with data.test_fraction.",
+        "evaluation.metrics: these metrics need test samples, but there are none; hold some out with data.test_fraction.",
         "evaluation.metrics=[auc, f1]", "data.test_fraction=0")]
     public void MetricsThatTheDataDoNotFit_AreRefused(string expected, params string[] sets) =>
         Assert.Equal(expected, Assert.Single(Faults("fedavg", sets)));
@@ -75,14 +75,14 @@ public sealed class SetupFaultTests : IDisposable
     [NumPyTheory]
     [InlineData("model.init={ path: @ }", "params=np.full(650, 1e39)", "array 'params': element [0] is 1E+39, which float32 cannot hold")]
     [InlineData("model.init={ path: @ }", "params=np.append(np.zeros(649), np.nan)", "array 'params': element [649] is NaN")]
-    [InlineData("model.init={ path: @ }", "params=np.zeros(650), step=np.zeros(1)", "there is an array step that is not read; parameters are in params")]
+    [InlineData("model.init={ path: @ }", "params=np.zeros(650), step=np.zeros(1)", "unexpected array step; put the parameters in params")]
     [InlineData("participation={ kind: trace, path: @ }", "trace=np.ones((5, 6)), prob=np.array([1, 1, 1, np.nan, 1, 1])", "array 'prob': element [3] is NaN")]
     [InlineData("participation={ kind: trace, path: @ }", "trace=np.ones((5, 6)), prob=np.array([1, 1, 1, 0, 1, 1])", "array 'prob' must hold 6 probabilities above 0 and at most 1; element [3] is 0")]
     [InlineData("participation={ kind: trace, path: @ }", "trace=np.arange(30).reshape(5, 6)", "array 'trace': round 1, client 2 is 2; use 0 and 1")]
-    [InlineData("participation={ kind: trace, path: @ }", "trace=np.full((5, 6), np.nan)", "array 'trace': element [0, 0] is NaN, and 29 more are like it; whole numbers are needed")]
-    [InlineData("participation={ kind: trace, path: @ }", "trace=np.ones((5, 6)), probability=np.ones(6)", "there is an array probability that is not read")]
-    [InlineData("data.partition={ kind: file, path: @ }", "client=np.arange(1797) % 6", "array 'client': shape (1797,) where (300,) is needed")]
-    [InlineData("data.partition={ kind: file, path: @ }", "client=np.arange(300) % 6, extra=np.ones(1)", "there is an array extra that is not read; clients are in client")]
+    [InlineData("participation={ kind: trace, path: @ }", "trace=np.full((5, 6), np.nan)", "array 'trace': element [0, 0] is NaN, and 29 more elements are invalid; integers are required")]
+    [InlineData("participation={ kind: trace, path: @ }", "trace=np.ones((5, 6)), probability=np.ones(6)", "unexpected array probability")]
+    [InlineData("data.partition={ kind: file, path: @ }", "client=np.arange(1797) % 6", "array 'client': the shape is (1797,), but it must be (300,)")]
+    [InlineData("data.partition={ kind: file, path: @ }", "client=np.arange(300) % 6, extra=np.ones(1)", "unexpected array extra; put the client ids in client")]
     public void WhatAFileHolds_IsReadOrRefused(string set, string arrays, string expected)
     {
         NumPy.Run(_folder.Path, $"np.savez('a.npz', {arrays})");

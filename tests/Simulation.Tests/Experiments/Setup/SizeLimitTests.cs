@@ -3,8 +3,8 @@ namespace Starling.Simulation.Tests.Experiments.Setup;
 public sealed class SizeLimitTests
 {
     [Theory]
-    [InlineData("[25000, 25000]", "model: it has 626,900,010 parameters, with which the model of fedavg takes 2.5 GB; at most 2.1 GB can be stored")]
-    [InlineData("[50000, 50000]", "model: with 2.weight it has 2,503,250,000 parameters, and at most 2,147,483,647 are possible.")]
+    [InlineData("[25000, 25000]", "model: with 626,900,010 parameters, the model of fedavg needs 2.5 GB, but at most 2.1 GB can be stored")]
+    [InlineData("[50000, 50000]", "model: tensor 2.weight brings it to 2,503,250,000 parameters, but at most 2,147,483,647 are supported.")]
     public void AModelThatCannotBeStored_IsRefusedWithItsNumbers(string hidden, string fault)
     {
         var experiment = Digits.Of("fedavg", "model.kind=mlp", $"model.hidden={hidden}");

@@ -28,12 +28,12 @@ public sealed class StartFromRunTests : IDisposable
     public void RunThatIsNotThere_OrNotComplete_OrDamaged_IsRefusedWithPlaceAndRemedy()
     {
         var directory = Run("fedavg");
-        Refused(Path.Combine(_folder.Path, "nowhere"), "this is not a run directory; name one that holds experiment.yaml and manifest.json, such as runs/NAME/ID");
+        Refused(Path.Combine(_folder.Path, "nowhere"), "this is not a run directory; specify one that contains experiment.yaml and manifest.json, such as runs/NAME/ID");
 
         var (model, other) = (Path.Combine(directory, "model.npz"), Path.Combine(Run("scaffold"), "model.npz"));
         var bytes = File.ReadAllBytes(model);
         File.Copy(other, model, overwrite: true);
-        Refused(directory, $"write it anew with `starling resume {directory}`");
+        Refused(directory, $"regenerate it with `starling resume {directory}`");
         bytes[^200] ^= 1;
         File.WriteAllBytes(model, bytes);
         Refused(directory, model);
@@ -58,7 +58,7 @@ public sealed class StartFromRunTests : IDisposable
         const string text = "rounds: 1\ndata: { source: digits, clients: 2 }\nmodel: { kind: linear, init: { run: runs/a/b } }\n"
             + "local: { steps: 1, batch_size: 8, learning_rate: 0.1 }\nalgorithm: { name: fedavg }\n";
         var fault = Assert.Throws<InputException>(() => ExperimentFile.ParseSubmitted(text, _folder.Path, Catalogue.BuiltIn));
-        Assert.Contains("experiment.yaml:3: model.init.run: a submitted experiment names files as inputs/NAME", fault.Message);
+        Assert.Contains("experiment.yaml:3: model.init.run: a submitted experiment can refer only to attached files, as inputs/NAME", fault.Message);
     }
 
     public void Dispose() => _folder.Dispose();

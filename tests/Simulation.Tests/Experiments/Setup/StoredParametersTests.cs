@@ -40,8 +40,8 @@ public sealed class StoredParametersTests : IDisposable
 
         var expected = Start("init.pt");
         Assert.All((string[])["parallel.pt", "averaged.pt", "compiled.pt", "parts.pt"], file => Assert.Equal(expected, Start(file)));
-        Assert.Contains("there are 2 tensors '0.weight'", Assert.Throws<InputException>(() => Start("twice.pt")).Message, StringComparison.Ordinal);
-        Assert.Contains("'0.weight' holds whole numbers", Assert.Throws<InputException>(() => Start("quantised.pt")).Message, StringComparison.Ordinal);
+        Assert.Contains("there are 2 tensors named '0.weight'", Assert.Throws<InputException>(() => Start("twice.pt")).Message, StringComparison.Ordinal);
+        Assert.Contains("'0.weight' contains integers", Assert.Throws<InputException>(() => Start("quantised.pt")).Message, StringComparison.Ordinal);
     }
 
     [Fact]

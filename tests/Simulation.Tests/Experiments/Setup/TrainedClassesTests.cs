@@ -17,10 +17,10 @@ public sealed class TrainedClassesTests : IDisposable
         foreach (var init in ways)
         {
             Assert.DoesNotContain(ExperimentSetup.Load(Load("dog,cat", init)).Notes, note => note.Contains("was trained"));
-            Refuses(Load("dog,fox", init), "trained for other classes: the data have no 'cat', and it does not know 'fox'.");
-            Refuses(Load("cat,dog,fox", init), "trained for other classes: it does not know 'fox'.");
+            Refuses(Load("dog,fox", init), "trained on different classes: the dataset lacks 'cat', and the model lacks 'fox'.");
+            Refuses(Load("cat,dog,fox", init), "trained on different classes: the model lacks 'fox'.");
             Assert.Contains(
-                ExperimentSetup.Load(Load("0,1", init)).Notes, note => note.Contains("was trained for 'cat', 'dog', in this order"));
+                ExperimentSetup.Load(Load("0,1", init)).Notes, note => note.Contains("was trained on the classes 'cat', 'dog', in this order"));
         }
 
         File.Copy($"{run.Directory}/model.npz", _folder["start.npz"]);

@@ -25,11 +25,11 @@ public sealed class ClientTableTests : IDisposable
     }
 
     [Theory]
-    [InlineData("client;latency_s\n0;1,250\n", "'1,250' in line 2 may be a thousand or a fraction")]
-    [InlineData("client;latency_s\n0;1,5\n1;2.5\n", "with a decimal comma (line 2) and with a decimal point (line 3)")]
-    [InlineData("client,latency_s\n0,1,5\n", "line 2: 3 cells where the header has 2")]
-    [InlineData("client,latency\n0,1\n", "line 1: column 'latency' is not read; remove it, or rename it to one of client, ns_per_sample")]
-    [InlineData(",client,latency_s\n0,0,1\n", "column 1 has no name, but it holds values, as an index does")]
+    [InlineData("client;latency_s\n0;1,250\n", "'1,250' in line 2 is ambiguous")]
+    [InlineData("client;latency_s\n0;1,5\n1;2.5\n", "decimal commas (line 2) and decimal points (line 3)")]
+    [InlineData("client,latency_s\n0,1,5\n", "line 2: the row has 3 cells, but the header has 2")]
+    [InlineData("client,latency\n0,1\n", "line 1: unknown column 'latency'; remove it, or rename it to one of client, ns_per_sample")]
+    [InlineData(",client,latency_s\n0,0,1\n", "column 1 has no name but contains values, so it is probably an index")]
     [InlineData("client,latency_s\n0,\n", "line 2, column 'latency_s': the cell is empty")]
     public void WhatIsUnclear_IsRefused(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<InputException>(() => Read(text)).Message);
@@ -52,12 +52,12 @@ public sealed class ClientTableTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0,1\n1,x\n", ":2: an edge is two node numbers, such as '0,3'; this line is '1 x'.")]
-    [InlineData("0,1\n1,0.5\n", ":2: an edge is two node numbers")]
-    [InlineData("0 1 {'weight': 3.0}\n", ":1: an edge is two node numbers")]
-    [InlineData("0,1\n-1,0\n", ":2: an edge is two node numbers")]
-    [InlineData("#DIV/0!,1\n1,2\n2,0\n0,2\n", ":1: an edge is two node numbers, such as '0,3'; this line is '#DIV/0! 1'.")]
-    [InlineData("from,to\n", "there are no edges in the file")]
+    [InlineData("0,1\n1,x\n", ":2: an edge must be two node IDs, such as '0,3', but this line is '1 x'.")]
+    [InlineData("0,1\n1,0.5\n", ":2: an edge must be two node IDs")]
+    [InlineData("0 1 {'weight': 3.0}\n", ":1: an edge must be two node IDs")]
+    [InlineData("0,1\n-1,0\n", ":2: an edge must be two node IDs")]
+    [InlineData("#DIV/0!,1\n1,2\n2,0\n0,2\n", ":1: an edge must be two node IDs, such as '0,3', but this line is '#DIV/0! 1'.")]
+    [InlineData("from,to\n", "the file contains no edges")]
     public void WhatIsNoEdge_IsRefused(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<InputException>(() => Graph(text)).Message);
 

@@ -36,7 +36,7 @@ public sealed class TraceTests : IDisposable
     [Theory]
     [InlineData("client,ns_per_sample\n0,1\n1,2\n", "must count from 0 to 3")]
     [InlineData("client,ns_per_sample\n0,1\n1,2\n2,-3\n3,4\n", "'ns_per_sample' in row 3 is -3; use 0 or more")]
-    [InlineData("client,ns_per_sampel\n0,1\n", "column 'ns_per_sampel' is not read; remove it, or rename it to one of client, ns_per_sample")]
+    [InlineData("client,ns_per_sampel\n0,1\n", "unknown column 'ns_per_sampel'; remove it, or rename it to one of client, ns_per_sample")]
     [InlineData("client,ns_per_sample\n0,x\n1,2,3\n", "line 2, column 'ns_per_sample': 'x' is not a finite number")]
     public void WrongTables_AreRefused(string text, string fault)
     {

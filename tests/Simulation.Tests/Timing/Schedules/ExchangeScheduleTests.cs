@@ -59,9 +59,9 @@ public sealed class ExchangeScheduleTests
     }
 
     [Theory]
-    [InlineData("devices={ kind: constant, per_sample: 1ms }", "devices: dadao is defined on Poisson clocks; remove it")]
-    [InlineData("local.schedule={ kind: inverse_sqrt }", "local.schedule: dadao has one rate; remove it.")]
-    [InlineData("local.learning_rate_decay=0.9", "local.learning_rate_decay: dadao has one rate; remove it.")]
+    [InlineData("devices={ kind: constant, per_sample: 1ms }", "devices: dadao is defined with its own Poisson clocks; remove this section")]
+    [InlineData("local.schedule={ kind: inverse_sqrt }", "local.schedule: dadao uses a constant learning rate; remove this key.")]
+    [InlineData("local.learning_rate_decay=0.9", "local.learning_rate_decay: dadao uses a constant learning rate; remove this key.")]
     public void Dadao_HasItsOwnTimesAndRate(string set, string fault) => Assert.EndsWith(
         fault, Assert.Throws<InputException>(() => Simulator.Load(Digits.Of("dadao", set))).Message);
 
