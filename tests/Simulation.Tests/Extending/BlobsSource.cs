@@ -1,14 +1,14 @@
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>Points in the plane: one normal distribution per class, the centres on a circle of radius 3.</summary>
+/// <summary>Synthetic 2D data: one Gaussian blob per class, with the centres on a circle of radius 3.</summary>
 public static class BlobsSource
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry: name, description and options.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "blobs",
-        "Points in the plane, one normal distribution per class.",
+        "2D points, with one Gaussian blob per class.",
         [
-            Option.Count("samples", 1000, "Samples, those for testing included."), Option.Count("classes", 4, "Number of classes.", min: 2),
+            Option.Count("samples", 1000, "Samples, including the test set."), Option.Count("classes", 4, "Number of classes.", min: 2),
             SourceOptions.TestFraction, .. SourceOptions.Dealt,
         ],
         (o, task) => Load(o.Integer("samples"), o.Integer("classes"), task.Key.Stream(Purpose.Synthetic)));

@@ -1,12 +1,12 @@
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>The training samples in their order, cut into equal parts.</summary>
+/// <summary>Splits the training samples into equal contiguous parts, in file order.</summary>
 public static class FileOrderPartition
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry: name, description and options.</summary>
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "file-order",
-        "Equal parts, neighbours in the file stay together.",
+        "Equal contiguous parts, in file order.",
         [],
         (o, pool) => pool.Deal([.. Enumerable.Range(0, pool.Samples).Select(s => (int)((long)s * pool.Clients / pool.Samples))]));
 }

@@ -1,14 +1,14 @@
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>FedAvg whose clients start between the server's model x and their own last model y_i: y ← (1 − λ)x + λ y_i.</summary>
-/// <param name="own">Share λ of the client's own last model, 0 to 1; 0 is FedAvg.</param>
-/// <param name="weighting">How the weight p_i of an update is formed.</param>
+/// <summary>FedAvg in which a client starts from a mix of the server model x and its previous model y_i: y ← (1 − λ)x + λ y_i.</summary>
+/// <param name="own">Weight λ of the client's previous model, from 0 to 1. With 0, this is FedAvg.</param>
+/// <param name="weighting">How the aggregation weight p_i of each update is computed.</param>
 internal sealed class OwnStart(double own, Weighting weighting)
     : IFederatedAlgorithm<ModelState, OwnStart.Client, ModelMessage, DeltaMessage, WeightedSum>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "own_start", "FedAvg from own models", "an example", AlgorithmKind.Federated, CompressionUse.Optional,
-        [Option.Fraction("own", 0.5, "Share λ of the client's own last model."), Option.Weighting("samples")],
+        [Option.Fraction("own", 0.5, "Weight λ of the client's previous model."), Option.Weighting("samples")],
         (o, s) => FederatedRuntime.Of(new OwnStart(o.Number("own"), o.Choice<Weighting>("weighting")), s))
     {
         Implementation = typeof(OwnStart),
@@ -40,6 +40,6 @@ internal sealed class OwnStart(double own, Weighting weighting)
 
     public Vector Model(ModelState server) => server.X;
 
-    /// <summary>Client state: its last model y_i, shape (d); null before it first takes part.</summary>
+    /// <summary>Client state: the previous local model y_i, of shape (d), or null until the client first participates.</summary>
     public sealed record Client(Vector? Y);
 }

@@ -1,12 +1,12 @@
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>DFedAvg whose nodes go only a part of the way to the average of their neighbours: x_i ← (1 − γ)z_i + γ Σ_l w_il z_l.</summary>
-/// <param name="gamma">The part γ, above 0 and at most 1; 1 is DFedAvg.</param>
+/// <summary>DFedAvg in which a node moves only partway to its neighbours' average: x_i ← (1 − γ)z_i + γ Σ_l w_il z_l.</summary>
+/// <param name="gamma">Mixing rate γ, greater than 0 and at most 1. With 1, this is DFedAvg.</param>
 internal sealed class PartialMixing(double gamma) : IGossipAlgorithm<NodeState, NodeMessage>
 {
     public static AlgorithmEntry Entry { get; } = new(
         "partial_mixing", "DFedAvg with partial mixing", "an example", AlgorithmKind.Gossip, CompressionUse.None,
-        [Option.Positive("gamma", 0.5, "Part γ of the way to the average of the neighbours.") with { Max = 1 }],
+        [Option.Positive("gamma", 0.5, "Mixing rate γ: the step towards the neighbours' average.") with { Max = 1 }],
         (o, s) => GossipRuntime.Of(new PartialMixing(o.Number("gamma")), s))
     {
         Implementation = typeof(PartialMixing),

@@ -1,9 +1,9 @@
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>The path graph: node i is joined with node i + 1.</summary>
+/// <summary>The path graph: node i is connected to node i + 1.</summary>
 public static class PathGraph
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry: name, description and options.</summary>
     public static Kind<MixingSchedule, Nodes> Kind { get; } = new(
         "path",
         "A ring without its last edge.",

@@ -1,14 +1,14 @@
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>The clients in turn, a fixed number in every round.</summary>
+/// <summary>Selects a fixed number of clients per round, in round-robin order.</summary>
 /// <param name="clients">Number of clients N.</param>
-/// <param name="count">Participants per round S, 1 to N.</param>
+/// <param name="count">Number of participants S per round, from 1 to N.</param>
 public sealed class RoundRobin(int clients, int count) : IParticipation
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry: name, description and options.</summary>
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "round-robin",
-        "The clients in turn.",
+        "Selects clients in round-robin order.",
         [Option.Count("count", 1, "Clients per round.")],
         (o, population) => new RoundRobin(population.Clients, o.Integer("count")));
 

@@ -2,17 +2,17 @@ using F = TorchSharp.torch.nn.functional;
 
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>One hidden layer with tanh.</summary>
+/// <summary>A multilayer perceptron with one hidden layer and tanh activations.</summary>
 public static class TanhModel
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry: name, description and options.</summary>
     public static ModelKind Kind { get; } = new(
         "tanh", "One hidden layer with tanh.", [Option.Count("width", 32, "Hidden units.")], (o, task) => Create(o.Integer("width"), task));
 
     private static Architecture Create(int width, ModelTask task)
     {
         if (!task.Bias)
-            throw new InputException("model.bias: tanh always has biases; leave the key out.");
+            throw new InputException("model.bias: tanh always has biases; remove this key.");
         var (features, outputs) = (task.Input.Features, task.Outputs);
         var layout = new ParameterLayout()
             .Add("0.weight", width, features).Add("0.bias", width)

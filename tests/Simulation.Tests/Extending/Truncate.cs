@@ -2,15 +2,15 @@ using System.Buffers.Binary;
 
 namespace Starling.Simulation.Tests.Extending;
 
-/// <summary>Keeps the upper bytes of every float32 number: sign, exponent, and the first bits of the fraction.</summary>
-/// <param name="bytes">Bytes b kept of each number, 2 to 4. A message has b·d bytes.</param>
+/// <summary>Keeps the most significant bytes of each float32 value: the sign, the exponent and the leading mantissa bits.</summary>
+/// <param name="bytes">Number of bytes b to keep per value, from 2 to 4. The message size is b·d bytes.</param>
 public sealed class Truncate(int bytes) : ICompressor
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry: name, description and options.</summary>
     public static Kind<ICompressor, ParameterLayout> Kind { get; } = new(
         "truncate",
-        "The upper bytes of every number.",
-        [Option.Count("bytes", 2, "Bytes kept of the 4 of a number.", min: 2) with { Max = 4 }],
+        "Keeps the most significant bytes of each value.",
+        [Option.Count("bytes", 2, "Bytes to keep per float32 value.", min: 2) with { Max = 4 }],
         (o, model) => new Truncate(o.Integer("bytes")));
 
     /// <inheritdoc/>
@@ -20,17 +20,17 @@ public sealed class Truncate(int bytes) : ICompressor
         var (sent, received) = (new byte[encoding.Size(u.Length)], new float[u.Length]);
         encoding.Write(u.ToArray(), sent);
         encoding.Read(sent, received);
-        return new(u.Like(received), encoding);                         // C(u) is what the receiver reads
+        return new(u.Like(received), encoding);                         // C(u), as the receiver will decode it
     }
 
     /// <inheritdoc/>
     public IEncoding Encoding(int dim, RandomKey key) => new UpperBytes(bytes);
 
     /// <inheritdoc/>
-    public double Contraction(int dim) => 1 - PortableMath.Pow(4, 9 - (8 * bytes));  // relative error below 2^(9 − 8b)
+    public double Contraction(int dim) => 1 - PortableMath.Pow(4, 9 - (8 * bytes));  // the relative error is below 2^(9 − 8b)
 }
 
-/// <summary>The upper bytes of every number, one number after the other.</summary>
+/// <summary>Encodes the most significant bytes of each value, in order.</summary>
 internal sealed class UpperBytes(int bytes) : IEncoding
 {
     public int Size(int dim) => checked(bytes * dim);
