@@ -40,8 +40,8 @@ public sealed class ExperimentsTests(ServerFixture server) : IClassFixture<Serve
         var end = await Server.End(id);
 
         Assert.Equal(State.Complete, end.State);
-        Assert.Contains("the result is not to be trusted", end.Message);
-        Assert.Contains("the result is not to be trusted", Encoding.UTF8.GetString((await Fetch(id))["report.html"]));
+        Assert.Contains("The result is unreliable", end.Message);
+        Assert.Contains("The result is unreliable", Encoding.UTF8.GetString((await Fetch(id))["report.html"]));
     }
 
     [Fact]

@@ -15,12 +15,12 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
     /// <summary>Chunks for one attachment of 3 bytes, and what is said of them.</summary>
     public static TheoryData<string[], string> Streams => new()
     {
-        { ["abcd"], "longer than the 3 bytes announced" },
+        { ["abcd"], "longer than the declared 3 bytes" },
         { ["ab"], "1 of its 3 bytes are missing" },
         { [], "3 of its 3 bytes are missing" },
         { ["abd"], "SHA-256" },
         { ["ab", ""], "empty" },
-        { ["abc", "d"], "more bytes than the attachments" },
+        { ["abc", "d"], "more bytes than the header declares" },
     };
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
     [Fact]
     public async Task FilesInAnotherOrder_AreRefused() => await IsRefused(
         StatusCode.InvalidArgument,
-        "attachment a: its content does not have the SHA-256 announced; send attachments in the header's order",
+        "attachment a: its content does not match the declared SHA-256; send attachments in the order of the header",
         Header(RunningServer.Announce("a", [1]), RunningServer.Announce("b", [2])),
         RunningServer.Chunk(2),
         RunningServer.Chunk(1));
@@ -45,7 +45,7 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
     {
         await IsRefused(StatusCode.InvalidArgument, "must be its header");
         await IsRefused(StatusCode.InvalidArgument, "must be its header", RunningServer.Chunk(1));
-        await IsRefused(StatusCode.InvalidArgument, "consists of chunks of its attachments", Header(RunningServer.Announce("a", [1])), Header());
+        await IsRefused(StatusCode.InvalidArgument, "may contain only chunks of its attachments", Header(RunningServer.Announce("a", [1])), Header());
     }
 
     [Theory]
@@ -64,8 +64,8 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
     {
         await IsRefused(StatusCode.InvalidArgument, "two attachments have this name", Header(RunningServer.Announce("a", [1]), RunningServer.Announce("A", [1])));
         await IsRefused(StatusCode.InvalidArgument, "32 bytes, not 31", Header(new Attachment { Name = "a", Length = 1, Sha256 = ByteString.CopyFrom(new byte[31]) }));
-        await IsRefused(StatusCode.ResourceExhausted, "exceed the maximum", Header(Announced("a", ulong.MaxValue)));
-        await IsRefused(StatusCode.ResourceExhausted, "exceed the maximum", Header(Announced("a", 1ul << 29), Announced("b", (1ul << 29) + 1)));
+        await IsRefused(StatusCode.ResourceExhausted, "attachments exceeds the maximum", Header(Announced("a", ulong.MaxValue)));
+        await IsRefused(StatusCode.ResourceExhausted, "attachments exceeds the maximum", Header(Announced("a", 1ul << 29), Announced("b", (1ul << 29) + 1)));
         await IsRefused(StatusCode.ResourceExhausted, "65 attachments", Header([.. Enumerable.Range(0, 65).Select(i => Announced($"a{i}", 1))]));
         await IsRefused(StatusCode.ResourceExhausted, "1 MiB", new SubmitRequest { Header = new() { Experiment = new string('#', (1 << 20) + 1) } });
     }
@@ -82,7 +82,7 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
         var header = Header(Trace(path), RunningServer.Announce("trace.csv", _trace));
 
         await IsRefused(
-            StatusCode.InvalidArgument, "participation.path: a submitted experiment names files as inputs/NAME", header, RunningServer.Chunk(_trace));
+            StatusCode.InvalidArgument, "participation.path: a submitted experiment can refer only to attached files, as inputs/NAME", header, RunningServer.Chunk(_trace));
     }
 
     [Fact]
@@ -99,8 +99,8 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
     }
 
     [Theory]
-    [InlineData("device: cuda:3", "device: this server computes on cpu")]
-    [InlineData("output: { trajectory: true }", "output.trajectory: a server does not keep")]
+    [InlineData("device: cuda:3", "device: this server runs on cpu")]
+    [InlineData("output: { trajectory: true }", "output.trajectory: a server does not store")]
     [InlineData("rounds2: 3\nlearning: 1", "experiment.yaml:")]
     [InlineData("max_memory: -1", "max_memory")]
     public async Task WhatAServerDoesNotOffer_IsRefused(string line, string why) =>

@@ -52,7 +52,7 @@ public sealed class HttpApiTests(ServerFixture server) : IClassFixture<ServerFix
 
         Assert.Equal("cancelled", (string)cancelled!["state"]!);
         Assert.Equal(HttpStatusCode.Conflict, twice.StatusCode);
-        Assert.Contains("is cancelled; only one that is queued or running", await twice.Content.ReadAsStringAsync());
+        Assert.Contains("is cancelled; only a queued or running experiment", await twice.Content.ReadAsStringAsync());
         Assert.Equal(HttpStatusCode.OK, resumed.StatusCode);
     }
 

@@ -69,7 +69,7 @@ public sealed class ServerPageTests : IDisposable
         await browser.WaitAsync("document.querySelector('#runs .cancelled') && document.querySelector('#runs .actions button').innerText === 'Resume'");
         var url = server.Server.HttpUrl;
         await server.DisposeAsync();
-        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling does not answer')");
+        await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling is not responding')");
         await using var next = await RunningServer.Start(options with { HttpUrl = url });
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('1 run,')");
         await browser.EvaluateAsync("document.querySelector('#runs .actions button').click()");

@@ -12,7 +12,7 @@ public sealed class SubmissionRulesTests
         var experiment = ExperimentFile.Parse(Digits.Of(algorithm), "test.yaml");
 
         Assert.Equal(
-            "algorithm.name: a server has no exchanges between two nodes; use `starling run` without --server.",
+            "algorithm.name: a server does not support asynchronous pairwise gossip; use `starling run` without --server.",
             Assert.Throws<InputException>(() => SubmissionRules.Check(experiment, ComputeTarget.Host)).Message);
     }
 }

@@ -37,7 +37,7 @@ public sealed class SubmissionsTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<InputException>(() => submissions.Complete(files, CancellationToken.None));
 
-        Assert.Contains("with which the model of fedavg takes 2.5 GB", refused.Message);
+        Assert.Contains("parameters, the model of fedavg needs 2.5 GB", refused.Message);
         Assert.Empty(silo.Store.All());
     }
 

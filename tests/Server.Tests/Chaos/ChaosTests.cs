@@ -49,7 +49,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
         if (plan.WithClients)
             Assert.Equal(expected.Select(end => end.Item2), result.Clients);
         if (plan.FullDisks + plan.DatabaseStops + (plan.Silos == 1 ? plan.NetworkCuts : 0) > 0)
-            Assert.Contains(" pauses: ", result.Logs, StringComparison.Ordinal);
+            Assert.Contains(" is paused: ", result.Logs, StringComparison.Ordinal);
         if (plan.WithBackup)
             Assert.Equal(expected, result.RestoredEnds!.Select(end => (end.Phase, end.FinalHash)));
     }

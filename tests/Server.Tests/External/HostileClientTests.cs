@@ -24,12 +24,12 @@ public sealed class HostileClientTests : IAsyncLifetime
     [Theory(Timeout = 60_000)]
     [InlineData("hash", "SHA-256")]
     [InlineData("short", "bytes")]
-    [InlineData("long", "possible")]
-    [InlineData("empty", "possible")]
-    [InlineData("4 GiB", "possible")]
-    [InlineData("NaN", "infinite or NaN")]
+    [InlineData("long", "the length must be")]
+    [InlineData("empty", "the length must be")]
+    [InlineData("4 GiB", "the length must be")]
+    [InlineData("NaN", "infinite or NaN value")]
     [InlineData("norm", "max_update_norm")]
-    [InlineData("failure", "The client says")]
+    [InlineData("failure", "The client reported")]
     public async Task Rubbish_DropsItsSenderFromTheRoundAlone(string kind, string reason)
     {
         var id = Submit(", max_update_norm: 10");
@@ -87,8 +87,8 @@ public sealed class HostileClientTests : IAsyncLifetime
         {
             var refusal = await older.Refusal();
             Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-            Assert.Contains("does not know local.optimizer", refusal.Status.Detail, StringComparison.Ordinal);
-            Assert.EndsWith("update it.", refusal.Status.Detail, StringComparison.Ordinal);
+            Assert.Contains("requires local.optimizer, which this client does not support", refusal.Status.Detail, StringComparison.Ordinal);
+            Assert.EndsWith("update the client.", refusal.Status.Detail, StringComparison.Ordinal);
         }
 
         using var client = await FakeClient.Join(_host, 0, laterKeys: ["local.optimizer"]);

@@ -109,7 +109,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         var end = await new Joiner(new(new($"http://127.0.0.1:{port}"), "", 0, data, Folder("states"))).Run(CancellationToken.None);
 
         Assert.Equal(JoinEndReason.Refused, end.Reason);
-        Assert.Contains("it answers with 404 Not Found, which no Starling server does: this comes from a proxy on the way, or from another program", end.Message);
+        Assert.Contains("the response was 404 Not Found, which a Starling server never sends; it comes from a proxy or from another program", end.Message);
     }
 
     [Fact(Timeout = 120_000)]
@@ -126,9 +126,9 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         host.Submit(ExternalDigits.Of(yaml));
 
         Assert.All(await Task.WhenAll(joined), end => Assert.Equal(JoinEndReason.Complete, end.Reason));
-        Assert.All(told.Take(data.Length), line => Assert.EndsWith(": No experiment waits for clients; asking again", line, StringComparison.Ordinal));
+        Assert.All(told.Take(data.Length), line => Assert.EndsWith(": No experiment is waiting for clients; retrying", line, StringComparison.Ordinal));
         var none = await new Joiner(Request(0) with { Retry = TimeSpan.Zero }).Run(CancellationToken.None);
-        Assert.Equal((JoinEndReason.Refused, true), (none.Reason, none.Message.Contains("No experiment waits for clients", StringComparison.Ordinal)));
+        Assert.Equal((JoinEndReason.Refused, true), (none.Reason, none.Message.Contains("No experiment is waiting for clients", StringComparison.Ordinal)));
     }
 
     // Which update was there first is history; events.npz has it, and the simulator repeats it with the same samples.

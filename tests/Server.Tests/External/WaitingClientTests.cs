@@ -20,9 +20,9 @@ public sealed class WaitingClientTests : IDisposable
             + "\nfederation: { min_clients: 6, round_deadline_seconds: 5 }\n")).Id;
         var watch = server.Watch(id);
 
-        Assert.Matches("^Round 1 waits until .* UTC at the latest for client 5 \\(not joined\\); it needs 6 replies\\.$", await Message(server, id, "waits until"));
-        var tooFew = await Message(server, id, "is retried");
-        Assert.StartsWith("Round 1 is retried until it has 6 replies; it had 5. Client 5: It is not connected", tooFew);
+        Assert.Matches("^Round 1 is waiting for client 5 \\(not joined\\) until .* UTC at the latest; it needs 6 replies\\.$", await Message(server, id, "is waiting for"));
+        var tooFew = await Message(server, id, "will be retried");
+        Assert.StartsWith("Round 1 received 5 replies and will be retried until it has 6. Client 5: It is not connected", tooFew);
         Assert.Equal(tooFew, (await server.Experiments.ListAsync(new ListRequest(), RunningServer.Call())).Experiments.Single().Message);
         Assert.Contains(tooFew, await server.Http().GetStringAsync(new Uri($"/v1/experiments/{id}", UriKind.Relative)));
         var data = ExternalDigits.Export(Digits.Of("fedau"), Folder("data"));

@@ -222,7 +222,7 @@ public sealed class GrainCallTests : IDisposable
 
         var arrived = WorkFailure.Of(serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(refusal))!);
 
-        Assert.Equal(new(FailureKind.Failed, $"The database refuses what the experiment asks of it: {refusal.Message}"), arrived);
+        Assert.Equal(new(FailureKind.Failed, $"The database rejected an operation of the experiment: {refusal.Message}"), arrived);
     }
 
     [Fact]

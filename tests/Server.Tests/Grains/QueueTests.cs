@@ -19,8 +19,8 @@ public sealed class QueueTests : IDisposable
 
         var (next, last) = (ids[^2], ids[^1]);
         Assert.Equal(ids[..^2], Running());
-        Assert.EndsWith("at a time; this one is the next.", await Waiting(next));
-        Assert.EndsWith("at a time; 1 begin before this one.", await Waiting(last));
+        Assert.EndsWith("at a time; this one is next.", await Waiting(next));
+        Assert.EndsWith("at a time; 1 ahead of this one in the queue.", await Waiting(last));
 
         await silo.Grains.GetGrain<IExperimentGrain>(ids[1]).Cancel();
         await FederationHost.Until(() => Running().Contains(next), "the next one has begun");

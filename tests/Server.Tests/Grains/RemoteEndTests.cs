@@ -83,7 +83,7 @@ public sealed class RemoteEndTests : IDisposable
         var first = _end.Do(Order());
         var second = _end.Do(Order(round: 2));
 
-        Assert.Equal("Another order has replaced this one.", (await first).Failure);
+        Assert.Equal("A newer request has replaced this one.", (await first).Failure);
         Assert.False(second.IsCompleted);
         _time.Advance(TimeSpan.FromSeconds(11));
         await second;
@@ -111,7 +111,7 @@ public sealed class RemoteEndTests : IDisposable
         _time.Advance(TimeSpan.FromSeconds(11));
 
         Assert.Equal("It did not answer within 10 seconds.", (await reply.WaitAsync(TimeSpan.FromSeconds(30))).Failure);
-        Assert.Equal(["Experiment e: an order of round 1 to silo silo has no answer after 10 s; if lost, it is given again"], _log.Lines);
+        Assert.Equal(["Experiment e: a request of round 1 to silo silo has no response after 10 s; it will be resent if it was lost"], _log.Lines);
     }
 
     [Fact]

@@ -66,13 +66,13 @@ public sealed class RestartTests : IDisposable
         silo.Store.Add("other-0", new(Digits.Of("fedavg", rounds: 1), "other", 1, DateTimeOffset.UnixEpoch, []) { Program = "abc" });
 
         var waiting = "";
-        for (var tries = 0; tries < 6000 && !waiting.Contains("the program of SHA-256 abc", StringComparison.Ordinal); tries++)
+        for (var tries = 0; tries < 6000 && !waiting.Contains("the plug-in of SHA-256 abc", StringComparison.Ordinal); tries++)
         {
             await Task.Delay(10);
             waiting = await silo.Grains.GetGrain<IAggregatorGrain>("other-0").Waiting();
         }
 
-        Assert.Contains("the program of SHA-256 abc", waiting, StringComparison.Ordinal);
+        Assert.Contains("the plug-in of SHA-256 abc", waiting, StringComparison.Ordinal);
         Assert.True(silo.Store.Status("other-0").IsActive);
     }
 
@@ -136,7 +136,7 @@ public sealed class RestartTests : IDisposable
         var (status, end) = (await again.End(damaged), await again.End(other));
 
         Assert.Equal(ExperimentPhase.Failed, status.Phase);
-        Assert.Contains($"Row {table} of experiment {damaged}", status.Message, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains($"The {table} record of experiment {damaged}", status.Message, StringComparison.OrdinalIgnoreCase);
         Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(yaml).FinalHash), (end.Phase, end.FinalHash));
         if (table == "submission")
             return;

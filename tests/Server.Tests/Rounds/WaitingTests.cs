@@ -21,7 +21,7 @@ public sealed class WaitingTests
         _waiting.For(3, [new(1, Presence.Working, _until), new(4, Presence.Missing, _until.AddSeconds(-5)), new(7, Presence.Missing, _until), new(9, Presence.Away, _until)], 5);
 
         Assert.Equal(
-            "Round 3 waits until 2026-03-01 10:30:15 UTC at the latest for clients 4, 7 (not joined), client 9 (not connected any more), client 1 (at work); "
+            "Round 3 is waiting for clients 4, 7 (not joined), client 9 (disconnected), client 1 (working) until 2026-03-01 10:30:15 UTC at the latest; "
             + "it needs 5 replies.",
             _waiting.Text);
     }
@@ -31,7 +31,7 @@ public sealed class WaitingTests
     {
         _waiting.For(1, [.. Enumerable.Range(0, 25).Select(client => new AwaitedClient(client, Presence.Missing, _until))], 25);
 
-        Assert.Contains("for clients 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 15 more (not joined);", _waiting.Text);
+        Assert.Contains("for clients 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 15 more (not joined) until ", _waiting.Text);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class WaitingTests
     {
         Assert.True(_waiting.TooFew(1, 2, 3, "Client 2: away."));
         Assert.False(_waiting.TooFew(1, 2, 3, "Client 2: away."));
-        Assert.Equal("Round 1 is retried until it has 3 replies; it had 2. Client 2: away.", _waiting.Text);
+        Assert.Equal("Round 1 received 2 replies and will be retried until it has 3. Client 2: away.", _waiting.Text);
         Assert.True(_waiting.TooFew(1, 1, 3, "Client 1: away. Client 2: away."));
     }
 

@@ -24,10 +24,10 @@ public sealed class AdmissionTests : IDisposable
         await old.Send(new() { Hello = new() { Protocol = 1, Experiment = secure } });
         var refusal = await old.Refusal();
 
-        Assert.Equal((StatusCode.FailedPrecondition, true), (refusal.StatusCode, refusal.Status.Detail.EndsWith("update the client.", StringComparison.Ordinal)));
-        Assert.Contains($"it is 2, and client 0 has {data.Count} samples", (await Join(small, null)).Message);
-        Assert.Contains("asks for sums of at least 5 clients, and a round of this experiment has at most 4", (await Join(secure, 5)).Message);
-        Assert.Contains("has no section secure_aggregation", (await Assert.ThrowsAsync<InputException>(() => Join(plain, 3))).Message);
+        Assert.Equal((StatusCode.FailedPrecondition, true), (refusal.StatusCode, refusal.Status.Detail.EndsWith("its updates; update the client.", StringComparison.Ordinal)));
+        Assert.Contains($"the limit is 2, but client 0 has {data.Count} samples", (await Join(small, null)).Message);
+        Assert.Contains("requires secure aggregation over at least 5 clients, but a round of this experiment has at most 4", (await Join(secure, 5)).Message);
+        Assert.Contains("has no secure_aggregation section", (await Assert.ThrowsAsync<InputException>(() => Join(plain, 3))).Message);
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Join(secure, 2));
 
         Task<JoinEnd> Join(string id, int? least) => new Joiner(new(host.Address, id, 0, data, _folder["states"]) { Secure = least }).Run(default);
@@ -39,8 +39,8 @@ public sealed class AdmissionTests : IDisposable
         await using var host = await FederationHost.Start(_folder["server"]);
         host.Submit(ExternalDigits.Of(_secure.Replace("count: 4", "count: 6")));
 
-        Assert.Contains("not two different points", await Answer(0, isPlain: false));
-        Assert.Contains("130 are possible", await Answer(1, isPlain: true));
+        Assert.Contains("must consist of two different points", await Answer(0, isPlain: false));
+        Assert.Contains("the length must be 130", await Answer(1, isPlain: true));
 
         async Task<string> Answer(uint number, bool isPlain)
         {

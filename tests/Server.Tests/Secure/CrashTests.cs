@@ -55,8 +55,8 @@ public sealed class CrashTests
 
         Assert.Equal([_seven, [], [], _seven], run.Commits.Select(commit => commit.Participants));
         Assert.Equal((2, 1, 0), (run.Attempts(1, Kind.Share), run.Attempts(2, Kind.Local), run.Attempts(2, Kind.Unmask)));
-        Assert.Equal("The secure sum is void: 4 clients were left in MASK, and it needs 5.", run.Commits[1].Dropped[^1].Reason);
-        Assert.StartsWith("Silent in UNMASK. The client says: ", run.Commits[2].Dropped[0].Reason);
+        Assert.Equal("Secure aggregation failed: 4 clients remained in MASK, but 5 are required.", run.Commits[1].Dropped[^1].Reason);
+        Assert.StartsWith("Dropped out in UNMASK. The client reported: ", run.Commits[2].Dropped[0].Reason);
     }
 
     [Fact(Timeout = 120_000)]
@@ -82,7 +82,7 @@ public sealed class CrashTests
         await run.Run();
 
         Assert.Equal([[0, 1, 3, 4, 5, 6], _seven], run.Commits.Select(commit => commit.Participants));
-        Assert.Equal(new(2, "Most of its neighbours could not open its shares."), Assert.Single(run.Commits[0].Dropped));
+        Assert.Equal(new(2, "Most of its neighbours could not decrypt its shares."), Assert.Single(run.Commits[0].Dropped));
     }
 
     [Fact(Timeout = 120_000)]
@@ -104,7 +104,7 @@ public sealed class CrashTests
                     text = await aggregator.Waiting();
                 }
 
-                Assert.Matches(@"^Round 1 waits in phase MASK of its secure sum until .* for client 1 \(at work\); it needs 3 replies\.$", text);
+                Assert.Matches(@"^Round 1 is waiting in phase MASK of secure aggregation for client 1 \(working\) until .*; it needs 3 replies\.$", text);
             });
             return Task.FromResult(false);
         };
@@ -112,7 +112,7 @@ public sealed class CrashTests
         await run.Run();
 
         await told;
-        Assert.Equal(new(1, "Silent in MASK. It did not answer within 5 seconds."), Assert.Single(run.Commits[0].Dropped));
+        Assert.Equal(new(1, "Dropped out in MASK. It did not answer within 5 seconds."), Assert.Single(run.Commits[0].Dropped));
     }
 
     [Fact(Timeout = 120_000)]
@@ -130,6 +130,6 @@ public sealed class CrashTests
         await run.Run();
 
         Assert.Equal([[1, 2, 3, 4, 5], _seven], run.Commits.Select(commit => commit.Participants));
-        Assert.Equal("It asks for sums of at least 7 clients, and 6 are left.", run.Commits[0].Dropped[0].Reason);
+        Assert.Equal("It requires secure aggregation over at least 7 clients; 6 remain.", run.Commits[0].Dropped[0].Reason);
     }
 }

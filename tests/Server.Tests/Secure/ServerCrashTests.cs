@@ -53,6 +53,6 @@ public sealed class ServerCrashTests
         await run.Run();
 
         Assert.Equal([0, 4], run.Commits.Select(commit => commit.Participants.Length));
-        Assert.All(run.Commits[0].Dropped, client => Assert.Contains("has given a masked update of round 1", client.Reason));
+        Assert.All(run.Commits[0].Dropped, client => Assert.Contains("has already sent a masked update for round 1", client.Reason));
     }
 }

@@ -16,7 +16,7 @@ public sealed class ListenRulesTests : IDisposable
     [InlineData("http://starling.example:5080", true, "TLS is missing")]
     [InlineData("https://0.0.0.0:5080", false, "tokens are missing")]
     [InlineData("https://0.0.0.0:5080", true, null)]
-    [InlineData("ftp://127.0.0.1:5080", false, "not a URL to listen on")]
+    [InlineData("ftp://127.0.0.1:5080", false, "not a valid URL to listen on")]
     public void ListeningBeyondThisMachine_NeedsTlsAndTokens(string url, bool hasTokens, string? fault)
     {
         var tokens = new Tokens(_folder.FullName, TimeProvider.System);
@@ -49,7 +49,7 @@ public sealed class ListenRulesTests : IDisposable
 
     [Fact]
     public void ASiloThatOtherMachinesReach_IsRefusedWithoutACertificate() => Assert.StartsWith(
-        "--advertise: 192.0.2.7 is reached from other machines, and TLS between silos is missing",
+        "--advertise: 192.0.2.7 is reachable from other machines, but TLS between silos is missing",
         Assert.Throws<InputException>(() => ListenRules.Check(Cluster("192.0.2.7"), new Tokens(_folder.FullName, TimeProvider.System))).Message);
 
     [Fact]

@@ -46,7 +46,7 @@ public sealed class ServerIdentityTests : IDisposable
 
     [Fact]
     public void ACertificate_MustBeOfTheClustersAuthority() => Assert.Contains(
-        "is not one of the authority that --cluster-authority names",
+        "cannot be verified with the certificate authority in --cluster-authority",
         Assert.Throws<InputException>(() => Load(_other.Issue(), isClustered: true, _authority.Path)).Message);
 
     [Fact]

@@ -68,7 +68,7 @@ public sealed class TlsTests : IDisposable
         await list.WaitForExitAsync();
 
         Assert.Equal(4, list.ExitCode);
-        Assert.Contains($"SSL_CERT_FILE names secrets/authority.pem, and there is no such file in {Environment.CurrentDirectory}; give its full path.", $"{output}");
+        Assert.Contains($"SSL_CERT_FILE is set to secrets/authority.pem, but there is no such file in {Environment.CurrentDirectory}; use the full path.", $"{output}");
     }
 
     [Theory]

@@ -20,8 +20,8 @@ public sealed class ClusterTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Hots=127.0.0.1;Password=not-to-be-told", "not a connection string")]
-    [InlineData("not-to-be-told", "not a connection string")]
+    [InlineData("Hots=127.0.0.1;Password=not-to-be-told", "not a valid connection string")]
+    [InlineData("not-to-be-told", "not a valid connection string")]
     public async Task ADatabaseThatCannotBeUsed_IsBadInput_AndItsPasswordIsNotTold(string connection, string reason)
     {
         var message = (await Assert.ThrowsAsync<InputException>(() => StarlingServer.StartAsync(Options with { Database = connection }))).Message;

@@ -7,7 +7,7 @@ namespace Starling.Server.Tests.Startup;
 [Slow]
 public sealed class ClusterWaitTests : IDisposable
 {
-    private const string Waits = "so this one waits for them";
+    private const string Waits = "Waiting for other silos of the cluster";
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -21,12 +21,12 @@ public sealed class ClusterWaitTests : IDisposable
 
         await DatabaseStart.PrepareAsync(database, new HastyTime(after: 3, own.Start), log, CancellationToken.None);
 
-        Assert.Equal(["The database does not answer yet", "The database answers"], log.Lines.Select(line => line.Split(',')[0]));
+        Assert.Equal(["Waiting for the database", "The database is available"], log.Lines.Select(line => line.Split(',')[0]));
     }
 
     [PostgresTheory]
     [InlineData("Database=nowhere", "does not exist")]
-    [InlineData("Hots=127.0.0.1", "not a connection string")]
+    [InlineData("Hots=127.0.0.1", "not a valid connection string")]
     public async Task ADatabaseThatRefuses_IsBadInputAtOnce(string more, string reason)
     {
         var refused = await Assert.ThrowsAsync<InputException>(() => DatabaseStart.PrepareAsync(
@@ -92,7 +92,7 @@ public sealed class ClusterWaitTests : IDisposable
         await FederationHost.Until(() => Log(1).Contains(Waits), "the second silo says that it waits");
         Assert.DoesNotContain("gRPC: ", Log(1));
         Assert.Single(Log(1).Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        Assert.Contains("all have the same certificate or --cluster-authority", Log(1));
+        Assert.Contains("all use the same certificate or --cluster-authority", Log(1));
     }
 
     [PostgresTheory]

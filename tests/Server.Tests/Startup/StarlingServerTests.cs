@@ -17,7 +17,7 @@ public sealed class StarlingServerTests : IDisposable
         await using (await RunningServer.Start(_folder.FullName))
         {
             var refused = await Assert.ThrowsAsync<InputException>(() => RunningServer.Start(_folder.FullName));
-            Assert.StartsWith($"{_folder.FullName}: another server uses this data directory", refused.Message);
+            Assert.StartsWith($"{_folder.FullName}: this data directory is in use by another server", refused.Message);
         }
 
         await using var after = await RunningServer.Start(_folder.FullName);
@@ -74,7 +74,7 @@ public sealed class StarlingServerTests : IDisposable
 
         var refused = await Assert.ThrowsAsync<StarlingException>(() => RunningServer.Start(options));
 
-        Assert.Matches("^--urls: http://192.0.2.1:5080/ or .* cannot be listened to: .*\\. Name an address of this machine", refused.Message);
+        Assert.Matches("^--urls: cannot listen on http://192.0.2.1:5080/ or .*: .*\\. Use an address of this machine", refused.Message);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class StarlingServerTests : IDisposable
         await stop;
 
         Assert.Equal(Grpc.Core.StatusCode.Unavailable, end.StatusCode);
-        Assert.Contains("the experiment goes on", end.Status.Detail);
+        Assert.Contains("the experiment will resume after a restart", end.Status.Detail);
     }
 
     private static async Task<StatusCode> List(RunningServer server, string? token)

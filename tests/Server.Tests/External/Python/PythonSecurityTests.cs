@@ -47,7 +47,7 @@ public sealed class PythonSecurityTests : IDisposable
         using var client = Join(port, samples, "own");
         var (code, output, errors) = await client.End();
 
-        Assert.True(refusal == 4 && reason.Contains("not one of client 0", StringComparison.Ordinal), $"{refusal}: {reason} {log}");
+        Assert.True(refusal == 4 && reason.Contains("does not belong to client 0", StringComparison.Ordinal), $"{refusal}: {reason} {log}");
         Assert.True(code == 0, $"{errors} {log}");
         Assert.Contains(store.Status("secure").FinalHash!, output);
         Assert.Equal(3, store.RoundsDone("secure"));
