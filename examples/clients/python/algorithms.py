@@ -1,6 +1,6 @@
-"""The client's half of the algorithms: what is sent of a local update, and what the client remembers.
+"""The client side of the algorithms: what the client sends after local training, and the state that it keeps.
 
-A state is a tuple of integers; it is never changed, a new one takes its place once the reply counts.
+Client state is an immutable tuple of integers. A new state replaces it once the server has accepted the reply.
 """
 
 import numpy as np
@@ -15,7 +15,7 @@ class FedAvg:
         pass
 
     def upload(self, state, delta, round):
-        """The message of a round and the state after it."""
+        """Returns the message to send in this round and the new client state."""
         return delta, state
 
 
@@ -25,7 +25,7 @@ class FedAU:
     The update is weighted by the mean interval between the client's participations so far.
     """
 
-    initial = (0, 0)  # M, intervals collected, and the round of the last participation
+    initial = (0, 0)  # the number of intervals so far (M in the paper), and the last round in which the client participated
 
     def __init__(self, options):
         self.cutoff = options["interval_cutoff"]
@@ -42,11 +42,11 @@ BY_NAME = {"fedavg": FedAvg, "fedau": FedAU}
 
 
 def of(configuration):
-    """The algorithm of an experiment."""
+    """Creates the algorithm that the experiment specifies."""
     options = configuration["algorithm"]
     if options["name"] not in BY_NAME:
-        raise ValueError(f"this client knows {' and '.join(BY_NAME)}, the experiment runs {options['name']}")
+        raise ValueError(f"this client supports only {' and '.join(BY_NAME)}, but the experiment uses {options['name']}")
     for direction, compressor in (configuration.get("compression") or {}).items():
         if compressor["kind"] != "none":
-            raise ValueError(f"this client sends and takes plain vectors, but compression.{direction} is {compressor['kind']}")
+            raise ValueError(f"this client does not support compression, but compression.{direction} is {compressor['kind']}")
     return BY_NAME[options["name"]](options)

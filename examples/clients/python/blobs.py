@@ -1,28 +1,28 @@
-"""Large values: announced by hash and length, sent in chunks, resumed at the byte."""
+"""Transfers of large values (blobs). A blob is declared by its hash and length, is sent in chunks, and can be resumed at any byte."""
 
 import hashlib
 from typing import Sequence
 
 import federation_pb2 as wire
 
-CHUNK_BYTES = 1 << 20  # of a chunk at most
-PIECE_BYTES = 1 << 16  # of those that are sent here
+CHUNK_BYTES = 1 << 20  # maximum size of a chunk
+PIECE_BYTES = 1 << 16  # size of the chunks that this client sends
 
 
 class ProtocolError(Exception):
-    """The server sent what the protocol does not allow."""
+    """The server violated the protocol."""
 
 
 class Refused(Exception):
-    """The client does not answer an order of a secure sum. unopened: the neighbours whose shares did not open."""
+    """The client rejects a secure aggregation request. `unopened` lists the neighbours whose shares could not be decrypted."""
 
     def __init__(self, why: str, unopened: Sequence[int] = ()) -> None:
-        super().__init__(f"the client takes no further part in this secure sum: {why}")
+        super().__init__(f"the client withdraws from this secure aggregation: {why}")
         self.unopened = unopened
 
 
 class Download:
-    """A value that arrives; what has arrived outlives connections."""
+    """A blob that is being downloaded. The bytes received so far are kept when the client reconnects."""
 
     def __init__(self, blob):
         self.sha256, self.length = blob.sha256, blob.length
@@ -36,7 +36,7 @@ class Download:
 
     def append(self, chunk):
         if chunk.offset != len(self._data) or not 1 <= len(chunk.data) <= min(CHUNK_BYTES, self.length - chunk.offset):
-            raise ProtocolError(f"a chunk of {len(chunk.data)} bytes at byte {chunk.offset} does not follow byte {len(self._data)}")
+            raise ProtocolError(f"invalid chunk of {len(chunk.data)} bytes at offset {chunk.offset}; the next offset is {len(self._data)}")
         self._data += chunk.data
 
     @property
@@ -44,15 +44,15 @@ class Download:
         return len(self._data) == self.length
 
     def content(self):
-        """The value; what has arrived is thrown away if its hash is wrong."""
+        """Returns the blob. If its hash does not match, discards the data and raises ProtocolError."""
         if hashlib.sha256(self._data).digest() != self.sha256:
             self._data.clear()
-            raise ProtocolError("the hash of a message is wrong")
+            raise ProtocolError("a message does not match its declared SHA-256")
         return bytes(self._data)
 
 
 class Upload:
-    """A value that is sent once the server wants it."""
+    """A blob that is uploaded when the server requests it."""
 
     def __init__(self, data):
         self._data = data

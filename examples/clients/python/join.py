@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Takes part in a Starling experiment as a client whose data stay here."""
+"""Joins a Starling experiment as an external client. The training data stays on this machine."""
 
 import argparse
 import asyncio
@@ -17,9 +17,9 @@ from member import Member
 from session import Session
 
 COMPLETE, FAILED, BAD_INPUT, DIVERGED, REFUSED, INTERRUPTED = 0, 1, 2, 3, 4, 130
-FIRST_PAUSE, LONGEST_PAUSE = 0.2, 10.0  # seconds between two attempts
+FIRST_PAUSE, LONGEST_PAUSE = 0.2, 10.0  # seconds between connection attempts
 
-# After these there is no use in joining again.
+# Reconnecting does not help after these status codes.
 FINAL = {
     grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED, grpc.StatusCode.NOT_FOUND, grpc.StatusCode.FAILED_PRECONDITION,
     grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.ABORTED, grpc.StatusCode.UNIMPLEMENTED,
@@ -39,23 +39,24 @@ def main():
 
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--server", default="http://127.0.0.1:5080", metavar="URL", help="the server's address (%(default)s)")
-    parser.add_argument("--ca", metavar="FILE", help="certificates to trust for https, PEM; by default those of gRPC")
-    parser.add_argument("--token-file", metavar="FILE", help="file that holds this client's token; by default $STARLING_TOKEN")
-    parser.add_argument("--experiment", default="", metavar="ID", help="by default the only one that waits for clients")
-    parser.add_argument("--client-id", type=int, required=True, metavar="N", help="number of this client")
-    parser.add_argument("--data", required=True, metavar="FILE", help=".npz with X and y, or .csv with a header row")
-    parser.add_argument("--label", default="label", metavar="COLUMN", help="column of a .csv that holds the labels (%(default)s)")
-    parser.add_argument("--state", required=True, metavar="DIR", help="folder for what the client remembers between rounds")
-    parser.add_argument("--secure", type=int, metavar="N", help="take part in secure sums of at least N clients, 3 to 151, and in nothing else")
-    parser.add_argument("--retry-seconds", type=float, default=300, metavar="S", help="for how long a server and an experiment are sought (%(default)s)")
+    parser.add_argument("--server", default="http://127.0.0.1:5080", metavar="URL", help="address of the server (default: %(default)s)")
+    parser.add_argument("--ca", metavar="FILE", help="PEM file with the certificates to trust for https (default: gRPC's root certificates)")
+    parser.add_argument("--token-file", metavar="FILE", help="file that contains this client's token (default: $STARLING_TOKEN)")
+    parser.add_argument("--experiment", default="", metavar="ID", help="experiment to join (default: the only one that is waiting for clients)")
+    parser.add_argument("--client-id", type=int, required=True, metavar="N", help="ID of this client in the experiment")
+    parser.add_argument("--data", required=True, metavar="FILE", help="training data: an .npz file with X and y, or a .csv file with a header row")
+    parser.add_argument("--label", default="label", metavar="COLUMN", help="label column of a .csv file (default: %(default)s)")
+    parser.add_argument("--state", required=True, metavar="DIR", help="directory that stores the client state between rounds")
+    parser.add_argument("--secure", type=int, metavar="N", help="require secure aggregation over at least N clients (3 to 151)")
+    parser.add_argument(
+        "--retry-seconds", type=float, default=300, metavar="S", help="how long to wait for the server and the experiment (default: %(default)s)")
     return parser.parse_args()
 
 
 async def take_part(arguments):
-    """Joins, and joins again after a broken connection, until the experiment is over."""
+    """Joins the experiment and reconnects after a lost connection, until the experiment ends. Returns the exit code."""
     if arguments.secure is not None and not (3 <= arguments.secure <= 151 and Member.can_mask):
-        raise ValueError("--secure takes a number from 3 to 151, and needs the library cryptography")
+        raise ValueError("--secure must be an integer from 3 to 151, and it requires the cryptography package")
     x, y = samples.load(arguments.data, arguments.label)
     member = Member(arguments.experiment, arguments.client_id, x, y, arguments.state, arguments.secure or 0)
     away, pause, has_joined = time.monotonic(), FIRST_PAUSE, False
@@ -67,15 +68,15 @@ async def take_part(arguments):
             except grpc.aio.AioRpcError as error:
                 has_joined |= session.has_joined
                 is_left = time.monotonic() - away < arguments.retry_seconds
-                # An experiment may still come, and a proxy answers "not found" while its server is away.
+                # The experiment may not have been submitted yet, and a proxy responds with "not found" while its server is down.
                 is_early = error.code() == grpc.StatusCode.NOT_FOUND and not member.experiment and is_left
                 is_away = error.code() == grpc.StatusCode.UNIMPLEMENTED and has_joined
                 if error.code() in FINAL and not is_early and not is_away:
-                    report(f"refused: {error.details()}")
+                    report(f"rejected: {error.details()}")
                     return REFUSED
                 why = error.details()
             except asyncio.TimeoutError:
-                why = "nothing was heard for three heartbeats"
+                why = "no message from the server for three heartbeat intervals"
             except ProtocolError as error:
                 why = str(error)
         if session.has_joined:
@@ -83,23 +84,23 @@ async def take_part(arguments):
         if session.has_succeeded:
             pause = FIRST_PAUSE
         if time.monotonic() - away > arguments.retry_seconds:
-            report(f"{arguments.server} cannot be reached: {why}")
+            report(f"{arguments.server} is unreachable: {why}")
             return REFUSED
-        report(f"not connected ({why}); joining again")
+        report(f"not connected ({why}); reconnecting")
         await asyncio.sleep(pause)
         pause = min(2 * pause, LONGEST_PAUSE)
 
 
 def open_channel(arguments):
     url = urlsplit(arguments.server)
-    # A server on this machine is asked directly, whatever http_proxy says.
+    # Connect directly to a server on this machine, even if http_proxy is set.
     options = (("grpc.enable_http_proxy", 0),) if is_loopback(url.hostname) else ()
     if url.scheme == "http":
         return grpc.aio.insecure_channel(url.netloc, options)
     if url.scheme == "https":
         authorities = read(arguments.ca) if arguments.ca else None
         return grpc.aio.secure_channel(url.netloc, grpc.ssl_channel_credentials(authorities), options)
-    raise ValueError(f"--server: {arguments.server} is no address that begins with http:// or https://")
+    raise ValueError(f"--server: {arguments.server} must begin with http:// or https://")
 
 
 def is_loopback(host):
@@ -123,7 +124,7 @@ def exit_code(finished):
     if finished.state == "complete":
         print(f"The experiment is complete; final hash {finished.final_hash}")
         return COMPLETE
-    report(f"the experiment is over: {finished.state}. {finished.reason}")
+    report(f"the experiment has ended: {finished.state}. {finished.reason}")
     return DIVERGED if finished.state == "diverged" else FAILED
 
 

@@ -1,6 +1,6 @@
-"""A client's end of one attempt at a secure sum, from the bytes of orders to those of replies: SecAgg+, Bell et al., CCS 2020.
+"""The client side of one secure aggregation attempt (SecAgg+, Bell et al., CCS 2020). Requests and replies are byte strings.
 
-Python cannot erase numbers, so secrets stay in this process's memory until it is used again.
+Python cannot erase integers, so secrets stay in the memory of this process until that memory is reused.
 """
 
 import hashlib
@@ -28,7 +28,7 @@ Integers = Tuple[np.ndarray, np.ndarray]  # numbers as <i8, elements as <i4 or <
 
 @dataclass(frozen=True)
 class Terms:
-    """What both ends know before the first message. model: SHA-256 of the broadcast."""
+    """The parameters that client and server both know before the first message. `model` is the SHA-256 of the broadcast."""
 
     experiment: str
     round: int
@@ -39,9 +39,12 @@ class Terms:
 
 
 class SecureSum:
-    """Answers SHARE, MASK and UNMASK once and in turn, the same order again with the same bytes, and nothing more after anything else.
+    """Answers SHARE, MASK and UNMASK, once each and in this order.
 
-    least: it refuses where it sees that the sum will have fewer clients. update: gives the integers; called once, in MASK.
+    A repeated request gets the same reply. Any other request is rejected, and so are all requests after it.
+
+    least: the client withdraws if it sees that the aggregate will have fewer clients than this.
+    update: returns the quantized update. It is called once, in MASK.
     """
 
     def __init__(self, terms: Terms, client: int, least: int, update: Callable[[], Integers]) -> None:
@@ -52,13 +55,13 @@ class SecureSum:
         self.keys = _point(self._channel) + _point(self._mask_key)
 
     def answer(self, turn: int, order: bytes) -> bytes:
-        """The reply to SHARE (turn 0), MASK (1) or UNMASK (2)."""
+        """Returns the reply to SHARE (turn 0), MASK (1) or UNMASK (2)."""
         was_over, self.is_over = self.is_over, True
-        _require(not was_over, "it has refused an order before")
-        _require(turn <= len(self._answered), "a phase was ordered out of turn")
+        _require(not was_over, "it has already rejected a request")
+        _require(turn <= len(self._answered), "a phase was requested out of order")
         if turn == len(self._answered):
             self._answered.append((order, (self._share, self._mask, self._unmask)[turn](order)))
-        _require(self._answered[turn][0] == order, "a phase was ordered a second time, and otherwise than at first")
+        _require(self._answered[turn][0] == order, "a phase was requested a second time with different content")
         self.is_over = False
         return self._answered[turn][1]
 
@@ -76,13 +79,13 @@ class SecureSum:
     def _read_roster(self, order: bytes) -> None:
         n, roster, entries = int.from_bytes(order[:4], "little"), order[4:36], order[36:]
         m, terms = min(n, MOST_HOLDERS), self.terms
-        _require(self._least <= n <= MOST_CLIENTS, f"the sum has {n} clients, and it asks for {self._least} to {MOST_CLIENTS}")
-        _require(len(entries) == m * ENTRY, f"the order does not hold the keys of {m} clients")
-        _require(m < n or hashlib.sha256(entries).digest() == roster, "the roster is not the hash of the keys")
+        _require(self._least <= n <= MOST_CLIENTS, f"the aggregation has {n} clients, but this client requires {self._least} to {MOST_CLIENTS}")
+        _require(len(entries) == m * ENTRY, f"the request has the wrong length for the keys of {m} clients")
+        _require(m < n or hashlib.sha256(entries).digest() == roster, "the roster does not match the hash of the keys")
         self._holders = _listed(entries, ENTRY)
-        _require(self._holders.get(self._client) == self.keys, "the server does not list the keys that it gave")
+        _require(self._holders.get(self._client) == self.keys, "the server's list does not contain the keys that this client sent")
         points = {keys[at:at + POINT] for keys in self._holders.values() for at in (0, POINT)}
-        _require(len(points) == 2 * m, "the server lists a key twice")
+        _require(len(points) == 2 * m, "the server's list contains a duplicate key")
         self._threshold = 2 * m // 3 + 1
         self._needed = max(self._threshold, self._least) if m == n else self._threshold
         name = terms.experiment.encode()
@@ -91,15 +94,15 @@ class SecureSum:
 
     def _mask(self, order: bytes) -> bytes:
         givers, unopened = _listed(order, 4 + SEALED), []
-        _require(givers.keys() <= self._agreed.keys(), "the server lists a client that is no neighbour of it")
-        _require(len(givers) + 1 >= self._needed, f"{len(givers) + 1} clients gave shares, and it asks for {self._needed}")
+        _require(givers.keys() <= self._agreed.keys(), "the server lists a client that is not one of its neighbours")
+        _require(len(givers) + 1 >= self._needed, f"only {len(givers) + 1} clients sent shares, but this client requires {self._needed}")
         for v, sealed in givers.items():
             try:
                 self._held[v] = AESGCM(self._key(self._agreed[v], b"share", v, self._client)).decrypt(NONCE, sealed, None)
             except InvalidTag:
                 unopened.append(v)
         if unopened:
-            raise Refused(f"the shares of {len(unopened)} neighbours do not open", unopened)
+            raise Refused(f"the shares of {len(unopened)} neighbours cannot be decrypted", unopened)
         masks = [(self._key(self._seed.to_bytes(32, "big"), b"own", self._client), np.add)]
         for v in givers:
             key = self._key(_agree(self._mask_key, self._holders[v][POINT:]), b"mask", *sorted((self._client, v)))
@@ -113,9 +116,9 @@ class SecureSum:
 
     def _unmask(self, order: bytes) -> bytes:
         silent = _listed(order, 4).keys()
-        _require(silent <= self._held.keys() - {self._client}, "the server calls a client silent that is no neighbour with shares")
+        _require(silent <= self._held.keys() - {self._client}, "the server reports a dropped-out client that is not a neighbour that sent shares")
         left = len(self._held) - len(silent)
-        _require(left >= self._needed, f"{left} clients would be in the sum, and it asks for {self._needed}")
+        _require(left >= self._needed, f"only {left} clients would be in the aggregate, but this client requires {self._needed}")
         return b"".join(pair[32:] if v in silent else pair[:32] for v, pair in sorted(self._held.items()))
 
     def _key(self, secret: bytes, use: bytes, *clients: int) -> bytes:
@@ -139,7 +142,7 @@ def _agree(own: ec.EllipticCurvePrivateKey, point: bytes) -> bytes:
     try:
         return own.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), point))
     except ValueError:
-        raise Refused("a neighbour's key is no point of the curve") from None
+        raise Refused("a neighbour's key is not a point on the curve") from None
 
 
 def _share_of(polynomial: Sequence[int], holder: int) -> bytes:
@@ -150,7 +153,7 @@ def _share_of(polynomial: Sequence[int], holder: int) -> bytes:
 
 
 def _listed(order: bytes, each: int) -> Dict[int, bytes]:
-    """What follows each client's number in a list of so many bytes per client."""
+    """Parses a list with `each` bytes per client, and maps each client ID to the bytes that follow it."""
     clients = [int.from_bytes(order[at:at + 4], "little") for at in range(0, len(order), each)]
-    _require(len(order) % each == 0 and clients == sorted(set(clients)), "the order is no ascending list of different clients")
+    _require(len(order) % each == 0 and clients == sorted(set(clients)), "the request is not an ascending list of distinct clients")
     return {client: order[i * each + 4:(i + 1) * each] for i, client in enumerate(clients)}

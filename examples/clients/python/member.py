@@ -1,4 +1,4 @@
-"""The client's half of an experiment. It outlives connections."""
+"""The client side of an experiment. It persists across connections."""
 
 import dataclasses
 import hashlib
@@ -16,11 +16,13 @@ import training
 
 
 class Member:
-    """What this client knows of the experiment, its state and its work.
+    """Holds this client's experiment configuration and state, and does its work.
 
-    experiment: the experiment's name, empty for the only one that waits for clients. client: its number there.
-    x, y: the samples. folder: where states are kept.
-    least: it takes part in secure sums of at least so many clients, and in nothing else; 0: in what the experiment says.
+    experiment: the experiment ID, or an empty string for the only experiment that is waiting for clients.
+    client: the ID of this client in the experiment.
+    x, y: the features and labels of the samples.
+    folder: the state directory.
+    least: require secure aggregation over at least this many clients. With 0, the client follows the experiment's settings.
     """
 
     kernel_signature = f"pytorch {torch.__version__} cpu"
@@ -28,48 +30,48 @@ class Member:
 
     def __init__(self, experiment, client, x, y, folder, least=0):
         self.experiment, self.client, self.least = experiment, client, least
-        self.secure = None  # its part in secure sums, where the experiment has them
+        self.secure = None  # a SecurePart if the experiment uses secure aggregation
         self._samples, self._folder = (x, y), folder
         self._trainer = None
-        self.download = None  # what has arrived of the newest order's message
+        self.download = None  # the part of the latest request's message that has been received
 
     @property
     def sample_count(self):
         return len(self._samples[0])
 
     def enter(self, welcome):
-        """Makes model, algorithm and state ready; a ValueError says why that cannot be."""
+        """Prepares the model, the algorithm and the client state. Raises ValueError if this client cannot take part."""
         if self._trainer is None:
             configuration = yaml.safe_load(welcome.configuration)
             is_secure = bool(configuration.get("secure_aggregation"))
             if self.least and not is_secure:
-                raise ValueError("the experiment has no section secure_aggregation, so its server would see this client's updates")
+                raise ValueError("the experiment has no secure_aggregation section, so the server would see this client's updates")
             self._algorithm = algorithms.of(configuration)
             x, y = samples.fit(*self._samples, configuration)
             self._trainer = training.Trainer(models.build(configuration), x, y, configuration)
             self._states = states.StateFolder(self._folder, welcome.experiment, self.client)
             self.experiment = welcome.experiment
             if is_secure:
-                from secure import SecurePart  # other experiments do without its library
+                from secure import SecurePart  # imported here because only secure aggregation needs the cryptography package
                 self.secure = SecurePart(welcome, configuration, self.sample_count, self.least or 3, self._states)
         if welcome.initial.length != self.message_bytes:
-            raise ValueError(f"the experiment's model has {welcome.initial.length // 4} parameters, this client's {self._trainer.dim}")
+            raise ValueError(f"the experiment's model has {welcome.initial.length // 4} parameters, but this client's has {self._trainer.dim}")
 
     @property
     def message_bytes(self):
-        """Length of every vector: without compression, messages are nothing else."""
+        """The length of a message in bytes. Without compression, every message is one float32 vector."""
         return 4 * self._trainer.dim
 
     def has_state_for(self, order):
         return not self._algorithm.initial or order.state_round == 0 or self._states.find(order.state_round) is not None
 
     def kept_for(self, order):
-        """The reply to an order that was done before, or None."""
+        """Returns the stored reply if this request has already been completed; otherwise None."""
         kept = self._states.find(order.round)
         return self._reply(order, kept) if kept and kept.order == _identity(order) else None
 
     def do(self, order, message, work):
-        """Does what is ordered, and keeps it; gives the reply."""
+        """Does the requested work, stores the result and returns the reply."""
         if self.secure and self.secure.is_phase(order):
             return states.Kept("", (), self.secure.answer(order, message), 0)
         self._states.forget_all_but(order.state_round, order.round)
@@ -93,11 +95,11 @@ def _identity(order):
 def _finite(message, what):
     vector = np.frombuffer(message, "<f4").astype(np.float32)
     if not np.isfinite(vector).all():
-        raise ArithmeticError(f"{what} holds a number that is infinite or NaN")
+        raise ArithmeticError(f"{what} contains a value that is infinite or NaN")
     return vector
 
 
 def _bytes(upload):
     message = upload.astype("<f4").tobytes()
-    _finite(message, "the update, which has diverged,")
+    _finite(message, "training has diverged: the update")
     return message

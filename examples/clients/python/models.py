@@ -1,6 +1,6 @@
-"""The models, as PyTorch modules whose parameters() have the order and the shapes of Starling's.
+"""The models, as PyTorch modules whose parameters() have the same order and shapes as Starling's.
 
-To train another architecture, return it here: all that the server sees is the flat vector of its parameters.
+To train another architecture, return it from build(). The server sees only the flattened parameter vector.
 """
 
 from torch import nn
@@ -9,10 +9,10 @@ from training import LOSSES
 
 
 def build(configuration):
-    """The model of an experiment; its input has shape (batch, features)."""
+    """Builds the experiment's model. Its input has shape (batch, features)."""
     data, model = configuration["data"], configuration["model"]
     if model["loss"] not in LOSSES:
-        raise ValueError(f"this client knows the losses {' and '.join(LOSSES)}, not {model['loss']}")
+        raise ValueError(f"this client supports only the losses {' and '.join(LOSSES)}, not {model['loss']}")
     outputs = data["classes"] if model["loss"] == "cross_entropy" else 1
     if model["kind"] == "linear":
         return _dense([data["features"], outputs], model["bias"])
@@ -20,7 +20,7 @@ def build(configuration):
         return _dense([data["features"], *model["hidden"], outputs], model["bias"])
     if model["kind"] == "cnn":
         return _convolutional(data["image"], outputs)
-    raise ValueError(f"this client knows the models linear, mlp and cnn, not {model['kind']}")
+    raise ValueError(f"this client supports only the models linear, mlp and cnn, not {model['kind']}")
 
 
 def _dense(widths, bias):

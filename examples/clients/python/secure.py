@@ -1,4 +1,4 @@
-"""A member's part in an experiment with secure sums: whole numbers in place of its update, and keys that outlive connections."""
+"""Secure aggregation for a client: quantizes its update to integers, and keeps its keys across connections."""
 
 import math
 from typing import Any, Dict, Optional
@@ -15,7 +15,7 @@ LONGEST_ORDER = 36 + ENTRY * MOST_HOLDERS  # bytes
 
 
 class SecurePart:
-    """least: the smallest sum that the client takes part in. samples: how many it has."""
+    """The client's role in secure aggregation. `least` is the minimum number of clients that it requires; `samples` is its sample count."""
 
     def __init__(self, welcome: Any, configuration: Dict[str, Any], samples: int, least: int, states: StateFolder) -> None:
         section = configuration["secure_aggregation"]
@@ -30,7 +30,7 @@ class SecurePart:
         self._sum: Optional[SecureSum] = None
 
     def keys(self, order: Any, upload: bytes) -> bytes:
-        """The reply to the local work, which gave this upload: fresh keys, unless the attempt has some."""
+        """Returns the reply to the local training that produced `upload`: the public keys of this attempt, which are generated if needed."""
         terms = Terms(self._experiment, order.round, order.attempt, self._bits, self._exponent, order.message.sha256)
         if self._sum is None or self._sum.terms != terms or self._sum.is_over:
             self._sum = SecureSum(terms, self._client, self._least, lambda: self._integers(terms.round, upload))
@@ -41,14 +41,14 @@ class SecurePart:
         return order.kind in PHASES and order.message.length <= LONGEST_ORDER
 
     def answer(self, order: Any, message: bytes) -> bytes:
-        """The reply to a phase."""
+        """Returns the reply to a SHARE, MASK or UNMASK request."""
         if self._sum is None or (self._sum.terms.round, self._sum.terms.attempt) != (order.round, order.attempt):
-            raise Refused("it has no keys of this attempt, as after a restart")
+            raise Refused("it has no keys for this attempt, for example because it was restarted")
         return self._sum.answer(PHASES.index(order.kind), message)
 
     def _integers(self, round: int, upload: bytes) -> Integers:
         if not self._states.note_masked(round):
-            raise Refused(f"it has given a masked update of round {round} or a later one, and gives no second")
+            raise Refused(f"it has already sent a masked update for round {round} or a later round, and will not send another")
         steps = np.ldexp(np.frombuffer(upload, "<f4").astype(np.float64) * self._weight, -self._exponent)
         rounded = np.floor(steps + np.random.default_rng([self._seed % 2 ** 64, self._client, round, 40]).random(len(steps)))
         numbers = [self._weight * 2 ** 20, np.count_nonzero(np.abs(rounded) > self._most)]

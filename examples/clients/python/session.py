@@ -1,4 +1,4 @@
-"""One connection to the server: the messages of docs/wire-format.md, in their order."""
+"""One connection to the server. It exchanges the messages that docs/wire-format.md specifies."""
 
 import asyncio
 
@@ -10,27 +10,27 @@ from training import Stopped, Work
 
 PROTOCOL = 1
 METHOD = "/starling.v1.Federation/Join"
-KNOWN = {"data.normalise", "data.augment", "secure_aggregation"}  # the keys that came later, of those that change a client's work
+KNOWN = {"data.normalise", "data.augment", "secure_aggregation"}  # the supported `later_keys`: newer keys that change a client's work
 
 
 class Session:
-    """Takes part as a member until the stream ends.
+    """Takes part in the experiment on behalf of a Member until the stream ends.
 
-    One task reads and answers, one writes, and a thread works. has_joined tells whether the server has welcomed the client, has_succeeded
-    whether an update of it counted.
+    One task reads and handles messages, another writes them, and a thread does the training. `has_joined` is true once the server has
+    welcomed the client, and `has_succeeded` once it has accepted one of the client's updates.
     """
 
     def __init__(self, channel, member, metadata, report):
         join = channel.stream_stream(METHOD, wire.ClientMessage.SerializeToString, wire.ServerMessage.FromString)
         self._call = join(metadata=metadata)
         self._member, self._report = member, report
-        self._outgoing = asyncio.Queue()  # iterables of messages: one, or the chunks of a blob
-        self._heartbeat = 10.0  # seconds, until the server has said how many
+        self._outgoing = asyncio.Queue()  # iterables of messages: a single message, or the chunks of a blob
+        self._heartbeat = 10.0  # seconds; the default until the server sends its interval
         self._order = self._upload = self._work = self._working = None
         self.has_joined = self.has_succeeded = False
 
     async def run(self):
-        """How the experiment ended. Raises AioRpcError or TimeoutError where only the connection did."""
+        """Returns how the experiment ended. Raises AioRpcError or TimeoutError if the connection ends first."""
         writing = asyncio.create_task(self._write())
         self._send(hello=wire.Hello(
             protocol=PROTOCOL, experiment=self._member.experiment, client=self._member.client, secure_sums=int(self._member.can_mask)))
@@ -38,7 +38,7 @@ class Session:
             while True:
                 message = await asyncio.wait_for(self._call.read(), 3 * self._heartbeat)
                 if message is grpc.aio.EOF:
-                    raise ProtocolError("the server ended the stream in the middle of the experiment")
+                    raise ProtocolError("the server closed the stream before the experiment ended")
                 kind = message.WhichOneof("content")
                 if kind == "finished":
                     return message.finished
@@ -48,7 +48,7 @@ class Session:
             await self._give_up()
             writing.cancel()
             self._call.cancel()
-            await asyncio.gather(writing, return_exceptions=True)  # reading has told what went wrong
+            await asyncio.gather(writing, return_exceptions=True)  # the reader has already reported any error
 
     def _send(self, **content):
         self._outgoing.put_nowait([wire.ClientMessage(**content)])
@@ -72,7 +72,7 @@ class Session:
         self._heartbeat = min(max(welcome.heartbeat_seconds, 1), 3600)
         self.has_joined = True
         self._report(f"joined {welcome.experiment} as client {welcome.client} of {welcome.clients}")
-        # Where the experiment has others, the server refuses this client.
+        # If the experiment uses other later keys, the server rejects this client.
         later = sorted(KNOWN.intersection(welcome.later_keys))
         self._send(ready=wire.Ready(
             samples=self._member.sample_count, kernel_signature=self._member.kernel_signature, later_keys=later, least_sum=self._member.least))
@@ -86,13 +86,13 @@ class Session:
             else:
                 self._begin(b"")
         elif order.kind != wire.Order.KIND_LOCAL or order.delta:
-            self._fail("this client knows local work on whole models only")
+            self._fail("this client supports only local training on the full model")
         elif kept := self._member.kept_for(order):
             self._reply(kept)
         elif not self._member.has_state_for(order):
-            self._fail(f"the state of round {order.state_round} is lost", lost_state=True)
+            self._fail(f"the client has lost its state of round {order.state_round}", lost_state=True)
         elif order.message.length != self._member.message_bytes:
-            self._fail(f"a broadcast of {order.message.length} bytes was announced, not of {self._member.message_bytes}")
+            self._fail(f"the server declared a broadcast of {order.message.length} bytes instead of {self._member.message_bytes}")
         else:
             await self._fetch(order.message)
 
@@ -104,7 +104,7 @@ class Session:
 
     async def _take_chunk(self, chunk):
         download = self._member.download
-        if download and chunk.sha256 == download.sha256:  # others are of an order before
+        if download and chunk.sha256 == download.sha256:  # other chunks belong to an earlier request
             download.append(chunk)
             self._begin_if_complete()
 
@@ -125,11 +125,11 @@ class Session:
             pass
         except Refused as refusal:
             self._fail(str(refusal), unopened=refusal.unopened)
-        except Exception as error:  # whatever it is, the server need not wait until the deadline
+        except Exception as error:  # report every error, so that the server does not wait until the deadline
             reason = f"{type(error).__name__}: {error}"
-            if self._member.secure:  # the text may tell of the update
+            if self._member.secure:  # the error text could reveal information about the update
                 self._report(reason)
-                reason = "the client cannot do its work; its own terminal says why"
+                reason = "the client could not complete its work; see the client's own output for the reason"
             self._fail(reason)
 
     async def _give_up(self):
@@ -152,16 +152,16 @@ class Session:
 
     def _chunks(self, upload, offset):
         for chunk in upload.chunks(offset):
-            if upload is not self._upload:  # a new order has come
+            if upload is not self._upload:  # a new request has arrived
                 return
             yield wire.ClientMessage(chunk=chunk)
 
     async def _take_accepted(self, accepted):
         self.has_succeeded = True
         if self._order and accepted.order == self._order.number:
-            self._report(f"round {self._order.round}: the update counts")
+            self._report(f"round {self._order.round}: the update was accepted")
 
     async def _take_excluded(self, excluded):
         if self._order and excluded.order == self._order.number:
-            self._report(f"round {self._order.round}: dropped, {excluded.reason}")
+            self._report(f"round {self._order.round}: dropped from the round: {excluded.reason}")
             await self._give_up()

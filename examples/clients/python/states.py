@@ -1,4 +1,4 @@
-"""What a client remembers between rounds, on disk: the state of the last reply that counted, and of one that may yet count."""
+"""Stores client state on disk between rounds: the state after the last accepted reply, and after a reply that is still pending."""
 
 import fcntl
 import json
@@ -13,30 +13,30 @@ import numpy as np
 
 @dataclass(frozen=True)
 class Kept:
-    """What was made of an order."""
+    """The stored result of a request."""
 
-    order: str  # what the work depended on
-    state: tuple  # the state after it
-    message: bytes  # the reply's
+    order: str  # a hash of the inputs of the work
+    state: tuple  # the client state after the work
+    message: bytes  # the message of the reply
     steps: int
 
 
 class StateFolder:
-    """One file for each round, FOLDER/EXPERIMENT-CLIENT/ROUND.npz; it appears whole or not at all."""
+    """The state directory. It has one file per round, DIR/EXPERIMENT-CLIENT/ROUND.npz, which is written atomically."""
 
     def __init__(self, folder, experiment, client):
         if not re.fullmatch(r"[A-Za-z0-9_-][A-Za-z0-9._-]*", experiment):
-            raise ValueError(f"the experiment's name {experiment!r} cannot be that of a folder")
+            raise ValueError(f"the experiment ID {experiment!r} is not a valid directory name")
         self.path = Path(folder) / f"{experiment}-{client}"
         self.path.mkdir(parents=True, exist_ok=True)
         self.lock = open(self.path / "lock", "w")
         try:
             fcntl.flock(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise ValueError(f"{self.path}: another process works as client {client}") from None
+            raise ValueError(f"{self.path}: another process is running as client {client}") from None
 
     def find(self, round):
-        """What was kept of a round; None if that is nothing, or damaged."""
+        """Returns the stored result of a round, or None if it is missing or damaged."""
         try:
             with np.load(self.path / f"{round}.npz", allow_pickle=False) as file:
                 head = json.loads(str(file["head"]))
@@ -45,7 +45,7 @@ class StateFolder:
             return None
 
     def keep(self, round, kept):
-        """Writes what was made of a round; it is on the disk before anyone hears of it."""
+        """Stores the result of a round. It is flushed to disk before the reply is sent."""
         temporary = self.path / "writing"
         with open(temporary, "wb") as file:
             head = json.dumps({"order": kept.order, "state": kept.state, "steps": kept.steps})
@@ -56,13 +56,13 @@ class StateFolder:
         self._sync()
 
     def forget_all_but(self, *rounds):
-        """Removes states before the committed one, and pending ones whose replies did not count."""
+        """Deletes states older than the committed one, and pending states whose replies were not accepted."""
         for path in self.path.glob("*.npz"):
             if int(path.stem) not in rounds:
                 path.unlink()
 
     def note_masked(self, round: int) -> bool:
-        """Notes on the disk that the masked update of a round is given; False if one of this round or a later one has been."""
+        """Records on disk that the masked update of a round is being sent. Returns False if one was sent for this round or a later one."""
         notes = list(self.path.glob("*.masked"))
         if any(int(note.stem) >= round for note in notes):
             return False

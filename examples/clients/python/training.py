@@ -1,4 +1,4 @@
-"""Local training in plain PyTorch: from the server's parameters to this client's update."""
+"""Local training in plain PyTorch. It computes this client's update from the server's parameters."""
 
 import itertools
 import math
@@ -10,11 +10,11 @@ from torch.nn.utils import clip_grad_norm_, parameters_to_vector, vector_to_para
 
 
 class Stopped(Exception):
-    """The work was given up, since it does not count any more."""
+    """The work was cancelled because its result is no longer needed."""
 
 
 class Work:
-    """How far the work for an order is; the connection reads and stops what another thread does."""
+    """The progress of a request. The session uses it to monitor and stop the training thread."""
 
     def __init__(self):
         self.steps = 0
@@ -27,7 +27,7 @@ class Work:
 
 
 class Trainer:
-    """A model, the samples to train it on, and the solver that the experiment asks for."""
+    """Trains a model on this client's samples with the experiment's local optimiser settings."""
 
     def __init__(self, model, x, y, configuration):
         self.model, self.x, self.y = model, x, y
@@ -37,7 +37,7 @@ class Trainer:
         self.dim = sum(p.numel() for p in model.parameters())
 
     def update(self, parameters, round, client, work):
-        """y − x, float32 of shape (d), y being the parameters after this round's local steps from x; equal for equal arguments."""
+        """Runs this round's local steps from the parameters x to y, and returns y − x as float32 of shape (d,). It is deterministic."""
         start = torch.from_numpy(parameters)
         vector_to_parameters(start.clone(), self.model.parameters())
         solver = torch.optim.SGD(
@@ -70,7 +70,7 @@ class Trainer:
 
 
 def augmented(x, image, changes, random):
-    """Images, half of them mirrored, and shifted by up to changes["crop"] pixels, with 0 at the border."""
+    """Returns the images, randomly flipped horizontally and shifted by up to changes["crop"] pixels with zero padding."""
     images, crop = x.view(-1, *image).clone(), changes["crop"]
     if changes["flip"]:
         is_mirrored = torch.from_numpy(random.random(len(x)) < 0.5)

@@ -103,7 +103,7 @@ public sealed class PythonProtocolTests : IDisposable
         Assert.Equal((1u, true), (failure.Order, failure.LostState));
         var (code, _, errors) = await client.End();
         Assert.Equal(4, code);
-        Assert.Contains("refused: gone", errors);
+        Assert.Contains("rejected: gone", errors);
     }
 
     [PythonFact(Timeout = 120_000)]
@@ -156,7 +156,7 @@ public sealed class PythonProtocolTests : IDisposable
 
         var (code, _, errors) = await client.End();
         Assert.Equal(2, code);
-        Assert.Contains("the experiment runs fedprox", errors);
+        Assert.Contains("the experiment uses fedprox", errors);
     }
 
     private async Task<float[]> UpdateOfRound6(bool replyOfRound5Counts)
