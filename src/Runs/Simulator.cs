@@ -204,7 +204,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             + $"{folder.Experiment} --set rounds={rounds}{sets}`.");
 
     private static InputException NothingLeft(RunFolder folder, Experiment experiment, int done) => new(done >= experiment.Rounds
-        ? $"rounds: {folder.Path} already has {done} rounds; use a number greater than {done} instead of {experiment.Rounds}."
+        ? $"rounds: {folder.Path} already has {done} rounds; use a number greater than {done}."
         : experiment.Evaluation.StopAtSeconds is not null && experiment.Evaluation.StopAtAccuracy is null
         ? $"evaluation.stop_at_seconds: {folder.Path} reached {experiment.Evaluation.StopAtSeconds} in round {done}, and a longer run "
             + $"would also stop there; start a new run with `starling run {folder.Experiment} --set evaluation.stop_at_seconds=null --set "

@@ -172,7 +172,7 @@ public sealed class RunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("error: rounds: DIRECTORY already has 3 rounds; use a number greater than 3 instead of 3.")]
+    [InlineData("error: rounds: DIRECTORY already has 3 rounds; use a number greater than 3.")]
     [InlineData("error: --rounds: a run on a server cannot be extended", "--server", "http://127.0.0.1:1")]
     public async Task Resume_ToRoundsThatARunCannotHave_IsRefused(string fault, params string[] server)
     {

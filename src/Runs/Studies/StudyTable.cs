@@ -5,7 +5,8 @@ internal sealed class StudyTable
 {
     private const int Width = 80;
 
-    // Further ones are left out of a table that is too wide.
+    // A table that is wider than this loses its last columns, down to LeastColumns.
+    private const int TableWidth = 88;
     private const int LeastColumns = 5;
 
     private readonly StudyNumbers _numbers;
@@ -50,11 +51,11 @@ internal sealed class StudyTable
     /// <summary>What the numbers are.</summary>
     public string Caption => _caption;
 
-    /// <summary>The table and what to know of it, in 80 columns where names allow.</summary>
+    /// <summary>The table, its notes and its caption, as text for a terminal.</summary>
     public override string ToString()
     {
         var columns = _columns;
-        while (columns.Length > LeastColumns && WidthsOf(columns).Sum(width => width + 2) - 2 > Width)
+        while (columns.Length > LeastColumns && WidthsOf(columns).Sum(width => width + 2) - 2 > TableWidth)
             columns = columns[..^1];
         var widths = WidthsOf(columns);
         var head = Line(columns.Select(column => column.Heading));

@@ -56,8 +56,8 @@ public sealed class LongerRunTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", 3, "rounds: RUN_DIR already has 3 rounds; use a number greater than 3 instead of 3")]
-    [InlineData("", -1, "rounds: RUN_DIR already has 3 rounds; use a number greater than 3 instead of -1")]
+    [InlineData("", 3, "rounds: RUN_DIR already has 3 rounds; use a number greater than 3.")]
+    [InlineData("", -1, "rounds: RUN_DIR already has 3 rounds; use a number greater than 3.")]
     [InlineData("evaluation.stop_at_accuracy=0.01", 9, "evaluation.stop_at_accuracy: ")]
     [InlineData("local.privacy={ kind: dp_sgd, clip: 1, target_epsilon: 5, delta: 0.001 }", 5, "local.privacy.target_epsilon: the noise depends on")]
     [InlineData("participation={ kind: trace, path: trace.csv }", 5, "trace.csv: the trace has 4 rounds, but the experiment has 5; ")]

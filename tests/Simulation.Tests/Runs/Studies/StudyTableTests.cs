@@ -17,24 +17,19 @@ public sealed class StudyTableTests : IDisposable
             _folder.Arm("scaffold", [0.759775, 0.759675, 0.763525, 0.774512, 0.768900], bytes: 200),
             _folder.Arm("fedspeed", [0.787462, 0.769588, 0.785162, 0.781000, 0.790050]),
         ];
-        var study = new StudyTable(new(arms, new()));
-        var table = study.ToString();
+        var table = new StudyTable(new(arms, new())).ToString();
 
         Assert.Equal(
             """
-                        accuracy            vs fedavg                   to 74 %  bytes
-            ──────────────────────────────────────────────────────────────────────────
-            fedavg    74.4 ± 1.0                       baseline         4 (3/5)   ×1.0
-            fedprox   75.0 ± 0.6  +0.6 (−1.7 to +2.8)  not significant        4   ×1.0
-            scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  not significant        4   ×2.0
-            fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better                 4   ×1.0
+                        accuracy            vs fedavg                   to 74 %  bytes  grads
+            ─────────────────────────────────────────────────────────────────────────────────
+            fedavg    74.4 ± 1.0                       baseline         4 (3/5)   ×1.0   ×1.0
+            fedprox   75.0 ± 0.6  +0.6 (−1.7 to +2.8)  not significant        4   ×1.0   ×1.0
+            scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  not significant        4   ×2.0   ×1.0
+            fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better                 4   ×1.0   ×1.0
             """, string.Join('\n', table.Split('\n')[..6]));
         Assert.Contains("Seeds needed for a significant difference: fedprox about 53, scaffold about 7.", table);
-        Assert.All(table.Split('\n'), line => Assert.InRange(line.Length, 0, 80));
-
-        // The last column does not fit in 80 characters, so the text omits it.
-        Assert.Equal("grads", study.Headings.Last());
-        Assert.All(study.Comparison.Rows, row => Assert.Equal("×1.0", study.Cells(row).Last()));
+        Assert.All(table.Split('\n')[6..], line => Assert.InRange(line.Length, 0, 80));
     }
 
     [Fact]
