@@ -49,7 +49,6 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         Assert.Equal(Columns(here), Columns(there));
 
         static byte[] Bytes(string run) => System.IO.File.ReadAllBytes(Path.Combine(run.Trim(), "evaluation.npz"));
-
         static string[] Columns(string run) =>
             [.. System.IO.File.ReadLines(Path.Combine(run.Trim(), "metrics.csv")).Select(line => string.Join(',', line.Split(',')[12..]))];
     }

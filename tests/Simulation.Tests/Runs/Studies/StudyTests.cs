@@ -100,7 +100,7 @@ public sealed class StudyTests : IDisposable
             In("study"), [Arm("fedavg"), Arm("fedavg") with { File = "copy.yaml" }, Arm("scaffold", "data.test_fraction=0.1")], 2));
 
         Assert.Equal(2, fault.Faults.Count);
-        Assert.Contains("fedavg.yaml, copy.yaml: these are the same experiment", fault.Faults[0]);
+        Assert.Contains("fedavg.yaml, copy.yaml: these files describe the same experiment", fault.Faults[0]);
         Assert.Contains("scaffold.yaml: data: the test set differs", fault.Faults[1]);
     }
 
