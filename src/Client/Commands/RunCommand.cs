@@ -37,6 +37,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         "starling run examples/quickstart.yaml",
         "starling run examples/quickstart.yaml --set local.learning_rate=0.05 --set seed=7",
         "starling run a.yaml b.yaml --out results --quiet",
+        "starling run mine.py mine.yaml",
+        "starling run mine.cs fedavg.yaml mine.yaml --seeds 5",
         "starling run fedavg.yaml fedprox.yaml scaffold.yaml --seeds 5 --out study",
         "starling run fedavg.yaml fedprox.yaml --seeds 5 --tune local.learning_rate=0.02,0.05,0.1",
         "starling run examples/quickstart.yaml --page",

@@ -3,8 +3,12 @@ namespace Starling.Client.Commands;
 /// <summary>Arguments and options that several commands have, and where else their values stand.</summary>
 internal static class SharedOptions
 {
-    public static Argument<string[]> Files() =>
-        new("file") { Description = "Experiment files.", Arity = ArgumentArity.OneOrMore };
+    public static Argument<string[]> Files() => new("file")
+    {
+        Description = "Experiment files. To use your own algorithm or model, put its plug-in (a .py or .cs file) first, directly after "
+            + "the command.",
+        Arity = ArgumentArity.OneOrMore,
+    };
 
     public static Option<string[]> Sets() => new("--set")
     {
