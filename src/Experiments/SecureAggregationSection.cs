@@ -29,6 +29,9 @@ public sealed record SecureAggregationSection(double Range, int Bits, int? MaxSa
         {
             Max = 1e6,
         },
-        Option.Decay("drop_out", 0, "Probability that a simulated client drops out in each of these three phases."),
+        Option.Decay(
+            "drop_out", 0,
+            "Probability that a simulated client drops out in each of the three protocol phases that follow local training: sharing "
+                + "secrets, sending the masked update and unmasking."),
     ]);
 }

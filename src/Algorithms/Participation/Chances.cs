@@ -9,11 +9,12 @@ internal static class Chances
     [
         Share("probability", "Participation probability, the same for all clients."),
         new("probabilities", OptionKind.Numbers, "Participation probabilities, one per client.") { Min = 0, MinExclusive = true, Max = 1 },
-        Share("min", "Minimum probability, when probabilities are derived from the clients' label distributions."),
-        Share("mean", "Mean probability, when probabilities are derived from the clients' label distributions."),
+        Share("min", "Lower bound on the label-dependent participation probabilities."),
+        Share("mean", "Mean of the label-dependent participation probabilities, before they are clipped to [min, 1]."),
         Option.Positive(
             "label_alpha", null,
-            "Concentration of the class weights, when probabilities are derived from the clients' label distributions.") with
+            "Dirichlet concentration of the random class weights from which label-dependent probabilities are computed. Smaller values "
+                + "make participation more uneven across classes.") with
         {
             Required = false,
         },

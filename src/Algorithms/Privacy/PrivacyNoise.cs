@@ -16,7 +16,7 @@ internal sealed class PrivacyNoise(float[]? stored)
             "Reads the noise from a file instead of sampling it, for comparing runs. This provides no privacy.")
         {
             Nullable = true,
-            DefaultText = "drawn",
+            DefaultText = "no file (the noise is sampled)",
             Section = new([Option.File("path", "A file of standard normal values.", FileFormat.Noise)]),
         };
 

@@ -3,8 +3,8 @@ using Key = Starling.Algorithms.Catalogue.Option;
 namespace Starling.Client.Display;
 
 /// <summary>
-/// The table of a section on the page of the experiment file: its kinds, those with the same keys in one row, and then every key once,
-/// whatever kinds have it.
+/// The reference table of one section of the experiment file. It has one row per kind, followed by one row per key, even if several kinds
+/// accept that key.
 /// </summary>
 /// <param name="hasHeading">
 /// Whether a section has a heading of its own, by its path; the keys of others stand in the table of the section around.
@@ -13,8 +13,8 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
 {
     private sealed record Row(string Key, string With, string Default, string Allowed, string Meaning);
 
-    // A key, the kind that has it or null, and where exactly one of several must be given, the others.
-    private sealed record Use(Key Key, string? Kind, string? Others);
+    // A key, the kind that has it or null, and, if it is one of several alternatives, when it is required.
+    private sealed record Use(Key Key, string? Kind, string? Need);
 
     // By path, what has been described so far: the same keys elsewhere are not described again.
     private readonly List<(string Path, SectionSpec Section)> _described = [];
@@ -26,7 +26,7 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         var rows = Rows(section, path, "").ToArray();
         var hasKinds = rows.Any(row => row.With.Length > 0);
         return string.Concat(rows.Select(Line).Prepend(hasKinds ? "|---|---|---|---|---|\n" : "|---|---|---|---|\n")
-            .Prepend(Line(new("key", "with", "default", "allowed", "description"))));
+            .Prepend(Line(new("key", "applies to", "default", "allowed", "description"))));
 
         string Line(Row row)
         {
@@ -38,16 +38,14 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
     private IEnumerable<Row> Rows(SectionSpec section, string path, string prefix)
     {
         _described.Add((path, section));
-        foreach (var group in section.Kinds.GroupBy(kind => string.Join(' ', kind.Options.Select(option => option.Name))))
+        foreach (var kind in section.Kinds)
         {
-            var names = string.Join(", ", group.Select(kind => $"`{kind.Name}`"))[1..];
-            var isDefault = group.Any(kind => kind.Name == section.DefaultKind);
             yield return new(
-                $"`{prefix}{section.Selector}: {names}", "", isDefault ? $"`{section.DefaultKind}`" : "", "",
-                Merged(group.Select(kind => ((string?)kind.Name, kind.Summary + Link(kind.Options.Select(key => key.Format)))), " "));
+                $"`{prefix}{section.Selector}: {kind.Name}`", "", kind.Name == section.DefaultKind ? "(default)" : "", "",
+                kind.Summary + Link(kind.Options.Select(key => key.Format)));
         }
 
-        var ofKinds = section.Kinds.SelectMany(kind => kind.Options.Select(key => new Use(key, kind.Name, Others(kind.ExactlyOne, key))));
+        var ofKinds = section.Kinds.SelectMany(kind => kind.Options.Select(key => new Use(key, kind.Name, Need(kind.ExactlyOne, key))));
         foreach (var uses in ofKinds.GroupBy(use => use.Key.Name))
         {
             foreach (var row in Rows([.. uses], section.Kinds, path, prefix))
@@ -56,7 +54,7 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
 
         foreach (var key in section.Keys)
         {
-            foreach (var row in Rows([new(key, null, Others(section.ExactlyOne, key))], section.Kinds, path, prefix))
+            foreach (var row in Rows([new(key, null, Need(section.ExactlyOne, key))], section.Kinds, path, prefix))
                 yield return row;
         }
     }
@@ -69,11 +67,11 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         var with = uses[0].Kind is null ? "" : With([.. uses.Select(use => use.Kind!)], kinds);
         var same = key.Section is null ? null : SameAs(key.Section);
         var allowed = hasHeading(inner) ? $"[a section](#{inner.Replace(".", "")})"
-            : key.Section is null ? Merged(uses, use => Allowed.Values(use.Key), "; ")
+            : key.Section is null ? Merged(uses, use => Allowed.Values(use.Key))
             : same ?? (key.TakesTrue ? "true or a mapping" : "a mapping");
         var link = uses[0].Kind is null ? Link([key.Format]) : "";
-        var summary = Merged(uses, use => use.Key.Summary, " ");
-        yield return new($"`{prefix}{key.Name}`", with, Merged(uses, Default, "; "), allowed, summary + link);
+        var summary = Merged(uses, use => use.Key.Summary);
+        yield return new($"`{prefix}{key.Name}`", with, Merged(uses, Default), allowed, summary + link);
         if (key.Section is not { } section || same is not null || hasHeading(inner))
             yield break;
         foreach (var row in Rows(section, inner, $"{prefix}{key.Name}."))
@@ -96,26 +94,29 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         return others.Length == 0 ? "" : others.Length < having.Length / 2 ? $"all except {Listed(others)}" : Listed(having);
     }
 
-    private static string Default(Use use) =>
-        use.Others is { } others && use.Key.DefaultText is null ? $"this or {others}" : AlgorithmPages.Default(use.Key);
+    private static string Default(Use use) => use.Need is { } need && use.Key.DefaultText is null ? need : AlgorithmPages.Default(use.Key);
 
-    private static string? Others(IReadOnlyList<string[]> groups, Key key) => groups.Any(group => group.Contains(key.Name))
-        ? string.Join(" or ", groups.Where(group => !group.Contains(key.Name)).Select(Listed))
-        : null;
-
-    private static string Merged(Use[] uses, Func<Use, string> text, string separator) =>
-        Merged(uses.Select(use => (use.Kind, text(use))), separator);
-
-    // One text where all kinds agree; else first that of most kinds, if there is one, and the others each with their kinds.
-    private static string Merged(IEnumerable<(string? Kind, string Text)> texts, string separator)
+    // Exactly one of the groups must be set, with all of its keys.
+    private static string? Need(IReadOnlyList<string[]> groups, Key key)
     {
-        var groups = texts.GroupBy(text => text.Text, text => text.Kind!).OrderByDescending(group => group.Count()).ToArray();
+        if (groups.FirstOrDefault(group => group.Contains(key.Name)) is not { } own)
+            return null;
+        var together = own.Length > 1 ? $" together with {Listed(own.Where(name => name != key.Name), " and ")}," : "";
+        var others = groups.Where(group => group != own).Select(group => group.Length > 1 ? $"all of {Listed(group)}" : Listed(group));
+        return $"required{together} unless you set {string.Join(" or ", others)}";
+    }
+
+    // One text if all kinds agree. Otherwise the most common text, if there is one, and then a line for each other text with its kinds.
+    private static string Merged(Use[] uses, Func<Use, string> text)
+    {
+        var groups = uses.GroupBy(text, use => use.Kind!).OrderByDescending(group => group.Count()).ToArray();
         var isUsual = groups.Length == 1 || groups[0].Count() > groups[1].Count();
-        return string.Join(separator, groups.Select((group, i) => i == 0 && isUsual ? group.Key : $"{Listed(group)}: {group.Key}"));
+        return string.Join("<br>", groups.Select((group, i) => i == 0 && isUsual ? group.Key : $"For {Listed(group)}: {group.Key}"));
     }
 
     private static string Link(IEnumerable<FileFormat?> formats) =>
         formats.FirstOrDefault(format => format is not null) is { Section: var section } ? $" [Format](data-formats.md#{section})." : "";
 
-    private static string Listed(IEnumerable<string> names) => string.Join(", ", names.Select(name => $"`{name}`"));
+    private static string Listed(IEnumerable<string> names, string separator = ", ") =>
+        string.Join(separator, names.Select(name => $"`{name}`"));
 }

@@ -23,8 +23,13 @@ internal static class ExperimentSchema
             "The samples to evaluate on: the test set, or a validation set of 10% of the training samples, held out from training.",
             "test", EvaluationSection.Validation),
         Option.Choice(
-            "objective", "uniform", "How train_loss weights the clients: equally, or by their sample counts.", "uniform", "samples"),
-        Option.Count("clients", 10_000, "With more clients, train_loss is estimated on a fixed random subset of this size."),
+            "objective", "uniform",
+            "How the reported train_loss averages the clients' losses: equally (uniform) or weighted by sample count (samples). It does "
+                + "not change how updates are weighted.",
+            "uniform", "samples"),
+        Option.Count(
+            "clients", 10_000,
+            "Maximum number of clients on which train_loss is computed. Larger experiments use a fixed random subset of this size."),
         OrNull(Option.Positive("stop_at_accuracy", null, "Stop early at this test accuracy; null: run all rounds.")) with
         {
             Max = 1,
@@ -85,7 +90,8 @@ internal static class ExperimentSchema
     [
         new(
             "directory", OptionKind.NewFolder,
-            "Where run directories are created, relative to this file. The default is in the working directory.")
+            "Parent directory of the run directories. A path that you set is relative to the experiment file. If you set none, runs are "
+                + "written to ./runs in the working directory.")
         {
             Default = "runs",
         },
@@ -117,13 +123,17 @@ internal static class ExperimentSchema
             Required = false,
             Nullable = true,
             IsLater = true,
-            Summary = "The local optimiser. It replaces momentum and weight_decay; null: SGD.",
+            Summary = "The local optimiser; null: SGD. If you set it, set momentum and weight_decay inside it: non-zero values of "
+                + "local.momentum and local.weight_decay are then rejected.",
             Section = Optimizer.Key.Section! with
             {
                 Keys =
                 [
                     .. Optimizer.Key.Section!.Keys, Sharpness.Sam, Sharpness.Extragradient,
-                    Option.Flag("keep_state", false, "Whether each client keeps its optimiser state from one round to the next."),
+                    Option.Flag(
+                        "keep_state", false,
+                        "Whether each client keeps its optimiser state from one round to the next. With the algorithms diloco and "
+                            + "noloco, the default is true."),
                 ],
             },
         },

@@ -54,14 +54,17 @@ public static class ScheduleKinds
 
     private static readonly SectionSpec Tolerate = new(
     [
-        Option.Positive("slowness", null, "μ: a client is a straggler if it takes more than 1 + μ times as long as the fastest."),
+        Option.Positive("slowness", null, "A client is a straggler if it takes more than (1 + slowness) times as long as the fastest."),
         Option.Count("at_most", null, "Maximum number of stragglers per round.", min: 0) with { Required = false },
-        Option.Count("burst", null, "B: within a window, a client can straggle only in a span of this many consecutive rounds.") with
+        Option.Count(
+            "burst", null,
+            "Maximum length of a burst: within a window, the rounds that one client misses must fit into this many consecutive "
+                + "rounds.") with
         {
             Required = false,
         },
-        Option.Count("window", null, "W: length of the sliding window, in rounds.") with { Required = false },
-        Option.Count("distinct", null, "λ: maximum number of distinct stragglers in a window.", min: 0) with { Required = false },
+        Option.Count("window", null, "Length in rounds of the sliding window for burst and distinct.") with { Required = false },
+        Option.Count("distinct", null, "Maximum number of distinct stragglers in a window.", min: 0) with { Required = false },
     ])
     {
         ExactlyOne = [["at_most"], ["burst", "window", "distinct"]],
@@ -86,7 +89,7 @@ public static class ScheduleKinds
                 {
                     Required = false, MinExclusive = true, DefaultText = "none",
                 },
-                new("tolerate", OptionKind.Section, "Lets a round end without a limited number of stragglers.")
+                new("tolerate", OptionKind.Section, "Ends a round early if only a few stragglers are still missing.")
                 {
                     Nullable = true, Section = Tolerate,
                 },

@@ -7,8 +7,8 @@ namespace Starling.Training.Models;
 internal static class GameModel
 {
     public static ModelKind Kind { get; } = new(
-        "game", "An affine operator F(z) = Mz + q replaces the gradient, and its zero is the solution. Each sample consists of the d rows "
-            + "of M and the vector q.",
+        "game", "A min-max problem or other game, given as an affine operator F(z) = Mz + q that is used in place of the gradient. "
+            + "Training solves F(z) = 0. Each sample consists of the d rows of M and the vector q.",
         [], (_, task) => Create(task))
     {
         HasOwnLoss = true,

@@ -42,7 +42,7 @@ public static class SourceOptions
     /// number if neither does.
     /// </summary>
     public static IReadOnlyList<Option> PerhapsDealt { get; } = [.. Dealt.Select(option => option.Name == "clients"
-        ? option with { Required = false, DefaultText = "taken from the directory, partition file or column; otherwise required" }
+        ? option with { Required = false, DefaultText = "inferred if a directory, partition file or column defines the clients" }
         : option)];
 
     /// <summary>Name of the column with labels.</summary>

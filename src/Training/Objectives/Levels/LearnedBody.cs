@@ -16,7 +16,7 @@ internal sealed class LearnedBody : IUpperLevel
 
     public static Kind<IUpperLevel, UpperTask> Kind { get; } = new(
         "body",
-        "Learns all layers except the last.",
+        "Representation learning: learns the backbone (all layers except the last), while the lower level trains the head.",
         [Option.Positive("ridge", null, "The L2 penalty on the last layer.") with { Example = "0.01" }],
         (o, task) => new LearnedBody(task.Model, o.Number("ridge")));
 

@@ -24,7 +24,7 @@ internal sealed class LearnedRidge : IUpperLevel
             Option.Positive(
                 "largest", 1,
                 "Upper bound on each L2 penalty. Together with the curvature of the loss, it must stay below 2/learning_rate."),
-            new("start", OptionKind.Number, "Initial value of every x. The L2 penalty is largest/(1 + exp(-x)).") { Default = -2.0 },
+            new("start", OptionKind.Number, "Sets the initial value of every L2 penalty to largest * sigmoid(start).") { Default = -2.0 },
         ],
         (o, task) => new LearnedRidge(task.Model, o.Text("per") == "tensor", o.Number("largest"), o.Number("start")));
 

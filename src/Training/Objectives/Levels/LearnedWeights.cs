@@ -12,7 +12,7 @@ internal sealed class LearnedWeights(UpperTask task, double ridge, double start)
         "Learns a weight for each client's samples.",
         [
             Option.Positive("ridge", null, "The L2 penalty on the model.") with { Example = "0.01" },
-            new("start", OptionKind.Number, "Initial value of x for every client. The weight is 1/(1 + exp(-x)).") { Default = 0.0 },
+            new("start", OptionKind.Number, "Sets the initial weight of every client to sigmoid(start).") { Default = 0.0 },
         ],
         (o, task) => new LearnedWeights(task, o.Number("ridge"), o.Number("start")));
 
