@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Participation;
 /// <param name="clients">Number of clients N.</param>
 public sealed class FullParticipation(int clients) : IParticipation
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry for <c>participation.kind: full</c>.</summary>
     public static Kind<IParticipation, Population> Kind { get; } =
         new("full", "Every client participates in every round.", [], (_, population) => new FullParticipation(population.Clients));
 

@@ -1,16 +1,16 @@
 namespace Starling.Experiments.Setup;
 
 /// <summary>
-/// What an external client is told of an experiment: a file of experiments that names no files. In place of the data stands what a sample
-/// looks like, and all N clients count as external; the client's half of an algorithm asks for no more. Of section participation, a secure
-/// sum needs the most participants of a round.
+/// The configuration that the server sends to an external client: an experiment file that refers to no other files. It describes the shape
+/// of a sample instead of the dataset, and counts all N clients as external, which is all that the client side of an algorithm needs. From
+/// the <c>participation</c> section, secure aggregation needs the maximum number of participants per round.
 /// </summary>
 public static partial class ExternalConfiguration
 {
     private const string Folder = "runs";
 
-    /// <summary>The text, which <see cref="ExternalSetup.Load"/> reads.</summary>
-    /// <param name="setup">The experiment, loaded.</param>
+    /// <summary>Returns the configuration as text that <see cref="ExternalSetup.Load"/> can read.</summary>
+    /// <param name="setup">The loaded experiment.</param>
     public static string Write(RunSetup setup)
     {
         var text = ResolvedExperimentWriter.Write(ForClients(setup), _ => Folder);
@@ -22,10 +22,10 @@ public static partial class ExternalConfiguration
     internal static string ModelOf(RunSetup setup) => Model().Match(Write(setup)).Groups[1].Value;
 
     /// <summary>
-    /// Dotted keys of the text that change a client's work and are younger than the protocol: a client that does not know them would do
-    /// other work than it was asked for.
+    /// Returns the dotted keys in the configuration that affect a client's work and were added after the protocol was defined. A client
+    /// that ignored them would compute something other than what the server requested.
     /// </summary>
-    /// <param name="setup">The experiment, loaded.</param>
+    /// <param name="setup">The loaded experiment.</param>
     public static IReadOnlyList<string> LaterKeys(RunSetup setup)
     {
         var told = ForClients(setup);

@@ -1,11 +1,13 @@
 namespace Starling.Experiments.Setup;
 
-/// <summary>One client's half of an experiment, with data that only this client has: what a client needs to join a server.</summary>
-/// <param name="Experiment">The experiment as the server told it.</param>
+/// <summary>The client side of an experiment, with the client's own data. An external client needs it to join a server.</summary>
+/// <param name="Experiment">The experiment as received from the server.</param>
 /// <param name="Runtime">The algorithm: a <see cref="FederatedRuntime"/> or a <see cref="GossipRuntime"/>.</param>
 /// <param name="Architecture">The model.</param>
-/// <param name="Objective">This client's problem f_i over all of its samples; for one thread at a time.</param>
-/// <param name="Kernels">What the bits of this client's replies depend on beside experiment and data.</param>
+/// <param name="Objective">This client's local objective f_i over all of its samples. It is not thread-safe.</param>
+/// <param name="Kernels">
+/// Identifies the numerical kernels. With the experiment and the data, they determine the replies bit for bit.
+/// </param>
 public sealed record ExternalSetup(
     Experiment Experiment,
     AlgorithmRuntime Runtime,
@@ -18,14 +20,15 @@ public sealed record ExternalSetup(
     /// <summary>Number of clients N of the experiment, simulated and external.</summary>
     public int Clients => Experiment.Data.ExternalClients;
 
-    /// <summary>Makes a client ready for its first order.</summary>
-    /// <param name="configuration">What <see cref="ExternalConfiguration"/> wrote, at most 1 MiB.</param>
-    /// <param name="x0">The server's initial parameters x₀, shape (d), and behind them those of adapters.</param>
+    /// <summary>Prepares a client for its first request from the server.</summary>
+    /// <param name="configuration">The text from <see cref="ExternalConfiguration"/>, at most 1 MiB.</param>
+    /// <param name="x0">The server's initial parameters x₀, shape (d), followed by those of the LoRA adapters.</param>
     /// <param name="data">This client's samples, as <see cref="DataLoader.LoadOwn"/> loads them.</param>
-    /// <param name="target">Where models are computed; null: a GPU if there is one.</param>
-    /// <param name="catalogue">What the configuration may name; null: what comes with Starling.</param>
-    /// <exception cref="InputException">The configuration is not one for external clients, or does not fit the parameters or the
-    /// samples.</exception>
+    /// <param name="target">The device for the model, or null to use a GPU if there is one.</param>
+    /// <param name="catalogue">The components that the configuration can use, or null for the built-in ones.</param>
+    /// <exception cref="InputException">
+    /// The configuration is not for external clients, or does not match the parameters or the samples.
+    /// </exception>
     public static ExternalSetup Load(
         string configuration, float[] x0, Dataset data, ComputeTarget? target = null, Catalogue? catalogue = null)
     {

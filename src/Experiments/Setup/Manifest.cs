@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Starling.Experiments.Setup;
 
-/// <summary>manifest.json: what ran where, and the hashes that say whether two runs are the same.</summary>
+/// <summary>The contents of manifest.json: a run's status, software versions and the hashes that identify its inputs and result.</summary>
 public sealed record Manifest
 {
     private static readonly JsonSerializerOptions _reading = new()
@@ -19,16 +19,16 @@ public sealed record Manifest
     /// <summary>The experiment's seed.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>running, complete, interrupted or diverged.</summary>
+    /// <summary>The run's status: <c>running</c>, <c>complete</c>, <c>interrupted</c> or <c>diverged</c>.</summary>
     public required string Status { get; init; }
 
     /// <summary>Version of Starling.</summary>
     public required string Version { get; init; }
 
-    /// <summary>What the bits of the result depend on beside the experiment.</summary>
+    /// <summary>Identifies the numerical kernels. The same experiment and signature give bit-identical results.</summary>
     public required KernelSignature KernelSignature { get; init; }
 
-    /// <summary>Whether others than <see cref="KernelSignature"/> have computed a part of the run; written where it is so.</summary>
+    /// <summary>Whether kernels other than <see cref="KernelSignature"/> computed part of the run. It is written only if true.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MixedKernels { get; init; }
 
@@ -38,35 +38,37 @@ public sealed record Manifest
     /// <summary>Versions of the packages and the runtime that computed the result.</summary>
     public required IReadOnlyDictionary<string, string> Packages { get; init; }
 
-    /// <summary>The labels that the classes stand for, class 0 first; null where labels are numbers from 0 on, or there are none.</summary>
+    /// <summary>
+    /// The label of each class, starting with class 0. Null if the labels are integers from 0, or if there are no classes.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Classes { get; init; }
 
     /// <summary>
-    /// By what <c>data.normalise</c> normalised features, which a model needs again where it is used; null where it did not, or where there
-    /// are more than 10,000 columns.
+    /// The statistics that <c>data.normalise</c> used. Apply them to the model's inputs at inference time. Null if features were not
+    /// normalised, or if there are more than 10,000 columns.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestNormalisation? Normalisation { get; init; }
 
-    /// <summary>What the run promises of differential privacy; null where it hides nobody.</summary>
+    /// <summary>The differential privacy guarantee, or null if the run does not use differential privacy.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestPrivacy? Privacy { get; init; }
 
-    /// <summary>The user's program that ran it; null: the tool alone did.</summary>
+    /// <summary>The plug-in that the run used, or null if there was none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestProgram? Program { get; init; }
 
-    /// <summary>Sentences on what a person should know of the result and could do next, what matters most first.</summary>
+    /// <summary>Findings and suggested next steps for the user, one sentence each, the most important first.</summary>
     public IReadOnlyList<string> Observations { get; init; } = [];
 
-    /// <summary>Rounds finished.</summary>
+    /// <summary>Number of completed rounds.</summary>
     public required int Rounds { get; init; }
 
     /// <summary>Seconds from the first round's start to the last commit.</summary>
     public required double WallSeconds { get; init; }
 
-    /// <summary>Writes the file, whole or not at all.</summary>
+    /// <summary>Writes the file atomically.</summary>
     public void Write(string path)
     {
         using var file = new AtomicFile(path);
@@ -74,8 +76,8 @@ public sealed record Manifest
         file.Commit();
     }
 
-    /// <summary>Reads the manifest of a run that has come to its end.</summary>
-    /// <exception cref="InputException">There is none, or the run is not complete.</exception>
+    /// <summary>Reads the manifest of a completed run.</summary>
+    /// <exception cref="InputException">The manifest is missing, or the run is not complete.</exception>
     public static Manifest ReadComplete(RunFolder folder)
     {
         var manifest = Read(folder.Manifest);
@@ -83,8 +85,8 @@ public sealed record Manifest
             $"{folder.Path}: this run is {manifest.Status}, not complete; finish it with `starling resume {folder.Path}`.");
     }
 
-    /// <summary>Reads the file.</summary>
-    /// <exception cref="InputException">It is missing or no manifest.</exception>
+    /// <summary>Reads a manifest file.</summary>
+    /// <exception cref="InputException">The file is missing or is not a valid manifest.</exception>
     public static Manifest Read(string path)
     {
         if (RunFolder.Lacks(path))
@@ -99,10 +101,10 @@ public sealed record Manifest
         }
     }
 
-    /// <summary>Reads the file's content.</summary>
-    /// <param name="content">The content.</param>
-    /// <param name="path">Names it in messages.</param>
-    /// <exception cref="InputException">It is no manifest.</exception>
+    /// <summary>Parses the contents of a manifest file.</summary>
+    /// <param name="content">The bytes of the file.</param>
+    /// <param name="path">The path to show in error messages.</param>
+    /// <exception cref="InputException">The content is not a valid manifest.</exception>
     public static Manifest Parse(ReadOnlySpan<byte> content, string path)
     {
         if (DocumentVersion.IsNewer(content))
@@ -124,22 +126,25 @@ public sealed record Manifest
 /// <summary>The hashes of a run.</summary>
 /// <param name="Experiment">The resolved experiment.</param>
 /// <param name="Data">Training and test samples.</param>
-/// <param name="Partition">Who holds which sample.</param>
+/// <param name="Partition">The assignment of samples to clients.</param>
 /// <param name="Initial">Initial parameters.</param>
-/// <param name="Final">Final parameters, or null before the end: the final hash.</param>
+/// <param name="Final">Final parameters (the final hash), or null if the run has not finished.</param>
 public sealed record ManifestHashes(string Experiment, string Data, string Partition, string Initial, string? Final);
 
-/// <summary>Features less their mean, by their deviation; of images one of both for each channel, else for each column.</summary>
+/// <summary>
+/// The statistics for standardising features as (x − mean) / deviation. There is one value per channel for images, and one per column
+/// otherwise.
+/// </summary>
 /// <param name="Mean">The means.</param>
 /// <param name="Deviation">The standard deviations.</param>
 public sealed record ManifestNormalisation(IReadOnlyList<double> Mean, IReadOnlyList<double> Deviation);
 
 /// <summary>The guarantee of a run with differential privacy.</summary>
-/// <param name="Hides">client or sample: what may be added or removed.</param>
-/// <param name="Epsilon">ε of the finished rounds; null where none is computed, <c>"Infinity"</c> without noise.</param>
-/// <param name="Delta">δ, or null where none is given.</param>
-/// <param name="Order">The order of the Rényi divergence that shows ε.</param>
-/// <param name="Notes">What the guarantee does not cover, and what is assumed.</param>
+/// <param name="Hides">The unit of privacy that can be added or removed: <c>client</c> or <c>sample</c>.</param>
+/// <param name="Epsilon">ε after the completed rounds. It is null if it is not computed, and <c>"Infinity"</c> without noise.</param>
+/// <param name="Delta">δ, or null if it is not set.</param>
+/// <param name="Order">The Rényi order at which ε is attained.</param>
+/// <param name="Notes">The assumptions and limitations of the guarantee.</param>
 public sealed record ManifestPrivacy(
     string Hides,
     [property: JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)] double? Epsilon,
@@ -148,15 +153,16 @@ public sealed record ManifestPrivacy(
     IReadOnlyList<string> Notes)
 {
     /// <summary>
-    /// The ε after the last round for which the noise was made, so that the run cannot go on beyond it; null: the noise was given.
+    /// The privacy budget ε for which the noise was calibrated. The run cannot be extended beyond it. Null if the noise multiplier was set
+    /// directly.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? TargetEpsilon { get; init; }
 }
 
-/// <summary>A user's program. Its source, or its assembly, lies in the run's folder <c>inputs</c>.</summary>
+/// <summary>The plug-in of a run. Its source or assembly is stored in the run's <c>inputs</c> directory.</summary>
 /// <param name="Name">Name of the file.</param>
-/// <param name="Sha256">What the file hashes to.</param>
+/// <param name="Sha256">SHA-256 of the file.</param>
 /// <param name="States">Names and types of the fields of the algorithm's states.</param>
 public sealed record ManifestProgram(string Name, string Sha256, string States);
 

@@ -1,8 +1,9 @@
 namespace Starling.Experiments.Setup;
 
 /// <summary>
-/// The guarantee of a run with differential privacy: (ε, δ) for adding or removing one client, or one sample of one client. It covers the
-/// models that a run publishes, not what it reports of the training data: losses, scores, state.npz and clients.csv.
+/// The differential privacy accountant of a run. It computes (ε, δ) for adding or removing one client, or one sample of one client. The
+/// guarantee covers the models that the run publishes. It does not cover statistics of the training data: losses, scores, state.npz and
+/// clients.csv.
 /// </summary>
 public sealed class PrivacyAccount
 {
@@ -16,23 +17,23 @@ public sealed class PrivacyAccount
         (Delta, _isCounted) = (options.NumberOrNull("delta"), isCounted && options.Text("accounting") != "none");
     }
 
-    /// <summary>Whether single clients are hidden, and not single samples.</summary>
+    /// <summary>Whether the guarantee is client-level rather than sample-level.</summary>
     public bool IsOfClients { get; private init; }
 
-    /// <summary>Noise multiplier σ: the noise's standard deviation over the largest norm of a contribution.</summary>
+    /// <summary>Noise multiplier σ: the standard deviation of the noise divided by the clipping norm.</summary>
     public double NoiseMultiplier { get; }
 
-    /// <summary>Largest norm of a contribution.</summary>
+    /// <summary>Clipping norm: the maximum norm of one contribution.</summary>
     public double Clip { get; }
 
-    /// <summary>δ, or null where none is given.</summary>
+    /// <summary>δ, or null if it is not set.</summary>
     public double? Delta { get; }
 
-    /// <summary>What a user should know before round 1.</summary>
+    /// <summary>Warnings to show before the first round.</summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
-    /// <summary>What manifest.json says of it.</summary>
-    /// <param name="rounds">Finished rounds.</param>
+    /// <summary>Returns the privacy entry of manifest.json.</summary>
+    /// <param name="rounds">Number of completed rounds.</param>
     public ManifestPrivacy Manifest(int rounds)
     {
         var loss = After(rounds);
@@ -92,8 +93,8 @@ public sealed class PrivacyAccount
         return experiment with { Local = experiment.Local with { Privacy = WithNoise(privacy, each.Distinct()) } };
     }
 
-    /// <summary>What is known after a round of those who are hidden least; null without a guarantee.</summary>
-    /// <param name="round">Round, 1-based; 0: before the first.</param>
+    /// <summary>Returns the worst-case privacy loss over all clients or samples after a round, or null if there is no guarantee.</summary>
+    /// <param name="round">Round, 1-based, or 0 for the state before the first round.</param>
     public PrivacyLoss? After(int round)
     {
         if (!_isCounted || Delta is not { } delta)
@@ -175,9 +176,9 @@ public sealed class PrivacyAccount
     }
 }
 
-/// <summary>What others may have learnt of a client or a sample.</summary>
+/// <summary>The cumulative privacy loss of a client or a sample.</summary>
 /// <param name="Epsilon">ε; infinite without noise.</param>
-/// <param name="Order">The order of the Rényi divergence that shows it.</param>
-/// <param name="Rate">Probability to be in a noisy sum.</param>
-/// <param name="Steps">Noisy sums so far.</param>
+/// <param name="Order">The Rényi order at which ε is attained.</param>
+/// <param name="Rate">Sampling rate: the probability of being included in a noisy sum.</param>
+/// <param name="Steps">Number of noisy sums so far.</param>
 public sealed record PrivacyLoss(double Epsilon, int Order, double Rate, long Steps);

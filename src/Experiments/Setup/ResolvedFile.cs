@@ -1,12 +1,14 @@
 namespace Starling.Experiments.Setup;
 
-/// <summary>The experiment as it is written into its run directory: defaults written out, referenced files under <c>inputs/</c>.</summary>
+/// <summary>
+/// The experiment file as it is stored in the run directory, with explicit defaults and with paths that point to <c>inputs/</c>.
+/// </summary>
 public sealed partial class ResolvedFile
 {
     private readonly List<ResolvedInput> _inputs = [];
 
     /// <summary>Resolves the paths of an experiment.</summary>
-    /// <param name="experiment">The experiment, without <c>auto</c>.</param>
+    /// <param name="experiment">The experiment, with every <c>auto</c> value resolved.</param>
     public ResolvedFile(Experiment experiment)
     {
         foreach (var (_, path) in ExperimentFiles.Of(experiment).Where(file => file.Path != experiment.Output.Directory))
@@ -25,22 +27,24 @@ public sealed partial class ResolvedFile
     public string Text { get; }
 
     /// <summary>
-    /// SHA-256, lower-case hexadecimal, of the text without the lines <c>parallelism</c> and <c>max_memory</c>, which change no bit of a
-    /// result.
+    /// SHA-256 of the text, in lower-case hexadecimal. It excludes the lines <c>parallelism</c> and <c>max_memory</c>, which do not affect
+    /// results.
     /// </summary>
     public string Hash { get; }
 
-    /// <summary>The same without the line <c>rounds</c>: two files that have it in common agree in every round that both have.</summary>
+    /// <summary>
+    /// The same hash without the line <c>rounds</c>. Two experiments with equal values agree in all rounds that both run.
+    /// </summary>
     public string HashWithoutRounds { get; }
 
     /// <summary>The referenced files, in the order of the experiment.</summary>
     public IReadOnlyList<ResolvedInput> Inputs => _inputs;
 
     /// <summary>
-    /// Puts the referenced files into the folder of a run. Runs of one output directory share one read-only copy of each.
+    /// Copies the referenced files into a run directory. Runs in the same output directory share one read-only copy of each file.
     /// </summary>
-    /// <param name="folder">The folder <c>inputs</c> of the run.</param>
-    /// <param name="output">The output directory; null: the run has copies of its own.</param>
+    /// <param name="folder">The run's <c>inputs</c> directory.</param>
+    /// <param name="output">The output directory, or null to give the run its own copies.</param>
     /// <exception cref="StarlingException">A file cannot be copied.</exception>
     public void CopyInputs(string folder, string? output)
     {
@@ -96,12 +100,14 @@ public sealed partial class ResolvedFile
     private static partial Regex Unusual();
 }
 
-/// <summary>A file or folder that an experiment refers to.</summary>
-/// <param name="Name">Its name in the folder <c>inputs</c> of a run, without a path.</param>
-/// <param name="Path">Where it is now, full path.</param>
+/// <summary>A file or directory that an experiment refers to.</summary>
+/// <param name="Name">Its file name in the run's <c>inputs</c> directory.</param>
+/// <param name="Path">Full path of the original.</param>
 public sealed record ResolvedInput(string Name, string Path)
 {
-    /// <summary>Its content: of a folder, a zip archive, which is gone when it is closed.</summary>
+    /// <summary>
+    /// Opens the file for reading. A directory is packed into a temporary zip archive, which is deleted when it is closed.
+    /// </summary>
     public FileStream Open() => Directory.Exists(Path) ? InputFolder.Pack(Path) : File.OpenRead(Path);
 
     /// <summary>SHA-256 of its content, lower-case hexadecimal.</summary>

@@ -1,63 +1,63 @@
 namespace Starling.Experiments.Setup;
 
-/// <summary>The directory of one run and the names in it.</summary>
+/// <summary>A run directory and the paths of the files in it.</summary>
 /// <param name="path">Full path of the directory.</param>
 public sealed class RunFolder(string path)
 {
     /// <summary>Full path of the directory.</summary>
     public string Path { get; } = path;
 
-    /// <summary>The experiment as resolved.</summary>
+    /// <summary>Path of experiment.yaml, the resolved experiment file.</summary>
     public string Experiment => In("experiment.yaml");
 
-    /// <summary>Copies of the files that the experiment refers to.</summary>
+    /// <summary>Path of the directory with copies of the files that the experiment refers to.</summary>
     public string Inputs => In("inputs");
 
-    /// <summary>What ran where, and the hashes.</summary>
+    /// <summary>Path of manifest.json, which records the run's status, software versions and hashes.</summary>
     public string Manifest => In("manifest.json");
 
-    /// <summary>The final parameters.</summary>
+    /// <summary>Path of model.npz, which contains the final parameters.</summary>
     public string Model => In("model.npz");
 
-    /// <summary>What report.html and the page show beside the curves.</summary>
+    /// <summary>Path of views.json, the data that report.html and the dashboard show in addition to the curves.</summary>
     public string Views => In("views.json");
 
-    /// <summary>One row per round.</summary>
+    /// <summary>Path of metrics.csv, which has one row per round.</summary>
     public string Metrics => In("metrics.csv");
 
-    /// <summary>The state that <c>starling resume</c> starts from.</summary>
+    /// <summary>Path of the checkpoint from which <c>starling resume</c> continues.</summary>
     public string Checkpoint => System.IO.Path.Combine(In("checkpoint"), "state.bin");
 
     /// <summary>Locked by the process that works on the run.</summary>
     internal string Lock => System.IO.Path.Combine(In("checkpoint"), "lock");
 
-    /// <summary>The parameters after every round, while the run lasts.</summary>
+    /// <summary>Path of the file that collects the parameters after every round while the run is in progress.</summary>
     public string GrowingTrajectory => System.IO.Path.Combine(In("checkpoint"), "trajectory.npy");
 
-    /// <summary>What state.npz will hold, while the run lasts.</summary>
+    /// <summary>Path of the file that collects the data for state.npz while the run is in progress.</summary>
     public string GrowingState => System.IO.Path.Combine(In("checkpoint"), "state.rounds");
 
-    /// <summary>What evaluation.npz will hold, while the run lasts.</summary>
+    /// <summary>Path of the file that collects the data for evaluation.npz while the run is in progress.</summary>
     public string GrowingEvaluation => System.IO.Path.Combine(In("checkpoint"), "evaluation.npy");
 
-    /// <summary>What events.npz will hold, while the run lasts.</summary>
+    /// <summary>Path of the file that collects the data for events.npz while the run is in progress.</summary>
     public string GrowingEvents => System.IO.Path.Combine(In("checkpoint"), "events.npy");
 
     /// <summary>Arrays of the views of a run that goes on, while they are made.</summary>
     internal RunFolder Interim => new(System.IO.Path.Combine(In("checkpoint"), "interim"));
 
-    /// <summary>Makes the folder of the checkpoint where it is missing: a run without one starts again from its beginning.</summary>
+    /// <summary>Creates the checkpoint directory if it is missing. A run without a checkpoint restarts from the beginning.</summary>
     public void PrepareCheckpoint() => Directory.CreateDirectory(In("checkpoint"));
 
-    /// <summary>A file or folder of the run.</summary>
+    /// <summary>Returns the full path of a file or subdirectory in the run directory.</summary>
     public string In(string name) => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Creates runs/NAME/TIME-HASH, with a number behind it if that is taken.</summary>
-    /// <param name="root">The directory of all runs.</param>
+    /// <summary>Creates the run directory runs/NAME/TIME-HASH. A number is appended if it already exists.</summary>
+    /// <param name="root">The parent directory of all runs.</param>
     /// <param name="name">Name of the experiment.</param>
-    /// <param name="time">Start of the run.</param>
+    /// <param name="time">Start time of the run.</param>
     /// <param name="hash">SHA-256 of the resolved experiment.</param>
-    /// <exception cref="StarlingException">The directory cannot be made.</exception>
+    /// <exception cref="StarlingException">The directory cannot be created.</exception>
     public static RunFolder Create(string root, string name, DateTimeOffset time, string hash)
     {
         var id = $"{time.UtcDateTime:yyyyMMdd-HHmmss}-{hash[..8]}";

@@ -1,7 +1,8 @@
 namespace Starling.Experiments.Setup;
 
 /// <summary>
-/// The sections <c>devices</c>, <c>network</c>, <c>availability</c> and <c>schedule</c>, made for the clients of an experiment.
+/// The simulated-time configuration of an experiment, built from the sections <c>devices</c>, <c>network</c>, <c>availability</c> and
+/// <c>schedule</c>.
 /// </summary>
 public sealed class TimeSetup
 {
@@ -31,22 +32,22 @@ public sealed class TimeSetup
         _ = NewSchedule();
     }
 
-    /// <summary>How long work and messages take; null where a recorded schedule tells.</summary>
+    /// <summary>Computation and transfer times, or null if they come from a recorded schedule.</summary>
     public ClientTimes? Times => _task.Times;
 
-    /// <summary>The factor of late updates.</summary>
+    /// <summary>The staleness weight of an update.</summary>
     public Damping Damping { get; }
 
-    /// <summary>Whether clients are selected together, round by round.</summary>
+    /// <summary>Whether the schedule uses synchronous rounds, in which clients are sampled together.</summary>
     public bool IsInRounds { get; }
 
-    /// <summary>Whether time is not simulated, because clients work outside.</summary>
+    /// <summary>Whether real time is used instead of simulated time, because the clients are external.</summary>
     public bool IsReal { get; }
 
-    /// <summary>Whether every round takes all updates of its participants, so that times change no result.</summary>
+    /// <summary>Whether every round aggregates the updates of all its participants, so that timing does not affect the results.</summary>
     public bool TakesAll { get; }
 
-    /// <summary>Whether the rounds of an experiment take all updates of their participants.</summary>
+    /// <summary>Returns whether every round of an experiment aggregates the updates of all its participants.</summary>
     public static bool TakesAllOf(Experiment experiment)
     {
         if (experiment.Availability is not (null or { Kind: "always" }))
@@ -60,10 +61,10 @@ public sealed class TimeSetup
     /// <summary>How clients add up their updates among themselves; null: there is a server.</summary>
     internal AllReduce? AllReduce { get; }
 
-    /// <summary>The schedule at its beginning.</summary>
+    /// <summary>Creates the schedule in its initial state.</summary>
     public ISchedule NewSchedule() => AllReduce is null ? _kind.Create(_options, _task) : new AllReduceSchedule(Times!, AllReduce, _sites);
 
-    /// <summary>The clock of nodes without a server at its beginning.</summary>
+    /// <summary>Creates the clock of a decentralised run in its initial state.</summary>
     public GossipClock NewGossipClock() => new(_task.Times!, _worksLast);
 
     /// <summary>Requires that the file of <c>network: { kind: edges }</c> has the edges of a graph and no others.</summary>

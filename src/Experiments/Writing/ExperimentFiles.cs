@@ -3,7 +3,7 @@ namespace Starling.Experiments.Writing;
 /// <summary>The files that an experiment reads.</summary>
 public static class ExperimentFiles
 {
-    /// <summary>Dotted key and full path of every file that the experiment names, in the order of the file.</summary>
+    /// <summary>Returns the dotted key and full path of every file that the experiment refers to, in file order.</summary>
     public static IReadOnlyList<(string Key, string Path)> Of(Experiment experiment) =>
         [.. In(ExperimentSchema.Root(experiment.Catalogue), experiment, "")];
 

@@ -13,8 +13,8 @@ public static class ExperimentJsonSchema
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>The schema as indented JSON.</summary>
-    /// <param name="catalogue">What a file may name; null: what comes with Starling.</param>
+    /// <summary>Returns the schema as indented JSON.</summary>
+    /// <param name="catalogue">The components that an experiment file can use, or null for the built-in ones.</param>
     public static string Write(Catalogue? catalogue = null)
     {
         var root = Section(ExperimentSchema.Root(catalogue ?? Catalogue.BuiltIn));

@@ -1,12 +1,12 @@
 namespace Starling.Experiments.Writing;
 
-/// <summary>Writes an experiment as a file in which every default is written out. Reading it again gives an equal experiment.</summary>
-/// <param name="path">The path to write for a full path of the experiment, relative to where the file will stand.</param>
+/// <summary>Writes an experiment as YAML with explicit defaults. Parsing the result gives an equal experiment.</summary>
+/// <param name="path">Maps a full path in the experiment to the path to write, relative to the new file.</param>
 public sealed class ResolvedExperimentWriter(Func<string, string> path)
 {
     private readonly StringBuilder _text = new();
 
-    /// <summary>The text of the file.</summary>
+    /// <summary>Returns the experiment as YAML.</summary>
     public static string Write(Experiment experiment, Func<string, string> path)
     {
         var writer = new ResolvedExperimentWriter(path);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Starling.Rounds.Journal;
 
-/// <summary>What each client or node has done over all rounds.</summary>
+/// <summary>The participation and traffic of each client or node, summed over all rounds.</summary>
 public sealed class ClientTotals : ICheckpointTable
 {
     private const int BytesEach = 24;
@@ -10,15 +10,15 @@ public sealed class ClientTotals : ICheckpointTable
     private readonly Dictionary<int, (int Rounds, long Up, long Down)> _totals = [];
     private readonly HashSet<int> _changed = [];
 
-    /// <summary>Clients that sent or received anything, ascending.</summary>
+    /// <summary>The clients that sent or received any data, in ascending order.</summary>
     public IEnumerable<int> Participants => _totals.Keys.Order();
 
     long ICheckpointTable.ChangedBytes => _changed.Count * (long)BytesEach;
 
-    /// <summary>Rounds taken part in, bytes sent and bytes received.</summary>
+    /// <summary>Returns the number of rounds in which a client took part, and the bytes that it sent and received.</summary>
     public (int Rounds, long Up, long Down) Of(int client) => _totals.GetValueOrDefault(client);
 
-    /// <summary>Adds a round.</summary>
+    /// <summary>Adds a round to the totals.</summary>
     public void Add(RoundOutcome outcome)
     {
         for (var i = 0; i < outcome.Participants.Length; i++)

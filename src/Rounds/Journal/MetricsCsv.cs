@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Starling.Rounds.Journal;
 
-/// <summary>metrics.csv: one row per round, written as soon as its round is over.</summary>
+/// <summary>Reads and writes metrics.csv, which has one row per round. Each row is written as soon as its round ends.</summary>
 public sealed class MetricsCsv : IDisposable
 {
     // As Python writes and reads it.
@@ -12,10 +12,10 @@ public sealed class MetricsCsv : IDisposable
     private readonly StreamWriter _writer;
     private readonly string[] _extra;
 
-    /// <summary>Replaces the file by one with the given rows.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="rows">The rounds that are kept.</param>
-    /// <param name="extra">Columns behind the others; those of the rows follow.</param>
+    /// <summary>Creates or overwrites the file, and writes the given rows.</summary>
+    /// <param name="path">Path of the file.</param>
+    /// <param name="rows">The rounds to write first.</param>
+    /// <param name="extra">Names of additional columns, which follow the standard ones. Further columns of the rows come last.</param>
     public MetricsCsv(string path, IReadOnlyList<RoundRecord> rows, params IReadOnlyList<string> extra)
     {
         // What other versions have beside it stands before the gradients.
@@ -48,21 +48,21 @@ public sealed class MetricsCsv : IDisposable
         _writer.Flush();
     }
 
-    /// <summary>Brings all rows to the disk.</summary>
+    /// <summary>Flushes all rows to disk.</summary>
     public void Flush() => _file.Flush(flushToDisk: true);
 
     /// <inheritdoc/>
     public void Dispose() => _writer.Dispose();
 
-    /// <summary>A row as text, without the line's end.</summary>
+    /// <summary>Formats a row as a CSV line, without a line terminator.</summary>
     /// <param name="row">The row.</param>
-    /// <param name="extra">Columns behind the others.</param>
+    /// <param name="extra">Names of additional columns, which follow the standard ones.</param>
     public static string Line(RoundRecord row, params IReadOnlyList<string> extra) => string.Join(',', [
         .. RoundRecord.Columns.Select(column => Text(column.Of(row))),
         .. extra.Select(name => Text(row.ExtraOf(name))),
     ]);
 
-    /// <summary>Reads the rows of a file by its header. A last row that was cut off is left out.</summary>
+    /// <summary>Reads all rows, using the header to identify the columns. An incomplete last row is skipped.</summary>
     /// <exception cref="InputException">The file is not a metrics.csv.</exception>
     public static IReadOnlyList<RoundRecord> Read(string path)
     {
@@ -79,10 +79,10 @@ public sealed class MetricsCsv : IDisposable
         return Names(path, reader.ReadLine() ?? "");
     }
 
-    /// <summary>Reads some columns and makes no records of the rows: for those who look at a growing file again and again.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="columns">Names of columns that hold numbers.</param>
-    /// <returns>For each column a value per round, null where its cell is empty or the file has no such column.</returns>
+    /// <summary>Reads selected columns without creating records. Use it to poll a file that is still being written.</summary>
+    /// <param name="path">Path of the file.</param>
+    /// <param name="columns">Names of numeric columns.</param>
+    /// <returns>One array per column, with one value per round. A value is null if the cell is empty or the column is missing.</returns>
     /// <exception cref="InputException">The file is not a metrics.csv.</exception>
     public static double?[][] ReadNumbers(string path, params IReadOnlyList<string> columns)
     {
@@ -104,11 +104,11 @@ public sealed class MetricsCsv : IDisposable
         return numbers;
     }
 
-    /// <summary>Reads what <see cref="Line"/> wrote, in this version or an earlier one with fewer columns.</summary>
-    /// <param name="place">Names the row's place in messages.</param>
+    /// <summary>Parses a line that <see cref="Line"/> wrote, in this version or in an earlier one with fewer columns.</summary>
+    /// <param name="place">The location of the row, for error messages.</param>
     /// <param name="line">The row's text.</param>
-    /// <param name="extra">Columns behind the others.</param>
-    /// <exception cref="InputException">It is not a row.</exception>
+    /// <param name="extra">Names of additional columns, which follow the standard ones.</param>
+    /// <exception cref="InputException">The line is not a valid row.</exception>
     public static RoundRecord Parse(string place, string line, params IReadOnlyList<string> extra) =>
         new Layout([.. Header.Split(',').Concat(extra).Take(line.Count(c => c == ',') + 1)]).Read(place, line);
 

@@ -1,8 +1,10 @@
 namespace Starling.Rounds.Timing;
 
-/// <summary>What each client did with its simulated time, for clients.csv.</summary>
-/// <param name="End">The instant of the last aggregation, nanoseconds since the start; null where a recorded schedule has no times.</param>
-/// <param name="Times">Each client's time, shape (N); null likewise.</param>
-/// <param name="Shares">The probability π_i by which <c>weighting: inverse_probability</c> divides; null: the share of the rounds that the
-/// client took part in is as good.</param>
+/// <summary>How each client spent its simulated time, as reported in clients.csv.</summary>
+/// <param name="End">Time of the last aggregation in nanoseconds since the start, or null for a recorded schedule without times.</param>
+/// <param name="Times">The totals of each client, shape (N), or null for a recorded schedule without times.</param>
+/// <param name="Shares">
+/// The probability π_i by which <c>weighting: inverse_probability</c> divides. If null, use the fraction of rounds in which the client took
+/// part.
+/// </param>
 public sealed record ClientSchedule(long? End, IReadOnlyList<ClientTime>? Times, Func<int, double>? Shares);

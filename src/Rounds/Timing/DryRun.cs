@@ -191,7 +191,9 @@ internal sealed class DryObjective(int dim) : IObjective, ILayers
     SampleArrays? IObjective.SamplesOf(Batch batch) => SampleArrays.None;
 }
 
-/// <summary>Encoded bytes of one participant in a round, over all phases; decentralised: to and from each neighbour.</summary>
+/// <summary>
+/// The encoded traffic of one participant in a round, summed over all phases. In a decentralised run, it is per neighbour.
+/// </summary>
 /// <param name="Up">Bytes sent.</param>
 /// <param name="Down">Bytes received.</param>
 public readonly record struct Messages(long Up, long Down);

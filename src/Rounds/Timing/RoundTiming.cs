@@ -1,8 +1,8 @@
 namespace Starling.Rounds.Timing;
 
-/// <summary>When a round ended in simulated time, and what happened in it.</summary>
-/// <param name="Nanoseconds">Since the start; null where a recorded schedule has no times.</param>
-/// <param name="Values">Values of <see cref="Columns"/> by name; those that are not defined are missing.</param>
+/// <summary>The simulated time at which a round ended, and the round's timing metrics.</summary>
+/// <param name="Nanoseconds">Time since the start, or null for a recorded schedule without times.</param>
+/// <param name="Values">The values of <see cref="Columns"/> by name. Undefined values are omitted.</param>
 public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, double> Values)
 {
     private const decimal PerSecond = 1_000_000_000;
@@ -20,16 +20,18 @@ public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, 
         new("WastedUp", Unit.Bytes, "Bytes of updates that were sent but not used"),
     ];
 
-    /// <summary>What was added up; empty without a server.</summary>
+    /// <summary>The aggregated updates. Empty in a decentralised run.</summary>
     public IReadOnlyList<Arrival> Updates { get; private init; } = [];
 
-    /// <summary>Aggregations between the dispatch of each of <see cref="Updates"/> and this one; 0 for a fresh one.</summary>
+    /// <summary>
+    /// The staleness of each of <see cref="Updates"/>: the number of aggregations since its dispatch, or 0 for a fresh update.
+    /// </summary>
     public IReadOnlyList<int> Staleness { get; private init; } = [];
 
-    /// <summary>Seconds since the start, exactly.</summary>
+    /// <summary>Exact time since the start, in seconds.</summary>
     public decimal? Seconds => Nanoseconds / PerSecond;
 
-    /// <summary>The timing of a round with a server.</summary>
+    /// <summary>Returns the timing of a round with a server.</summary>
     public static RoundTiming Of(Aggregation aggregation)
     {
         // In the order of the columns.
@@ -48,7 +50,7 @@ public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, 
         return new(aggregation.Time, values) { Updates = aggregation.Updates, Staleness = staleness };
     }
 
-    /// <summary>The timing of a round without a server, which ends now.</summary>
+    /// <summary>Ends the current round of a decentralised run and returns its timing.</summary>
     public static RoundTiming Of(GossipClock clock)
     {
         var (values, (latest, idle)) = (new Dictionary<string, double>(), clock.Close());

@@ -1,11 +1,13 @@
 namespace Starling.Reports.Planning;
 
-/// <summary>Bytes that a run writes, without its copy of the data and what takes a line a round.</summary>
-/// <param name="Models">The model that it ends with; decentralised: those of all nodes, and their mean.</param>
-/// <param name="States">A checkpoint once every client has taken part. It goes when the run ends.</param>
-/// <param name="Trajectory">The parameters after every round, with <c>output.trajectory</c>; else 0.</param>
-/// <param name="Evaluation">The results of every evaluated round behind <c>evaluation.metrics</c>, <c>per_client</c> and
-/// <c>personalised</c>; 0 without them.</param>
+/// <summary>The disk space that a run needs, in bytes. It excludes the copy of the data and files with one line per round.</summary>
+/// <param name="Models">The final model. For a decentralised run, the models of all nodes and their mean.</param>
+/// <param name="States">A checkpoint after every client has taken part. It is deleted when the run ends.</param>
+/// <param name="Trajectory">The parameters after every round if <c>output.trajectory</c> is set; otherwise 0.</param>
+/// <param name="Evaluation">
+/// The results of all evaluated rounds for <c>evaluation.metrics</c>, <c>per_client</c> and <c>personalised</c>, or 0 if none of these is
+/// set.
+/// </param>
 public sealed record DiskPlan(long Models, long States, long Trajectory, long Evaluation)
 {
     internal static DiskPlan Of(RunSetup setup, DryRun dry)

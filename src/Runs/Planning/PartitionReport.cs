@@ -2,7 +2,7 @@ using Starling.Training.Data;
 
 namespace Starling.Reports.Planning;
 
-/// <summary>How the training samples of an experiment are dealt out to its simulated clients.</summary>
+/// <summary>Statistics of how the training samples are partitioned across the simulated clients.</summary>
 public sealed class PartitionReport
 {
     private const int MostClients = 1_000_000;
@@ -32,7 +32,7 @@ public sealed class PartitionReport
     /// <summary>Number of simulated clients.</summary>
     public int Clients => _data.Partition.Clients;
 
-    /// <summary>Number of classes; 0 where labels are numbers.</summary>
+    /// <summary>Number of classes, or 0 for regression.</summary>
     public int Classes => _data.Train.Classes;
 
     /// <summary>Number of samples that clients train on.</summary>
@@ -41,28 +41,29 @@ public sealed class PartitionReport
     /// <summary>Number of held-out samples.</summary>
     public int TestSamples => _data.Test?.Count ?? 0;
 
-    /// <summary>Training samples of a client.</summary>
+    /// <summary>Number of training samples per client.</summary>
     public Spread SamplesPerClient { get; }
 
-    /// <summary>Classes of which a client has training samples; null where labels are numbers.</summary>
+    /// <summary>Number of classes in each client's training samples, or null for regression.</summary>
     public Spread? ClassesPerClient { get; }
 
     /// <summary>
-    /// Total variation distance between the labels of a client and those of all training samples: half the sum over classes of the
-    /// difference of their shares. 0: the same shares; towards 1: classes that are rare elsewhere. Null where labels are numbers.
+    /// Total variation distance between a client's label distribution and that of all training samples: half the sum of the absolute
+    /// differences in class proportions. It is 0 for identical distributions, and approaches 1 if the client's classes are rare elsewhere.
+    /// Null for regression.
     /// </summary>
     /// <remarks>
-    /// Twice this is the distance of Zhao, Li, Lai, Suda, Civin, Chandra, "Federated learning with non-IID data", 2018, which they call the
-    /// earth mover's.
+    /// The earth mover's distance of Zhao, Li, Lai, Suda, Civin, Chandra, "Federated learning with non-IID data", 2018, is twice this
+    /// value.
     /// </remarks>
     public Spread? Distance { get; }
 
-    /// <summary>What a person should know of how the files were read, one line each.</summary>
+    /// <summary>Notes on how the data files were read, one line each.</summary>
     public IReadOnlyList<string> Notes => _data.Notes;
 
-    /// <summary>Looks at the samples of all simulated clients.</summary>
+    /// <summary>Computes the report from the samples of all simulated clients.</summary>
     /// <param name="data">The data of an experiment.</param>
-    /// <exception cref="InputException">There are no such clients, or more than a million.</exception>
+    /// <exception cref="InputException">There are no simulated clients, or more than a million.</exception>
     public static PartitionReport Of(FederatedData data) => data.Partition.Clients switch
     {
         0 => throw new InputException("data.clients: there are no simulated clients, and the data of external clients is not visible."),
@@ -71,7 +72,7 @@ public sealed class PartitionReport
         _ => new(data),
     };
 
-    /// <summary>The samples of one client.</summary>
+    /// <summary>Returns the statistics of one client.</summary>
     /// <param name="client">Client, 0-based.</param>
     public ClientShare Client(int client)
     {
@@ -84,18 +85,18 @@ public sealed class PartitionReport
     }
 }
 
-/// <summary>The training samples of one client.</summary>
+/// <summary>Statistics of one client's training samples.</summary>
 /// <param name="Client">Client, 0-based.</param>
-/// <param name="Samples">How many it has.</param>
-/// <param name="Classes">Of how many classes they are; null where labels are numbers.</param>
-/// <param name="Distance">As <see cref="PartitionReport.Distance"/>.</param>
-/// <param name="ClassCounts">How many it has of each class, shape (classes); null where labels are numbers.</param>
+/// <param name="Samples">Number of training samples.</param>
+/// <param name="Classes">Number of distinct classes, or null for regression.</param>
+/// <param name="Distance">See <see cref="PartitionReport.Distance"/>.</param>
+/// <param name="ClassCounts">Number of samples per class, shape (classes), or null for regression.</param>
 public sealed record ClientShare(int Client, int Samples, int? Classes, double? Distance, IReadOnlyList<int>? ClassCounts);
 
-/// <summary>How a number differs over clients.</summary>
-/// <param name="Min">The smallest.</param>
-/// <param name="Median">The median; of an even number of clients the mean of the two in the middle.</param>
-/// <param name="Max">The largest.</param>
+/// <summary>The minimum, median and maximum of a value across clients.</summary>
+/// <param name="Min">The minimum.</param>
+/// <param name="Median">The median. For an even number of clients, it is the mean of the two middle values.</param>
+/// <param name="Max">The maximum.</param>
 public sealed record Spread(double Min, double Median, double Max)
 {
     internal static Spread Of(IEnumerable<double> values)

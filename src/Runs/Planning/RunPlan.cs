@@ -1,17 +1,20 @@
 namespace Starling.Reports.Planning;
 
-/// <summary>What a run will cost, known before its first round, beside what its <see cref="RunSetup"/> says.</summary>
-/// <param name="Participants">Participants of a round, expected.</param>
-/// <param name="LocalSteps">Local steps of a participant in a round; null where only external clients know.</param>
-/// <param name="Samples">Samples in the data set.</param>
-/// <param name="Traffic">What is sent: the rounds from which on messages have another length, the first being round 1.</param>
-/// <param name="Late">Messages of clients that come later or come back; null where nobody does, or it makes no difference.</param>
-/// <param name="TotalUp">Bytes sent by all participants in all rounds: exactly those of the run, unless external clients miss rounds or the
-/// run stops early.</param>
-/// <param name="TotalDown">Bytes received by all participants in all rounds, likewise.</param>
-/// <param name="Memory">Memory that data and states take.</param>
-/// <param name="Topology">The graph; null with a server.</param>
-/// <param name="Time">Simulated time; null where there is none, or where external clients work in real time.</param>
+/// <summary>The cost of a run, computed from its <see cref="RunSetup"/> before the first round.</summary>
+/// <param name="Participants">Expected number of participants per round.</param>
+/// <param name="LocalSteps">Local steps per participant and round, or null if only the external clients know them.</param>
+/// <param name="Samples">Sample counts of the dataset.</param>
+/// <param name="Traffic">
+/// The traffic per round. The first entry starts at round 1, and a new one starts whenever message sizes change.
+/// </param>
+/// <param name="Late">Message sizes of clients that join late or return, or null if there are none or the sizes are the same.</param>
+/// <param name="TotalUp">
+/// Bytes sent by all participants in all rounds. It is exact unless external clients miss rounds or the run stops early.
+/// </param>
+/// <param name="TotalDown">Bytes received by all participants in all rounds. It is exact under the same conditions.</param>
+/// <param name="Memory">Memory needed for data and states.</param>
+/// <param name="Topology">The communication graph, or null if there is a server.</param>
+/// <param name="Time">The simulated time, or null if time is not simulated or external clients run in real time.</param>
 public sealed record RunPlan(
     double Participants,
     StepPlan? LocalSteps,
@@ -24,15 +27,15 @@ public sealed record RunPlan(
     TopologyReport? Topology,
     TimePlan? Time)
 {
-    /// <summary>What goes to the disk.</summary>
+    /// <summary>The disk space that the run needs.</summary>
     public required DiskPlan Disk { get; init; }
 
     /// <summary>
-    /// Plans a run. The messages of a few clients are encoded for real, with a constant in place of their gradients, and counted for
-    /// the participants of every round; nothing is trained or written.
+    /// Plans a run without training or writing files. To measure traffic, it encodes the messages of a few clients with constant gradients,
+    /// and counts these sizes for the participants of every round.
     /// </summary>
-    /// <param name="setup">The experiment, loaded.</param>
-    /// <exception cref="InputException">An option does not fit the model.</exception>
+    /// <param name="setup">The loaded experiment.</param>
+    /// <exception cref="InputException">An option is incompatible with the model.</exception>
     public static RunPlan Of(RunSetup setup)
     {
         var dry = DryRun.Of(setup);
@@ -65,11 +68,11 @@ public sealed record RunPlan(
     };
 }
 
-/// <summary>Samples in the data set.</summary>
-/// <param name="Train">Training samples of all simulated clients; 0 where there are none.</param>
+/// <summary>Sample counts of the dataset.</summary>
+/// <param name="Train">Training samples of all simulated clients, or 0 if there are none.</param>
 /// <param name="Test">Held-out samples.</param>
-/// <param name="Smallest">Training samples of the simulated client with the fewest.</param>
-/// <param name="Largest">Training samples of the simulated client with the most.</param>
+/// <param name="Smallest">Training samples of the smallest simulated client.</param>
+/// <param name="Largest">Training samples of the largest simulated client.</param>
 public sealed record SamplePlan(int Train, int Test, int Smallest, int Largest)
 {
     internal static SamplePlan Of(RunSetup setup)
@@ -80,9 +83,9 @@ public sealed record SamplePlan(int Train, int Test, int Smallest, int Largest)
     }
 }
 
-/// <summary>Local steps of a participant in a round.</summary>
-/// <param name="Min">Fewest, over clients.</param>
-/// <param name="Max">Most, over clients.</param>
+/// <summary>The number of local steps per participant and round.</summary>
+/// <param name="Min">Minimum over clients.</param>
+/// <param name="Max">Maximum over clients.</param>
 /// <param name="Mean">Mean over clients.</param>
 public sealed record StepPlan(int Min, int Max, double Mean)
 {
@@ -97,11 +100,13 @@ public sealed record StepPlan(int Min, int Max, double Mean)
     }
 }
 
-/// <summary>Memory that data and states take, in bytes, without the networks' buffers.</summary>
+/// <summary>The memory needed for data and states, in bytes. It excludes the working buffers of the neural networks.</summary>
 /// <param name="Data">Training and test samples.</param>
-/// <param name="ServerState">The server's state; 0 without a server.</param>
+/// <param name="ServerState">The server's state, or 0 in a decentralised run.</param>
 /// <param name="ClientState">The state of one client or node that has taken part.</param>
-/// <param name="ClientStates">The states of all simulated clients or nodes once each has taken part; external ones keep their own.</param>
+/// <param name="ClientStates">
+/// The states of all simulated clients or nodes after each has taken part. External clients store their own.
+/// </param>
 public sealed record MemoryPlan(long Data, long ServerState, long ClientState, long ClientStates)
 {
     internal static MemoryPlan Of(RunSetup setup, DryRun dry) => new(

@@ -1,16 +1,20 @@
 namespace Starling.Reports.Planning;
 
-/// <summary>The simulated time of a run, known before it starts: its schedule is run without any training.</summary>
-/// <param name="Rounds">Rounds that are run.</param>
-/// <param name="Seconds">At the last aggregation; null where a recorded schedule has no times.</param>
-/// <param name="Updates">Updates that are added up; decentralised: 0.</param>
-/// <param name="Staleness">How many of them are 0, 1, 2, … aggregations late.</param>
-/// <param name="IdleShare">Mean over rounds of the share of time in which clients in use are idle; null where there is none.</param>
-/// <param name="Lost">Dispatches that are lost.</param>
-/// <param name="Late">Dispatches that miss the aggregation for which they began.</param>
-/// <param name="Versions">Most versions of the model with which clients work at a time.</param>
-/// <param name="Shares">The probability π_i of each client, by which <c>weighting: inverse_probability</c> divides, shape (N); null in
-/// rounds, where participation declares it, and without a server.</param>
+/// <summary>The simulated time of a run, computed in advance by running its schedule without training.</summary>
+/// <param name="Rounds">Number of rounds.</param>
+/// <param name="Seconds">Time of the last aggregation, or null for a recorded schedule without times.</param>
+/// <param name="Updates">Number of aggregated updates, or 0 in a decentralised run.</param>
+/// <param name="Staleness">Histogram of staleness: the number of updates that are 0, 1, 2, … aggregations late.</param>
+/// <param name="IdleShare">
+/// Fraction of the time in which the clients in use are idle, averaged over rounds, or null if it is undefined.
+/// </param>
+/// <param name="Lost">Number of dispatches that are lost.</param>
+/// <param name="Late">Number of dispatches that miss the aggregation for which they were started.</param>
+/// <param name="Versions">Maximum number of model versions that clients use at the same time.</param>
+/// <param name="Shares">
+/// Each client's probability π_i, by which <c>weighting: inverse_probability</c> divides, shape (N). It is null in a decentralised run, and
+/// with synchronous rounds, where the <c>participation</c> section defines it.
+/// </param>
 public sealed record TimePlan(
     int Rounds,
     decimal? Seconds,
@@ -23,10 +27,10 @@ public sealed record TimePlan(
     IReadOnlyList<double>? Shares)
 {
     /// <summary>Runs the schedule of an experiment with simulated time.</summary>
-    /// <param name="setup">The experiment, loaded.</param>
-    /// <param name="each">Is told of every round; null: nobody is.</param>
-    /// <param name="cancellation">Observed before each round.</param>
-    /// <exception cref="StarlingException">The schedule cannot go on.</exception>
+    /// <param name="setup">The loaded experiment.</param>
+    /// <param name="each">A callback for every round, or null.</param>
+    /// <param name="cancellation">Checked before each round.</param>
+    /// <exception cref="StarlingException">The schedule cannot continue.</exception>
     public static TimePlan Of(RunSetup setup, Action<RoundTiming>? each = null, CancellationToken cancellation = default)
     {
         var (sums, end) = (new Sums(), setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds);

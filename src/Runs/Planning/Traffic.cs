@@ -191,16 +191,18 @@ internal sealed class EdgeCount(RunSetup setup)
     }
 }
 
-/// <summary>What is sent in the rounds from one on, until the next plan begins.</summary>
+/// <summary>The traffic per round in a range of rounds, which ends where the next plan starts.</summary>
 /// <param name="FromRound">First round, 1-based.</param>
-/// <param name="MessageUp">Encoded bytes that a participant which has missed no round sends in a round, the mean where rounds differ in
-/// turn; decentralised: to each neighbour.</param>
-/// <param name="MessageDown">Encoded bytes that such a participant receives; decentralised: from each neighbour.</param>
-/// <param name="RoundUp">Bytes that all participants send in a round, the mean over these rounds.</param>
-/// <param name="RoundDown">Bytes that all participants receive in a round, the mean over these rounds.</param>
+/// <param name="MessageUp">
+/// Encoded bytes sent per round by a participant that has missed no round, averaged if sizes alternate between rounds. In a decentralised
+/// run, it is per neighbour.
+/// </param>
+/// <param name="MessageDown">Encoded bytes that such a participant receives. In a decentralised run, it is per neighbour.</param>
+/// <param name="RoundUp">Bytes sent by all participants per round, averaged over the range.</param>
+/// <param name="RoundDown">Bytes received by all participants per round, averaged over the range.</param>
 public sealed record TrafficPlan(int FromRound, long MessageUp, long MessageDown, double RoundUp, double RoundDown);
 
-/// <summary>What clients that were not there from round 1 on, or not in every round, send and receive in a round.</summary>
-/// <param name="First">When they take part for the first time.</param>
-/// <param name="Returning">When they have missed a round.</param>
+/// <summary>The traffic per round of clients that join after round 1 or miss rounds.</summary>
+/// <param name="First">Message sizes when a client takes part for the first time.</param>
+/// <param name="Returning">Message sizes when a client returns after missing a round.</param>
 public sealed record LatePlan(Messages First, Messages Returning);

@@ -2,13 +2,13 @@ using Starling.Training.Evaluation;
 
 namespace Starling.Reports.Views;
 
-/// <summary>How many clients have which accuracy after the last evaluated round.</summary>
-/// <param name="Model">common or own: which model was evaluated.</param>
-/// <param name="Samples">training or test: on which samples of the client.</param>
-/// <param name="Clients">Clients that were evaluated.</param>
-/// <param name="Mean">Mean over them, 0 to 1.</param>
-/// <param name="WorstDecile">Mean over the worst tenth of them, rounded up.</param>
-/// <param name="Histogram">Clients with less than 5 %, less than 10 % and so on, shape (20).</param>
+/// <summary>The distribution of accuracy across clients after the last evaluated round.</summary>
+/// <param name="Model">The evaluated model: <c>common</c> (the global model) or <c>own</c> (each client's model).</param>
+/// <param name="Samples">The client's samples that were used: <c>training</c> or <c>test</c>.</param>
+/// <param name="Clients">Number of evaluated clients.</param>
+/// <param name="Mean">Mean accuracy of these clients, 0 to 1.</param>
+/// <param name="WorstDecile">Mean accuracy of the worst 10% of these clients. Their number is rounded up.</param>
+/// <param name="Histogram">Number of clients in each accuracy bin of 5 percentage points, shape (20).</param>
 public sealed record ClientAccuracies(string Model, string Samples, int Clients, double Mean, double WorstDecile, int[] Histogram)
 {
     private const int Bars = 20;

@@ -1,11 +1,14 @@
 namespace Starling.Reports.Views;
 
-/// <summary>The data of the clients, and who did most.</summary>
-/// <param name="Labels">Clients × classes: the share of a client's training samples that have the label, the mean over the clients of a
-/// cell; null where labels are numbers.</param>
-/// <param name="Samples">Training samples of the simulated clients: fewest, median and most; null where all are external.</param>
-/// <param name="External">Number of external clients, whose data nobody sees.</param>
-/// <param name="NeverTookPart">Clients that took part in no round.</param>
+/// <summary>A summary of the clients' data, and the clients that did the most work.</summary>
+/// <param name="Labels">
+/// Clients × classes: the fraction of a client's training samples in each class, averaged over the clients of a cell. Null for regression.
+/// </param>
+/// <param name="Samples">
+/// Minimum, median and maximum number of training samples per simulated client, or null if all clients are external.
+/// </param>
+/// <param name="External">Number of external clients, whose data is not visible.</param>
+/// <param name="NeverTookPart">Number of clients that never took part.</param>
 /// <param name="Busiest">The ten clients with the most local steps, for which a synchronous round waits.</param>
 public sealed record ClientsView(
     HeatMap? Labels, int[]? Samples, int External, int NeverTookPart, IReadOnlyList<BusyClient> Busiest)
@@ -43,13 +46,13 @@ public sealed record ClientsView(
     }
 }
 
-/// <summary>A client that did much.</summary>
+/// <summary>One of the clients with the most local steps.</summary>
 /// <param name="Client">Client or node, 0-based.</param>
-/// <param name="Samples">Its training samples; null where only it knows them.</param>
-/// <param name="Rounds">Rounds that it took part in.</param>
-/// <param name="Steps">Local steps in all of them; null where they follow from samples that only it knows.</param>
-/// <param name="Declared">Its declared participation, or null.</param>
-/// <param name="Measured">Share of the rounds that it took part in.</param>
+/// <param name="Samples">Number of training samples, or null if only the client knows it.</param>
+/// <param name="Rounds">Number of rounds in which it took part.</param>
+/// <param name="Steps">Total number of local steps, or null if it depends on a sample count that only the client knows.</param>
+/// <param name="Declared">Its configured participation probability, or null.</param>
+/// <param name="Measured">Fraction of the rounds in which it took part.</param>
 /// <param name="BytesUp">Bytes sent.</param>
 /// <param name="BytesDown">Bytes received.</param>
 public sealed record BusyClient(

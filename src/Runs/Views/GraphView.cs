@@ -1,13 +1,14 @@
 namespace Starling.Reports.Views;
 
-/// <summary>Who sends to whom in a decentralised run, and how far each node is from the mean after the last round.</summary>
+/// <summary>The communication graph of a decentralised run, and each node's distance from the mean model after the last round.</summary>
 /// <param name="Nodes">Number of nodes N.</param>
 /// <param name="Lambda">λ of the first mixing matrix, 0 to 1; the spectral gap is 1 − λ.</param>
-/// <param name="IsFixed">Whether all mixings have the same matrix.</param>
-/// <param name="Mixings">Mixings in a round.</param>
+/// <param name="IsFixed">Whether all gossip steps use the same mixing matrix.</param>
+/// <param name="Mixings">Number of gossip steps per round.</param>
 /// <param name="Distances">‖x_i − x̄‖ of each node, shape (N).</param>
-/// <param name="Edges">The first matrix, without its diagonal; a matrix that is symmetric has each edge once. Empty where there are more
-/// than 2,000.</param>
+/// <param name="Edges">
+/// The off-diagonal entries of the first mixing matrix. A symmetric matrix lists each edge once. Empty if there are more than 2,000 edges.
+/// </param>
 public sealed record GraphView(
     int Nodes, double Lambda, bool IsFixed, int Mixings, double[] Distances, IReadOnlyList<GraphEdge> Edges)
 {
@@ -42,5 +43,5 @@ public sealed record GraphView(
 /// <summary>An edge of the graph.</summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
-/// <param name="Weight">The weight that the receiver gives to what comes.</param>
+/// <param name="Weight">The weight that the receiver gives to the sender's message.</param>
 public sealed record GraphEdge(int From, int To, double Weight);

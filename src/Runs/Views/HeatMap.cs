@@ -1,17 +1,19 @@
 namespace Starling.Reports.Views;
 
 /// <summary>
-/// A table of numbers as a picture of at most 200 × 200 cells. Where the table is larger, a cell stands for several rows and columns.
+/// A table of numbers, downsampled to at most 200 × 200 cells. For a larger table, each cell covers several rows and columns.
 /// </summary>
 /// <param name="Rows">Rows of the table, such as clients.</param>
 /// <param name="Columns">Columns of the table, such as rounds.</param>
-/// <param name="RowsEach">Rows that a cell stands for; the last one may have fewer.</param>
-/// <param name="ColumnsEach">Columns that a cell stands for; likewise.</param>
-/// <param name="Max">The number that 255 stands for.</param>
-/// <param name="Cells">Row by row: 0 where there is no number, else 1 for 0 up to 255 for <paramref name="Max"/>.</param>
+/// <param name="RowsEach">Table rows per cell. The last cell can cover fewer.</param>
+/// <param name="ColumnsEach">Table columns per cell. The last cell can cover fewer.</param>
+/// <param name="Max">The value that a cell of 255 represents.</param>
+/// <param name="Cells">
+/// The cells in row-major order. 0 means no value, and 1 to 255 represent values from 0 to <paramref name="Max"/>.
+/// </param>
 public sealed record HeatMap(int Rows, int Columns, int RowsEach, int ColumnsEach, double Max, byte[] Cells)
 {
-    /// <summary>Most cells in a row, and in a column.</summary>
+    /// <summary>Maximum number of cells per row and per column.</summary>
     public const int MostCells = 200;
 
     private const int Steps = 254;

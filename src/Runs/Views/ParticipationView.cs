@@ -1,11 +1,12 @@
 namespace Starling.Reports.Views;
 
-/// <summary>Who took part when. Clients stand in the cells of <see cref="Taken"/>, often several in one.</summary>
-/// <param name="Taken">Clients × rounds: the share of them that took part.</param>
-/// <param name="Staleness">Clients × rounds: mean staleness of their updates; null where every update was fresh, or there are more than two
-/// million.</param>
-/// <param name="Declared">Declared participation of the clients in each row of cells; null where none is.</param>
-/// <param name="Measured">Share of the rounds that they took part in.</param>
+/// <summary>Which clients took part in which rounds. A cell of <see cref="Taken"/> can cover several clients.</summary>
+/// <param name="Taken">Clients × rounds: the participation rate in each cell.</param>
+/// <param name="Staleness">
+/// Clients × rounds: the mean staleness of the updates. Null if no update was stale, or if there are more than two million.
+/// </param>
+/// <param name="Declared">The configured participation probability of the clients in each row of cells, or null if there is none.</param>
+/// <param name="Measured">Fraction of the rounds in which these clients took part.</param>
 public sealed record ParticipationView(HeatMap Taken, HeatMap? Staleness, double?[] Declared, double[] Measured)
 {
     /// <summary>The participation in a run.</summary>

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization;
 namespace Starling.Reports.Views;
 
 /// <summary>
-/// views.json: what report.html and the page show of a run beside its curves. It has some hundred kilobytes at most, however large
-/// the run. A part is null where the run has nothing for it.
+/// The contents of views.json: the data that report.html and the dashboard show in addition to the curves. The file has at most a few
+/// hundred kilobytes, regardless of the size of the run. A property is null if it does not apply to the run.
 /// </summary>
 public sealed record RunViews
 {
@@ -18,7 +18,7 @@ public sealed record RunViews
         RespectNullableAnnotations = true,
     };
 
-    /// <summary>Whether there is no server.</summary>
+    /// <summary>Whether the run is decentralised.</summary>
     public required bool IsDecentralised { get; init; }
 
     /// <summary>The views of a run, or of its rounds so far.</summary>
@@ -50,19 +50,19 @@ public sealed record RunViews
     /// <summary>How the model is computed.</summary>
     public required string ObjectivePath { get; init; }
 
-    /// <summary>A sentence on a result that is not to be trusted, or null.</summary>
+    /// <summary>A warning if the result is unreliable; otherwise null.</summary>
     public string? Remark { get; init; }
 
-    /// <summary>What differential privacy promises after the last round, or null.</summary>
+    /// <summary>The differential privacy guarantee after the last round, or null.</summary>
     public string? Guarantee { get; init; }
 
-    /// <summary>Who took part when.</summary>
+    /// <summary>Which clients took part in which rounds.</summary>
     public required ParticipationView Participation { get; init; }
 
-    /// <summary>The clients' data, and who did most.</summary>
+    /// <summary>A summary of the clients' data, and the clients that did the most work.</summary>
     public required ClientsView Data { get; init; }
 
-    /// <summary>How many clients have which accuracy, for each way in which that was measured.</summary>
+    /// <summary>The distribution of accuracy across clients, for each evaluated combination of model and samples.</summary>
     public IReadOnlyList<ClientAccuracies> Accuracies { get; init; } = [];
 
     /// <summary>The graph of a decentralised run.</summary>
@@ -71,20 +71,20 @@ public sealed record RunViews
     /// <summary>The first rounds in simulated time.</summary>
     public IReadOnlyList<TimedRound> Timeline { get; init; } = [];
 
-    /// <summary>The bytes of all rounds.</summary>
+    /// <summary>The total traffic of the run.</summary>
     public required TrafficView Traffic { get; init; }
 
-    /// <summary>What its clients are called: client or node.</summary>
+    /// <summary>The term for the run's participants: <c>client</c> or <c>node</c>.</summary>
     [JsonIgnore]
     public string Member => IsDecentralised ? "node" : "client";
 
-    /// <summary>Writes the file, whole or not at all.</summary>
+    /// <summary>Writes views.json atomically.</summary>
     /// <param name="folder">The run directory.</param>
     public void Write(RunFolder folder) =>
         AtomicFile.Write(folder.Views, ViewsJson.BytesOf(this));
 
-    /// <summary>Reads the file; null where there is none.</summary>
-    /// <exception cref="InputException">It is damaged.</exception>
+    /// <summary>Reads views.json, or returns null if it does not exist.</summary>
+    /// <exception cref="InputException">The file is corrupt.</exception>
     public static RunViews? Read(RunFolder folder)
     {
         var file = new FileInfo(folder.Views);

@@ -1,12 +1,12 @@
 namespace Starling.Reports.Views;
 
-/// <summary>What clients did for a round in simulated time. Instants are seconds since the start.</summary>
-/// <param name="Round">Number of the round, from 1.</param>
-/// <param name="Start">The aggregation before it.</param>
-/// <param name="End">Its aggregation.</param>
-/// <param name="Critical">The client for whose update it waited, or null.</param>
-/// <param name="Count">Updates that were added up.</param>
-/// <param name="Updates">The last of them to arrive, at most 100, by client.</param>
+/// <summary>The timeline of one round in simulated time. Times are in seconds since the start.</summary>
+/// <param name="Round">Round, 1-based.</param>
+/// <param name="Start">Time of the previous aggregation.</param>
+/// <param name="End">Time of this round's aggregation.</param>
+/// <param name="Critical">The client whose update the round waited for, or null.</param>
+/// <param name="Count">Number of aggregated updates.</param>
+/// <param name="Updates">The last updates to arrive, at most 100, ordered by client.</param>
 public sealed record TimedRound(int Round, double Start, double End, int? Critical, int Count, IReadOnlyList<TimedUpdate> Updates)
 {
     /// <summary>Most rounds that are shown.</summary>
@@ -31,10 +31,10 @@ public sealed record TimedRound(int Round, double Start, double End, int? Critic
     private static double Seconds(long nanoseconds) => nanoseconds / 1e9;
 }
 
-/// <summary>A client's way to an update, in seconds since the start.</summary>
+/// <summary>The timeline of one client's update, in seconds since the start.</summary>
 /// <param name="Client">Client, 0-based.</param>
 /// <param name="Dispatched">When the model was sent to it.</param>
-/// <param name="Received">When the model was there, and work began.</param>
-/// <param name="Trained">When the work was done.</param>
-/// <param name="Arrived">When the update was with the server.</param>
+/// <param name="Received">When the client received the model and started training.</param>
+/// <param name="Trained">When the client finished training.</param>
+/// <param name="Arrived">When the update reached the server.</param>
 public sealed record TimedUpdate(int Client, double Dispatched, double Received, double Trained, double Arrived);

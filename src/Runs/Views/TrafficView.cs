@@ -1,13 +1,13 @@
 namespace Starling.Reports.Views;
 
-/// <summary>The bytes of a whole run, by link.</summary>
-/// <param name="Up">Bytes of the updates that were added up; decentralised: bytes to neighbours.</param>
-/// <param name="Down">Bytes from the server; decentralised: from neighbours.</param>
-/// <param name="WastedUp">Beside them, bytes of updates that were late or lost.</param>
-/// <param name="WastedDown">Of <paramref name="Down"/>, those to clients whose work was in vain.</param>
-/// <param name="Updates">Clients or nodes that took part, summed over the rounds.</param>
-/// <param name="UpBy">What <paramref name="Up"/> consists of; empty where messages have one field, or it is not known.</param>
-/// <param name="DownBy">What <paramref name="Down"/> consists of; likewise.</param>
+/// <summary>The total traffic of a run in bytes, by direction.</summary>
+/// <param name="Up">Bytes of the aggregated updates. In a decentralised run, bytes sent to neighbours.</param>
+/// <param name="Down">Bytes from the server. In a decentralised run, bytes received from neighbours.</param>
+/// <param name="WastedUp">Additional bytes of updates that were late or lost.</param>
+/// <param name="WastedDown">The part of <paramref name="Down"/> that went to clients whose work was discarded.</param>
+/// <param name="Updates">Number of participants, summed over all rounds.</param>
+/// <param name="UpBy"><paramref name="Up"/> by message field. Empty if messages have one field or the breakdown is unknown.</param>
+/// <param name="DownBy">The same breakdown of <paramref name="Down"/>.</param>
 public sealed record TrafficView(
     long Up, long Down, long WastedUp, long WastedDown, long Updates, IReadOnlyList<SentField> UpBy, IReadOnlyList<SentField> DownBy)
 {
@@ -29,9 +29,9 @@ public sealed record TrafficView(
     }
 }
 
-/// <summary>What the bytes in one direction consist of.</summary>
+/// <summary>The traffic of one message field in one direction.</summary>
 /// <param name="Name">Symbol of a field of the messages, such as Δc.</param>
-/// <param name="Bytes">Bytes in all messages.</param>
+/// <param name="Bytes">Total bytes of the field in all messages.</param>
 public sealed record SentField(string Name, long Bytes)
 {
     /// <summary>Divides bytes among the fields of messages.</summary>

@@ -1,6 +1,6 @@
 namespace Starling.Timing.Clients;
 
-/// <summary>How long each dispatch of a client takes: its work, and its two messages.</summary>
+/// <summary>The duration of each dispatch (one task given to one client): the download, the computation and the upload.</summary>
 public sealed class ClientTimes
 {
     private const int Many = 4096;
@@ -11,12 +11,13 @@ public sealed class ClientTimes
     // Of dispatches whose times were drawn together, by client.
     private Drawn[]? _drawn;
 
-    /// <summary>Combines what the sections <c>devices</c> and <c>network</c> say with what a dispatch consists of.</summary>
-    /// <param name="devices">How long clients compute.</param>
-    /// <param name="network">How fast they send and receive; null: messages take no time.</param>
-    /// <param name="key">Random address of the experiment.</param>
-    /// <param name="gradients">Gradients of single samples that a client forms in a dispatch: its samples times the passes of the
-    /// algorithm, shape (N).</param>
+    /// <summary>Combines the <c>devices</c> and <c>network</c> sections with each client's workload.</summary>
+    /// <param name="devices">The clients' computation times.</param>
+    /// <param name="network">Bandwidth and latency, or null if messages take no time.</param>
+    /// <param name="key">The experiment's random key.</param>
+    /// <param name="gradients">
+    /// Number of per-sample gradients that each client computes in a dispatch (its samples times the algorithm's passes), shape (N).
+    /// </param>
     public ClientTimes(DeviceTimes devices, NetworkTimes? network, RandomKey key, IReadOnlyList<long> gradients)
     {
         (Devices, Network, _key) = (devices, network, key);
@@ -27,19 +28,19 @@ public sealed class ClientTimes
     /// <summary>Number of clients N.</summary>
     public int Clients { get; }
 
-    /// <summary>Times of clients that work in real time: nothing is added to what they take.</summary>
+    /// <summary>Returns the times for clients that run in real time. No simulated delay is added.</summary>
     /// <param name="clients">The clients.</param>
     public static ClientTimes Unknown(Population clients) => new(
         DeviceTimes.Kinds.Named("constant").Create(new(("per_sample", new Duration(0))), clients), null, clients.Key,
         new long[clients.Clients]);
 
-    /// <summary>Added to the work of every dispatch, nanoseconds.</summary>
+    /// <summary>Fixed time added to the computation of every dispatch, in nanoseconds.</summary>
     public long Overhead { get; init; }
 
-    /// <summary>Standard deviation of the logarithm of a factor on the work of each dispatch.</summary>
+    /// <summary>Standard deviation of the logarithm of a random factor on each computation time.</summary>
     public double Jitter { get; init; }
 
-    /// <summary>Standard deviation of the logarithm of a factor on the latency of each message.</summary>
+    /// <summary>Standard deviation of the logarithm of a random factor on the latency of each message.</summary>
     public double LatencyJitter { get; init; }
 
     /// <summary>
@@ -47,10 +48,10 @@ public sealed class ClientTimes
     /// </summary>
     internal IReadOnlyList<long>? EarlyGradients { get; init; }
 
-    /// <summary>How long clients compute.</summary>
+    /// <summary>The clients' computation times.</summary>
     public DeviceTimes Devices { get; }
 
-    /// <summary>How fast clients send and receive; null: messages take no time.</summary>
+    /// <summary>Bandwidth and latency, or null if messages take no time.</summary>
     public NetworkTimes? Network { get; }
 
     /// <summary>Draws the times of many dispatches, which begin together, on all cores.</summary>
@@ -68,9 +69,11 @@ public sealed class ClientTimes
         });
     }
 
-    /// <summary>The work of a dispatch in nanoseconds; where durations are given, the whole dispatch.</summary>
+    /// <summary>
+    /// Returns the computation time of a dispatch in nanoseconds. With <c>devices.kind: durations</c>, it includes the messages.
+    /// </summary>
     /// <param name="client">Client, 0-based.</param>
-    /// <param name="version">The version of the model that it works on.</param>
+    /// <param name="version">The model version that the client received.</param>
     public long OfWork(int client, int version) =>
         _drawn?[client] is { } drawn && drawn.Round == version + 1 ? drawn.Work : DrawWork(client, version);
 
@@ -80,7 +83,7 @@ public sealed class ClientTimes
         ? OfWork(client, version)
         : DrawWork(client, version, EarlyGradients[client] * Devices.OfSample(client));
 
-    /// <summary>Latency of the message to a client and of the one back, nanoseconds.</summary>
+    /// <summary>Returns the latency of the message to a client and of its reply, in nanoseconds.</summary>
     /// <inheritdoc cref="OfWork" path="/param"/>
     public (long Down, long Up) OfLatency(int client, int version) =>
         _drawn?[client] is { } drawn && drawn.Round == version + 1 ? drawn.Latency : DrawLatency(client, version);

@@ -1,6 +1,6 @@
 namespace Starling.Timing.Clients;
 
-/// <summary>How long clients compute: what a kind of section <c>devices</c> makes.</summary>
+/// <summary>The clients' computation times, as configured in the <c>devices</c> section.</summary>
 public sealed class DeviceTimes
 {
     private readonly double[] _perSample = [];
@@ -10,7 +10,7 @@ public sealed class DeviceTimes
 
     private DeviceTimes(long[][] durations) => _durations = durations;
 
-    /// <summary>The kinds of section <c>devices</c>.</summary>
+    /// <summary>The built-in kinds of the <c>devices</c> section.</summary>
     public static IReadOnlyList<Kind<DeviceTimes, Population>> Kinds { get; } =
     [
         .. SpeedSpread.All.Select(spread => new Kind<DeviceTimes, Population>(
@@ -37,7 +37,7 @@ public sealed class DeviceTimes
         new("trace", "Per-client speeds are read from a file.", ClientTable.Options(FileFormat.DeviceSpeeds), FromFile),
     ];
 
-    /// <summary>Whether times are those of whole dispatches, messages included.</summary>
+    /// <summary>Whether the times cover entire dispatches, including the messages.</summary>
     public bool AreDurations => _durations.Length > 0;
 
     /// <summary>Whether a client's time is the same for all versions of the model.</summary>

@@ -1,11 +1,11 @@
 namespace Starling.Timing.Clients;
 
-/// <summary>How fast clients or nodes send and receive: what a kind of section <c>network</c> makes.</summary>
+/// <summary>The bandwidth and latency of clients or nodes, as configured in the <c>network</c> section.</summary>
 public sealed class NetworkTimes
 {
     private NetworkTimes(long[] up, long[] down, long[] latency) => (Up, Down, Latency) = (up, down, latency);
 
-    /// <summary>The kinds of section <c>network</c>.</summary>
+    /// <summary>The built-in kinds of the <c>network</c> section.</summary>
     public static IReadOnlyList<Kind<NetworkTimes, NetworkTask>> Kinds { get; } =
     [
         .. SpeedSpread.All.Select(spread => new Kind<NetworkTimes, NetworkTask>(
@@ -73,8 +73,8 @@ public sealed class NetworkTimes
     }
 }
 
-/// <summary>What the times of a network are made for.</summary>
+/// <summary>The inputs from which a network model is created.</summary>
 /// <param name="Clients">The clients or nodes.</param>
-/// <param name="Devices">How long they compute.</param>
-/// <param name="DeviceShares">Option <c>shares</c> of section <c>devices</c>, or null.</param>
+/// <param name="Devices">Their computation times.</param>
+/// <param name="DeviceShares">The value of <c>devices.shares</c>, or null.</param>
 public sealed record NetworkTask(Population Clients, DeviceTimes Devices, OptionValues? DeviceShares);

@@ -1,28 +1,31 @@
 namespace Starling.Timing.Presence;
 
-/// <summary>When clients are there: what a kind of section <c>availability</c> makes. Not thread-safe.</summary>
+/// <summary>When clients are online, as configured in the <c>availability</c> section. It is not thread-safe.</summary>
 public abstract class Availability
 {
-    /// <summary>The kinds of section <c>availability</c>.</summary>
+    /// <summary>The built-in kinds of the <c>availability</c> section.</summary>
     public static IReadOnlyList<Kind<Availability, Population>> Kinds { get; } =
     [
         new("always", "Every client is always online.", [], (_, _) => new AlwaysThere()), OnOffAvailability.Kind, DiurnalAvailability.Kind,
         ListedAvailability.Kind,
     ];
 
-    /// <summary>Whether all clients are always there.</summary>
+    /// <summary>Whether all clients are always online.</summary>
     public virtual bool IsAlways => false;
 
-    /// <summary>Whether a client is there at an instant, and until when that stays so.</summary>
+    /// <summary>Returns whether a client is online at a given time, and when that changes.</summary>
     /// <param name="client">Client, 0-based.</param>
-    /// <param name="time">The instant, nanoseconds from 0 on.</param>
-    /// <returns>The first instant at which it is different, or the largest number for never.</returns>
+    /// <param name="time">The time, in nanoseconds since the start.</param>
+    /// <returns>The client's status and the time of its next change, or <see cref="long.MaxValue"/> if it never changes.</returns>
     public abstract (bool IsThere, long Until) At(int client, long time);
 
-    /// <summary>The instant at which a client has worked for some time while it was there; the largest number for never.</summary>
+    /// <summary>
+    /// Returns the time at which a client finishes its work if it works only while online, or <see cref="long.MaxValue"/> if it never
+    /// finishes.
+    /// </summary>
     /// <param name="client">Client, 0-based.</param>
-    /// <param name="start">When it begins.</param>
-    /// <param name="work">Nanoseconds of work.</param>
+    /// <param name="start">The time at which the work starts, in nanoseconds.</param>
+    /// <param name="work">Duration of the work, in nanoseconds.</param>
     public long EndOfWork(int client, long start, long work)
     {
         while (true)

@@ -1,31 +1,39 @@
 namespace Starling.Timing.Schedules;
 
 /// <summary>
-/// Updates that the server adds up at one instant, and what happened since the aggregation before. It makes the next version.
+/// One aggregation on the server, which produces the next model version: its updates, and statistics since the previous aggregation.
 /// </summary>
-/// <param name="Version">The version of the model that it changes; it is round <paramref name="Version"/> + 1.</param>
-/// <param name="Updates">What is added up, ascending by client; may be empty: the round counts, and the model stays.</param>
+/// <param name="Version">The model version that it updates. The aggregation is round <paramref name="Version"/> + 1.</param>
+/// <param name="Updates">
+/// The aggregated updates, in ascending order of client ID. If there are none, the round still counts and the model is unchanged.
+/// </param>
 public sealed record Aggregation(int Version, Arrival[] Updates)
 {
-    /// <summary>Nanoseconds since the start; null where a recorded schedule has no times.</summary>
+    /// <summary>Time in nanoseconds since the start, or null for a recorded schedule without times.</summary>
     public long? Time { get; init; }
 
-    /// <summary>The client whose arrival closed it; null after an instant, a loss or where nobody was left.</summary>
+    /// <summary>
+    /// The client whose update triggered the aggregation. Null if a time limit or a lost update triggered it, or if no client was left.
+    /// </summary>
     public int? CriticalClient { get; init; }
 
-    /// <summary>Dispatches with this version that were under way at its close; null where a recorded schedule does not say.</summary>
+    /// <summary>
+    /// Number of dispatches of this version that were still in progress, or null for a recorded schedule without this data.
+    /// </summary>
     public int? Late { get; init; }
 
-    /// <summary>Dispatches lost since the aggregation before, likewise.</summary>
+    /// <summary>Number of dispatches lost since the previous aggregation, or null for a recorded schedule without this data.</summary>
     public int? Lost { get; init; }
 
-    /// <summary>Share of the time since the aggregation before in which clients in use were idle; null where there was none.</summary>
+    /// <summary>
+    /// Fraction of the time since the previous aggregation in which the clients in use were idle, or null if no time passed.
+    /// </summary>
     public double? IdleShare { get; init; }
 
-    /// <summary>Bytes of messages to clients whose work was in vain, likewise.</summary>
+    /// <summary>Bytes sent to clients whose work was discarded, or null if unknown.</summary>
     public long? WastedDown { get; init; }
 
-    /// <summary>Bytes of updates that were on their way in vain, likewise.</summary>
+    /// <summary>Bytes of updates that were sent but discarded, or null if unknown.</summary>
     public long? WastedUp { get; init; }
 
     /// <summary>Bytes that each client sent to others and received from them, where there is no server; else null.</summary>
@@ -35,12 +43,14 @@ public sealed record Aggregation(int Version, Arrival[] Updates)
     internal SecureCourse? Course { get; init; }
 }
 
-/// <summary>An update that arrived. Instants are nanoseconds since the start, 0 where a recorded schedule has none.</summary>
+/// <summary>
+/// An update that reached the server. Times are in nanoseconds since the start, or 0 for a recorded schedule without times.
+/// </summary>
 /// <param name="Client">Client, 0-based.</param>
-/// <param name="Version">The version of the model that it worked on.</param>
+/// <param name="Version">The model version that the client received.</param>
 /// <param name="Dispatched">When the server sent the model.</param>
-/// <param name="Received">When the client had it and began to work; 0 where a recorded schedule does not say.</param>
-/// <param name="Trained">When the work was done.</param>
-/// <param name="Arrived">When the update was there.</param>
-/// <param name="BytesUp">Length of the update.</param>
+/// <param name="Received">When the client received the model and started training, or 0 if a recorded schedule omits it.</param>
+/// <param name="Trained">When the client finished training.</param>
+/// <param name="Arrived">When the update reached the server.</param>
+/// <param name="BytesUp">Size of the update, in bytes.</param>
 public readonly record struct Arrival(int Client, int Version, long Dispatched, long Received, long Trained, long Arrived, long BytesUp);

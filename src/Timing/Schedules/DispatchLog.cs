@@ -2,12 +2,12 @@ using System.Runtime.InteropServices;
 
 namespace Starling.Timing.Schedules;
 
-/// <summary>What a client did with its time, over the whole run.</summary>
-/// <param name="Down">Nanoseconds in which messages came to it.</param>
-/// <param name="Work">Nanoseconds in which it worked.</param>
-/// <param name="Up">Nanoseconds in which updates went from it.</param>
-/// <param name="Late">Dispatches that were under way when the aggregation closed for which they began.</param>
-/// <param name="Lost">Dispatches that were lost.</param>
+/// <summary>How a client spent its time over the whole run.</summary>
+/// <param name="Down">Time spent downloading, in nanoseconds.</param>
+/// <param name="Work">Time spent computing, in nanoseconds.</param>
+/// <param name="Up">Time spent uploading, in nanoseconds.</param>
+/// <param name="Late">Number of dispatches that missed the aggregation for which they were started.</param>
+/// <param name="Lost">Number of dispatches that were lost.</param>
 public readonly record struct ClientTime(long Down, long Work, long Up, int Late, int Lost);
 
 /// <summary>Counts what dispatches took and what came of them.</summary>

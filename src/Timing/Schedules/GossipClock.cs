@@ -1,29 +1,29 @@
 namespace Starling.Timing.Schedules;
 
 /// <summary>
-/// The clock of nodes without a server: each waits for its own work and for the messages of its neighbours, and for nobody else, so that
-/// far nodes may be rounds apart.
+/// The simulated clock of a decentralised run. Each node waits only for its own computation and for its neighbours' messages, so distant
+/// nodes can be several rounds apart.
 /// </summary>
-/// <param name="times">How long work and messages take.</param>
-/// <param name="worksLast">Whether nodes work after the exchanges of a round; else before.</param>
+/// <param name="times">Computation and transfer times.</param>
+/// <param name="worksLast">Whether nodes compute after the exchanges of a round rather than before them.</param>
 public sealed class GossipClock(ClientTimes times, bool worksLast)
 {
     private readonly long[] _now = new long[times.Clients];
     private Int128 _busy;
 
-    /// <summary>The instant of the latest node, nanoseconds since the start.</summary>
+    /// <summary>The time of the node that finishes last, in nanoseconds since the start.</summary>
     public long Now { get; private set; }
 
-    /// <summary>Rounds so far.</summary>
+    /// <summary>Number of rounds so far.</summary>
     public int Rounds { get; private set; }
 
-    /// <summary>The instant of a node, nanoseconds since the start.</summary>
+    /// <summary>The time of a node, in nanoseconds since the start.</summary>
     public long this[int node] => _now[node];
 
-    /// <summary>Makes a round.</summary>
-    /// <param name="nodes">The nodes that are there, ascending; the others neither work nor send.</param>
-    /// <param name="exchanges">Its exchanges, one after another.</param>
-    /// <exception cref="StarlingException">292 years have passed.</exception>
+    /// <summary>Advances the clock through one round.</summary>
+    /// <param name="nodes">The active nodes, in ascending order. The others neither compute nor send.</param>
+    /// <param name="exchanges">The round's message exchanges, in order.</param>
+    /// <exception cref="StarlingException">Simulated time exceeds 292 years.</exception>
     public void Pass(int[] nodes, IReadOnlyList<TimedExchange> exchanges)
     {
         try
@@ -43,8 +43,10 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
     }
 
     /// <summary>Ends a round.</summary>
-    /// <returns>The latest node, and the share of the time since the last round in which nodes did not work; null where there was
-    /// none.</returns>
+    /// <returns>
+    /// The node that finished last, and the fraction of the time since the previous round in which nodes were idle (null if no time
+    /// passed).
+    /// </returns>
     public (int Latest, double? IdleShare) Close()
     {
         var latest = Array.IndexOf(_now, _now.Max());
@@ -54,7 +56,7 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
         return (latest, idle);
     }
 
-    /// <summary>Writes everything that the rest follows from. Called between rounds.</summary>
+    /// <summary>Writes the state needed to resume the clock. Called between rounds.</summary>
     public void Save(BinaryWriter to)
     {
         to.Write(Rounds);
@@ -101,6 +103,6 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
 }
 
 /// <summary>One exchange of messages between neighbours.</summary>
-/// <param name="Senders">From whom a node receives; itself may be among them.</param>
-/// <param name="Length">Bytes of a node's message to each of its neighbours.</param>
+/// <param name="Senders">Returns the nodes from which a node receives. They can include the node itself.</param>
+/// <param name="Length">Returns the size of a node's message to each neighbour, in bytes.</param>
 public sealed record TimedExchange(Func<int, IEnumerable<int>> Senders, Func<int, long> Length);

@@ -3,7 +3,7 @@ namespace Starling.Training.Data.Sources;
 /// <summary>A table of numbers: a column with labels, perhaps one that names clients, and features.</summary>
 public static class CsvSource
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry for <c>data.source: csv</c>.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "csv",
         "A CSV file with a header row.",

@@ -3,7 +3,7 @@ namespace Starling.Training.Data.Sources;
 /// <summary>No samples, but the shape of those that external clients hold.</summary>
 public static class ExternalSource
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry for <c>data.source: external</c>.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "external",
         "No local data: external clients hold all samples.",

@@ -4,7 +4,7 @@ namespace Starling.Training.Data.Sources;
 /// are stored.</summary>
 public static class NpzSource
 {
-    /// <summary>What the catalogue says of it.</summary>
+    /// <summary>The catalogue entry for <c>data.source: npz</c>.</summary>
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "npz",
         "An NPZ file with the arrays X and y, and optionally test_X and test_y.",
