@@ -72,8 +72,8 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         var keys = Arm.DifferingKeys([.. comparison.Arms.Select(arm => arm.Keys)]).ToArray();
         foreach (var key in keys.Take(MostKeys))
         {
-            var values = comparison.Arms.Where(arm => arm.Keys.ContainsKey(key)).Select(arm => $"{arm.Name} {arm.Keys[key]}");
-            yield return $"{key} differs: {string.Join(", ", values)}.";
+            var values = comparison.Arms.Where(arm => arm.Keys.ContainsKey(key)).Select(arm => $"{arm.Keys[key]} in {arm.Name}");
+            yield return $"{key} differs between arms: {string.Join(", ", values)}.";
         }
 
         if (keys.Length > MostKeys)
@@ -98,9 +98,9 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         if (open.Length > 0)
         {
             var prices = open.Select(row => row.Difference!.SeedsToShow(row.Seeds) is <= MostSeeds and var seeds
-                ? $"{row.Name} about {seeds}"
-                : $"{row.Name} more than {MostSeeds:N0}");
-            yield return $"Seeds needed for a significant difference: {string.Join(", ", prices)}.";
+                ? $"about {seeds} for {row.Name}"
+                : $"more than {MostSeeds:N0} for {row.Name}");
+            yield return $"Number of seeds needed for a significant difference: {string.Join(", ", prices)}.";
         }
 
         if (comparison.Seeds.Count == 0 && comparison.Arms.Count > 1)

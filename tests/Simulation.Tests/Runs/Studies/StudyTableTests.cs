@@ -28,7 +28,7 @@ public sealed class StudyTableTests : IDisposable
             scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  not significant        4   ×2.0   ×1.0
             fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better                 4   ×1.0   ×1.0
             """, string.Join('\n', table.Split('\n')[..6]));
-        Assert.Contains("Seeds needed for a significant difference: fedprox about 53, scaffold about 7.", table);
+        Assert.Contains("Number of seeds needed for a significant difference: about 53 for fedprox,\n  about 7 for scaffold.", table);
         Assert.All(table.Split('\n')[6..], line => Assert.InRange(line.Length, 0, 80));
     }
 
