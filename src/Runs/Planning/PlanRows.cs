@@ -18,7 +18,8 @@ internal static class PlanRows
         yield return ("samples", $"{samples.Train} for training{range}, {samples.Test} for testing");
         foreach (var note in setup.Notes)
             yield return ("note", note);
-        yield return ("parameters", $"{dim:N0} ({TerminalNumbers.Bytes(4L * dim)}), {setup.Architecture.Path}");
+        var backend = setup.Architecture.Path == "closed form" ? "native kernels" : setup.Architecture.Path;
+        yield return ("parameters", $"{dim:N0} ({TerminalNumbers.Bytes(4L * dim)}), {backend}");
         if (setup.Problem.Parts?.Layout is { } parts)
         {
             var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - dim:N0} of these are in adapters";

@@ -13,8 +13,8 @@ internal static class PrivacyRows
         {
             yield return ("privacy", Guarantee(account.Manifest(rounds))!);
             yield return ("epsilon", $"{Number(After(0.1).Epsilon)} after 10 % of the rounds, {Number(After(0.5).Epsilon)} after half");
-            var inEach = $"each includes a {who} with probability {Number(end.Rate)}";
-            yield return ("accountant", $"{end.Steps:N0} noisy sums, {inEach}; Rényi order {end.Order}");
+            var sampling = $"sampling rate {Number(end.Rate)} per {who}";
+            yield return ("accountant", $"{end.Steps:N0} compositions, {sampling}; Rényi order {end.Order}");
         }
 
         var (sum, size) = account.IsOfClients
@@ -23,8 +23,7 @@ internal static class PrivacyRows
         var deviation = Number(account.NoiseMultiplier * account.Clip / size);
         yield return (
             "noise",
-            $"standard deviation {deviation} per parameter of the {sum}; one {who} contributes a norm of at most "
-            + Number(account.Clip / size));
+            $"standard deviation {deviation} per parameter of the {sum}; L2 sensitivity {Number(account.Clip / size)} per {who}");
 
         PrivacyLoss After(double share) => account.After((int)Math.Ceiling(share * rounds))!;
     }
