@@ -57,7 +57,10 @@ internal static class PythonBenchmark
             The table shows the time of one local step of a [Python model](python.md) under FedAvg, with batch size {Batch}, averaged over
             a client's {Steps} steps in a round. The baseline is a minimal PyTorch loop that takes each batch from memory with
             `index_select`. The variants run alternately. Times are medians over {runs} rounds each, with new processes after every {RunsOfProcess}
-            rounds. Starling and Python share one core, except in the last row.
+            rounds. Starling and Python share one core.
+
+            The last row is different: it uses two cores and shows speed-ups instead of times. Its first number for each model is
+            the throughput of two Python workers relative to one. Its ratio divides that by the same speed-up for two baseline loops.
 
             {Cells.Table(heading, Enumerable.Range(0, columns[0].Length).Select(row => columns.ConvertAll(column => column[row])))}
             """);

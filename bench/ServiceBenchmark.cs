@@ -26,7 +26,7 @@ internal static class ServiceBenchmark
         foreach (var experiment in _experiments)
             scores.Add(await ContestAsync(Checkout.Source($"{Name}/{experiment}.yaml"), postgres, runs, cancellation));
         return $"""
-            ## Service
+            ## Server performance
 
             This benchmark (`bench/{Name}`) compares `starling run` with servers of one or two silos (Orleans server processes) on
             the same machine. The `empty` workload does almost no computation. PostgreSQL has its default settings and may use both
@@ -106,8 +106,8 @@ internal static class ServiceBenchmark
         return $"{Cells.Ratio(Score.Median(ratios))} ({Cells.Ratio(ratios.Min())} to {Cells.Ratio(ratios.Max())})";
     }
 
-    private static string Cell(Score score) => $"{SignificantDigits.Of(1e3 * score.SecondsPerRound, 3)} ms; "
-        + $"{SignificantDigits.Of(Score.Median(score.Runs.Select(run => run.ProcessorSeconds)), 2)} s, {Cells.Megabytes(score.PeakBytes)}";
+    private static string Cell(Score score) => $"{SignificantDigits.Of(1e3 * score.SecondsPerRound, 3)} ms/round; "
+        + $"{SignificantDigits.Of(Score.Median(score.Runs.Select(run => run.ProcessorSeconds)), 2)} s CPU; {Cells.Megabytes(score.PeakBytes)}";
 
     private static IReadOnlyList<string> Row(string name, IEnumerable<string> cells) => [name, .. cells];
 }

@@ -31,7 +31,7 @@ internal static class TorchBenchmark
 
                 The table shows the time of one local step with batch size {BatchSize} on one thread. The baseline is a minimal loop with the
                 same TorchSharp modules, TorchSharp's SGD and a preloaded batch. The two run alternately, and the times are medians
-                over {3 * runs} pairs.
+                over {3 * runs} pairs. The ratio is computed for each pair, so its median can differ from the quotient of the two median times.
 
                 {Cells.Table(["", "Starling", "baseline", "time ratio, Starling ÷ baseline (median over pairs)"], rows)}
                 """;

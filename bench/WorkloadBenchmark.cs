@@ -54,7 +54,7 @@ internal sealed class WorkloadBenchmark(Workload workload)
             new($"Starling, {suffix}", (run, token) => Measurement.OfStarlingAsync(Experiment, 1, Cores.Pin(run), token)),
         };
         if (await LoopPrograms.CppAsync(workload, 1, cancellation) is { } cpp)
-            contenders.Add(Loop($"C++ on sgemm, {suffix}", run => [.. Cores.Pin(run), .. cpp]));
+            contenders.Add(Loop($"C++ on OpenBLAS, {suffix}", run => [.. Cores.Pin(run), .. cpp]));
         if (await LoopPrograms.TorchAsync(workload, cancellation) is { } torch)
             contenders.Add(Loop($"PyTorch, {suffix}", run => [.. Cores.Pin(run), .. torch]));
         return contenders;
@@ -64,7 +64,7 @@ internal sealed class WorkloadBenchmark(Workload workload)
     {
         var contenders = new List<Contender> { new("Starling, two cores", (_, token) => Measurement.OfStarlingAsync(Experiment, 2, [], token)) };
         if (await LoopPrograms.CppAsync(workload, 2, cancellation) is { } cpp)
-            contenders.Add(Loop("C++ on sgemm, two cores", _ => cpp));
+            contenders.Add(Loop("C++ on OpenBLAS, two cores", _ => cpp));
         return contenders;
     }
 
@@ -94,7 +94,7 @@ internal sealed class WorkloadBenchmark(Workload workload)
         var products = scores.Where(IsProduct).ToArray();
         return products.Length > 1
             ? $"Starling was {Cells.Ratio(products[0].SecondsPerRound / products[1].SecondsPerRound)} times as fast on two cores as on one. "
-                + $"For comparison, a busy loop sped up {Cells.Ratio(Score.Median(scaling))} times on two threads\n"
+                + $"As a check that both cores were free, a busy loop sped up {Cells.Ratio(Score.Median(scaling))} times on two threads\n"
                 + $"(median of the checks before each run, minimum {Cells.Ratio(scaling.Min())}), "
                 + $"and matrix multiplication {Cells.Ratio(multiplying)} times (before the first run)."
             : $"A busy loop sped up only {Cells.Ratio(free)} times on two threads, below the required {Cells.Ratio(Cores.EnoughScaling)}. "

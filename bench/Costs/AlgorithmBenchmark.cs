@@ -37,13 +37,18 @@ internal static class AlgorithmBenchmark
         return Task.FromResult($"""
             ## Algorithms
 
-            This benchmark (`bench/{Name}`) measures each algorithm's overhead beyond the operations that it needs. It uses one
-            thread and the data and model of w1, except that `fedpca` uses the `subspace` model.
+            This benchmark (`bench/{Name}`) checks how much time Starling adds to the arithmetic that each algorithm requires. It
+            uses one thread and the data and model of w1, except that `fedpca` uses the `subspace` model.
+
+            Words after an algorithm's name are its settings. "adversarial" is adversarial training, and "walk" is random-walk
+            participation. Two words, such as "ridge, penalty", are the `upper` and `direction` of
+            [bilevel optimisation](models.md#bilevel-optimisation).
 
             A first run counts the algorithm's gradient and loss evaluations by batch size, the elements processed by each vector
             kernel, and its factorisations. These operations and message encoding are then timed separately, in the same process
             just before each run, to predict the time per round. The ratio is the measured time divided by the predicted time, so a
-            ratio near 1 means little overhead. All times are CPU time, which excludes waiting for a core.
+            ratio near 1 means little overhead. All times are CPU time, which excludes waiting for a core. Each time and
+            the ratio is a separate median over the runs, so the ratio can differ from the quotient of the two times shown.
 
             {Cells.Table(_heading, costs.Zip(measured, Row))}
             """);
