@@ -26,9 +26,9 @@ public sealed class PythonExamplesTests : IDisposable
     [PyTorchFact]
     public async Task ModelsPage_HasACompleteExample()
     {
-        PyTorch.Run(_folder.Path, Block("Your own module of PyTorch", "python"));
+        PyTorch.Run(_folder.Path, Block("TorchScript modules", "python"));
 
-        var run = await Train(_folder.Write("net.yaml", Block("Your own module of PyTorch", "yaml")));
+        var run = await Train(_folder.Write("net.yaml", Block("TorchScript modules", "yaml")));
 
         Assert.True(File.Exists(Path.Combine(run, "model.pt")));
     }
