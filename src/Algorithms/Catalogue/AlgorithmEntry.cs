@@ -215,6 +215,19 @@ public sealed record AlgorithmEntry(
     /// <summary>The source file of <see cref="Implementation"/>, relative to the root of the repository.</summary>
     public string File => $"src/{Implementation.Namespace!["Starling.".Length..].Replace('.', '/')}/{Implementation.Name.Split('`')[0]}.cs";
 
+    /// <summary>
+    /// What the algorithm does, in one to three sentences. Its page and <c>starling algorithms NAME</c> begin with this text. Optional.
+    /// </summary>
+    public string Description { get; init; } = "";
+
+    /// <summary>The titles of the papers that <see cref="Paper"/> cites. Optional.</summary>
+    public IReadOnlyList<string> PaperTitles { get; init; } = [];
+
+    /// <summary>
+    /// What the server and the clients keep between rounds, in words. If it is empty, the documentation lists the members of the states.
+    /// </summary>
+    public string State { get; init; } = "";
+
     /// <summary>The message sizes in bytes, in the notation of the documentation, for example <c>down 4d, up 4d</c>.</summary>
     public string Messages { get; init; } = "";
 

@@ -218,7 +218,9 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// <summary>Creates the <c>weighting</c> option, which is read as <see cref="Federated.Weighting"/>.</summary>
     public static Option Weighting(string value) => Choice(
         "weighting", value,
-        "How the aggregation weight p_i of a participant's update is chosen.", "samples", "uniform", "uniform_all", "inverse_probability");
+        "Aggregation weight p_i of an update: the client's share of the participants' samples (samples), 1/participants (uniform), "
+            + "1/clients (uniform_all), or 1/(clients × participation probability) (inverse_probability).",
+        "samples", "uniform", "uniform_all", "inverse_probability");
 
     /// <summary>Creates the <c>rho</c> option of sharpness-aware minimisation (SAM).</summary>
     public static Option Rho(double value) => NonNegative("rho", value, "Radius ρ of the SAM perturbation.");

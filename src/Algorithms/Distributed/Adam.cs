@@ -11,8 +11,12 @@ internal sealed class Adam(AdamRule rule) : IFederatedAlgorithm<AdamState, None,
     {
         AddsOneVector = true,
         Implementation = typeof(Adam),
+        Description = "Data-parallel Adam. Each client sends one uncompressed gradient per round, and the server takes an Adam step with "
+            + "the mean of these gradients.",
+        State = "the global model, Adam's two moments and the step count on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "authors' code of 1-bit Adam (DeepSpeed), bit-identical to its warm-up; algebra: the rule written out",
+        Verified = "Results are bit-identical to the warm-up phase of `onebit_adam`, whose trajectories match its authors' code "
+            + "(DeepSpeed). Algebra: steps match the update rule written out in a test",
         Details =
         [
             "Bias correction is off by default. ε is added outside the square root, and weight decay is not included in the moments.",

@@ -13,11 +13,14 @@ internal sealed class DSgd : IFederatedAlgorithm<ModelState, None, ModelMessage,
     {
         TakesAggregation = true,
         Implementation = typeof(DSgd),
+        Description = "Data-parallel SGD. Each client sends one gradient per round, and the server steps along their mean: x ← x − η "
+            + "mean_S g_i. With `compression.up` and no error feedback, this is naive compressed SGD, which may not converge.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "identity: FedAvg with one step and uniform weights",
+        Verified = "Identity: it equals FedAvg with one local step and uniform weights",
         Details =
         [
-            "The step size γ is `local.learning_rate` after decay. Gradients are averaged over the participants.",
+            "The learning rate is `local.learning_rate` after decay. Gradients are averaged over the participants.",
         ],
     };
 

@@ -30,8 +30,15 @@ internal sealed class DualAveraging(double margin, double optimism, bool inverse
         HasOwnSteps = true,
         HasOwnRate = true,
         Implementation = typeof(DualAveraging),
+        PaperTitles = ["Multi-agent online optimization with delays: asynchronicity, adaptivity, and optimism"],
+        Description = "An asynchronous method that keeps the sum G of all gradients, in whatever order they arrive, and sets x = x₀ − R "
+            + "G/√(Λ + m B²). The lag Λ grows with the norms and delays of the gradients, so longer delays give smaller steps. R is "
+            + "`local.learning_rate`, and B is the largest sum of gradient norms in one aggregation.",
+        State = "the global model, the sum G, the sum of the gradient norms, the lag Λ and B on the server; with `optimism`, the last "
+            + "received model on each client",
         Messages = "down 4d + 8, up 4d + 8",
-        Verified = "an independent implementation; algebra: the lag is the sum over all pairs of gradients of which neither knew the other",
+        Verified = "Trajectories match an independent implementation. Algebra: the lag equals the sum of the products of gradient norms "
+            + "over all pairs in which each gradient was started before the other arrived",
         Details =
         [
             "Here `local.learning_rate` is a distance R, not a step size. Set it to a few times the distance from the initial model to the "

@@ -13,8 +13,13 @@ internal sealed class Ef21(EstimateStart start) : IFederatedAlgorithm<EstimateSt
         (o, s) => FederatedRuntime.Of(new Ef21(o.Choice<EstimateStart>("start")), s))
     {
         Implementation = typeof(Ef21),
-        Messages = "down 4d, up C; once 4d with start: gradient",
-        Verified = "an independent implementation, compared with the authors' code",
+        PaperTitles = ["EF21: a new, simpler, theoretically better, and practically faster error feedback"],
+        Description = "EF21 compresses the change of a gradient instead of the gradient itself. Each client keeps an estimate h_i of its "
+            + "gradient, sends compress(g_i − h_i), and adds that vector to h_i. The server takes an SGD step along the mean h of all "
+            + "clients' estimates.",
+        State = "the global model and the mean gradient estimate h on the server; the estimate h_i on each client",
+        Messages = "down 4d, up C; a client's first upload is 4d if start is gradient",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code",
         Details =
         [
             "Each round compresses first and then steps along the updated gradient estimate.",

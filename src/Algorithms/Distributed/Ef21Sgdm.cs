@@ -18,8 +18,13 @@ internal sealed class Ef21Sgdm(double a, EstimateStart start)
         (o, s) => FederatedRuntime.Of(new Ef21Sgdm(o.Number("momentum"), o.Choice<EstimateStart>("start")), s))
     {
         Implementation = typeof(Ef21Sgdm),
-        Messages = "down 4d, up C; once 4d with start: gradient",
-        Verified = "identity: EF21 at momentum 1",
+        PaperTitles = ["Momentum provably improves error feedback!"],
+        Description = "EF21-SGDM is EF21 with momentum on the clients. Each client updates its momentum v_i ← (1 − a) v_i + a g_i, sends "
+            + "compress(v_i − h_i), and adds that vector to its estimate h_i. The server takes an SGD step along the mean h of all "
+            + "clients' estimates.",
+        State = "the global model and the mean gradient estimate h on the server; the momentum v_i and the estimate h_i on each client",
+        Messages = "down 4d, up C; a client's first upload is 4d if start is gradient",
+        Verified = "Identity: with `momentum: 1`, it equals EF21",
         Details =
         [
             "`momentum` is the weight a of the new gradient, not the weight of the earlier gradients.",

@@ -12,8 +12,12 @@ internal sealed class ErrorFeedback : IFederatedAlgorithm<ModelState, ErrorFeedb
         (o, s) => FederatedRuntime.Of(new ErrorFeedback(), s))
     {
         Implementation = typeof(ErrorFeedback),
+        PaperTitles = ["1-bit stochastic gradient descent", "Sparsified SGD with memory"],
+        Description = "SGD with classic error feedback. Each client sends compress(e_i + g_i) and keeps what compression removed as its "
+            + "error e_i for the next round. The server takes an SGD step along the mean of the compressed vectors.",
+        State = "the global model on the server; the error e_i on each client",
         Messages = "down 4d, up C",
-        Verified = "an independent implementation, compared with code of EF21's authors",
+        Verified = "Trajectories match an independent implementation, which was compared with the code of the EF21 paper",
         Details =
         [
             "The error is in units of a gradient: the learning rate multiplies the vector that is sent, not the stored error.",

@@ -13,11 +13,12 @@ internal sealed class GradientCoding(GradientCode code)
         [
             Option.Choice(
                 "code", "fractional",
-                "How data chunks are assigned: groups of s + 1 workers compute the same chunks (fractional), or chunks are assigned "
-                    + "cyclically, which works for any number of workers (cyclic).",
+                "How data chunks are assigned: groups of s + 1 clients compute the same chunks (fractional), or chunks are assigned "
+                    + "cyclically, which works for any number of clients (cyclic).",
                 "fractional", "cyclic"),
             Option.Count(
-                "tolerated", null, "Number s of stragglers to tolerate, less than N. Each worker computes s + 1 chunks.", min: 0) with
+                "tolerated", null,
+                "Number s of stragglers to tolerate, less than the number of clients. Each client computes s + 1 chunks.", min: 0) with
             {
                 Example = "1",
             },
@@ -29,8 +30,14 @@ internal sealed class GradientCoding(GradientCode code)
         HasUnevenWork = true,
         NeedsSharedData = true,
         Implementation = typeof(GradientCoding),
+        PaperTitles = ["Gradient coding: avoiding stragglers in distributed learning"],
+        Description = "Gradient coding tolerates stragglers through redundant computation. The samples are split into N chunks, and each "
+            + "client sends one linear combination of the gradients of s + 1 chunks. The server recovers the exact full gradient from any "
+            + "N − s replies.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation; identity: distributed SGD on all samples, for any missing clients",
+        Verified = "Trajectories match an independent implementation. Identity: it equals distributed SGD on all samples, whichever of "
+            + "the tolerated clients are missing",
         Details =
         [
             "Every round is one step of full-batch gradient descent, regardless of `local.batch_size`. If the replies are not enough to "

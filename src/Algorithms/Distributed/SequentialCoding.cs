@@ -13,12 +13,12 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         [
             Option.Choice(
                 "scheme", "sr",
-                "The coding scheme: SR-SGC (sr) repeats the tasks of stragglers, and M-SGC (m) also has tasks that only one worker "
+                "The coding scheme: SR-SGC (sr) repeats the tasks of stragglers, and M-SGC (m) also has tasks that only one client "
                     + "computes.",
                 "sr", "m"),
             Option.Count(
                 "burst", null,
-                "Burst length B: in a window, a worker straggles only within B consecutive rounds.") with { Example = "1" },
+                "Burst length B: in a window, a client straggles only within B consecutive rounds.") with { Example = "1" },
             Option.Count(
                 "window", null,
                 "Window length W: the limits burst and distinct hold in any W consecutive rounds.") with { Max = 128, Example = "2" },
@@ -31,9 +31,15 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         HasUnevenWork = true,
         NeedsSharedData = true,
         Implementation = typeof(SequentialCoding),
-        Messages = "down 4d(T + 1) plus the task list, up 4d per result; sr: T = B, one result; m: T = W − 2 + B, T + 1 results",
-        Verified = "an independent implementation, whose tasks are those of the authors' code; "
-            + "identity: full gradient descent of each model",
+        PaperTitles = ["Sequential gradient coding for straggler mitigation"],
+        Description = "Sequential gradient coding lets the work of stragglers be finished up to T rounds later, so it needs less "
+            + "redundant computation than `gradient_coding`. While one gradient (a job) is incomplete, the clients work on other models, "
+            + "so T + 1 models are trained in turn. The delay T is B with `scheme: sr` and W − 2 + B with `scheme: m`.",
+        State = "the T + 1 models, which of them was updated last, and the results of unfinished jobs on the server; nothing on the "
+            + "clients",
+        Messages = "down 4d(T + 1) plus the task list; up 4d with scheme sr, 4d(T + 1) with scheme m (T is the delay in rounds)",
+        Verified = "Trajectories match an independent implementation, whose task assignments were recorded from the authors' code. "
+            + "Identity: each model follows full-batch gradient descent",
         Details =
         [
             "T + 1 models, all starting from x₀, are trained in turn, and a run of R rounds takes R − T steps. The most recently updated "

@@ -14,8 +14,12 @@ internal sealed class SignSgd : IFederatedAlgorithm<SignSgd.Server, SignSgd.Work
     {
         NeedsRounds = true,
         Implementation = typeof(SignSgd),
-        Messages = "down ⌈d/8⌉ (4d for a worker that missed a round), up ⌈d/8⌉",
-        Verified = "algebra: votes counted by hand",
+        PaperTitles = ["signSGD: compressed optimisation for non-convex problems"],
+        Description = "Each client sends only the signs of its gradient, one bit per parameter. The server takes a majority vote for each "
+            + "parameter and sends the result back, again as one bit: x ← x − η sign(Σ_S sign(g_i)).",
+        State = "the global model and the last vote on the server; a copy of the model and the last learning rate on each client",
+        Messages = "down ⌈d/8⌉ (4d for a client that missed a round), up ⌈d/8⌉",
+        Verified = "Algebra: the votes match votes that were counted by hand",
         Details =
         [
             "A tied vote counts as positive, and so does a gradient of 0.",

@@ -23,9 +23,14 @@ internal sealed class Apfl(double alpha, bool isAdaptive, Weighting weighting)
     {
         Passes = 2,
         Implementation = typeof(Apfl),
+        PaperTitles = ["Adaptive personalized federated learning"],
+        Description = "APFL (adaptive personalised federated learning) trains the global model with FedAvg and gives each client a "
+            + "personal model. The personal model is the mixture a v + (1 − a) y, where v is a second set of parameters that the client "
+            + "trains for this mixture and never sends.",
+        State = "the global model on the server; the personal model, v and the mixing weight a on each client",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, compared with functions of the authors' code; identity: the common model is that of "
-            + "FedAvg",
+        Verified = "Trajectories match an independent implementation, which was compared with functions from the authors' code. Identity: "
+            + "the global model equals that of FedAvg",
         Details =
         [
             "The personal model is a v + (1 − a) y, as of the last round in which the client participated. The authors' code mixes outputs "

@@ -22,7 +22,9 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
             Option.Decay("momentum", 0.9, "Nesterov momentum μ of the server (outer) optimiser."),
             Option.Count("fragments", 1, "Number P of equal fragments of the model. Each round exchanges one of them, in turn."),
             Option.Count(
-                "delay", 0, "Delay τ: the number of local steps at the end of a round that are too late for that round's update.", min: 0),
+                "delay", 0,
+                "Delay τ: a client sends its update τ local steps before the end of the round and keeps training during the "
+                    + "exchange.", min: 0),
             Option.Fraction("alpha", 0, "Weight α of the client's own fragment when it is mixed with the merged fragment from the server."),
             Option.Weighting("uniform"),
         ],
@@ -36,15 +38,25 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         CycleOf = o => o.Integer("fragments") is > 1 and var fragments ? fragments : null,
         FullParticipationOptions = ["fragments", "delay", "alpha"],
         Implementation = typeof(DiLoCo),
-        Messages = "down 4d, up 4d; with fragments 4d/P each, after a first model of 4d",
-        Verified = "an independent implementation, compared with torchft (six replicas with fragments, delay and mixing); identity: fedopt "
-            + "with nesterov, bit-identical",
+        PaperTitles =
+        [
+            "DiLoCo: Distributed low-communication training of language models",
+            "Streaming DiLoCo with overlapping communication",
+        ],
+        Description = "In DiLoCo, clients take many steps with a local (inner) optimiser, and the server applies their mean update with "
+            + "Nesterov momentum. With `fragments`, this is Streaming DiLoCo, in which each round exchanges only one part of the model. "
+            + "With `delay`, clients keep training while that exchange is under way, so communication overlaps with computation.",
+        State = "the global model and the momentum on the server; on each client, its own model if `alpha` or `fragments` is set, and a "
+            + "copy of the global model if `fragments` is set",
+        Messages = "down 4d, up 4d; with P fragments, 4d/P each way, except that the first download is 4d",
+        Verified = "Trajectories match an independent implementation, which was compared with PyTorch's torchft library on six replicas, "
+            + "with fragments, delay and mixing. Identity: results are bit-identical to `fedopt` with the `nesterov` optimiser",
         Details =
         [
             "Without `fragments`, `delay` and `alpha`, results are bit-identical to `fedopt` with `optimizer: { kind: nesterov }`.",
-            "Clients keep the state of `local.optimizer` between rounds unless you set `keep_state: false`.",
-            "Fragments have equal length, whereas the paper splits the model at layer boundaries. With P fragments, `local.steps` "
-                + "corresponds to the paper's H/P.",
+            "For this algorithm, `local.optimizer.keep_state` defaults to true, so clients keep their optimiser state between rounds.",
+            "Fragments have equal length, whereas the paper splits the model at layer boundaries. If the paper synchronises each fragment "
+                + "every H steps, set `local.steps` to H/P.",
             "`compression.up` is applied to each fragment separately, so `k` and `fraction` refer to the elements of one fragment.",
             "With `delay` and `alpha: 0`, the changes that the last τ steps made to the exchanged fragment are discarded.",
         ],

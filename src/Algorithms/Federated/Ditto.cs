@@ -28,12 +28,16 @@ internal sealed class Ditto(double lambda, int personalSteps, double personalRat
     {
         MoreStepsOption = "personal_steps",
         Implementation = typeof(Ditto),
+        PaperTitles = ["Ditto: fair and robust federated learning through personalization"],
+        Description = "Ditto trains the global model with FedAvg. In addition, each client trains a personal model v on its own loss plus "
+            + "the proximal term (λ/2)‖v − x‖², which keeps v close to the global model.",
+        State = "the global model on the server; the personal model v on each client",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation; identity: the common model is that of FedAvg",
+        Verified = "Trajectories match an independent implementation. Identity: the global model equals that of FedAvg",
         Details =
         [
-            "The personal model trains on the batches that follow those of the global model. Its proximal term is centred on the global "
-                + "model as it was received.",
+            "In each round, a client first trains the global model and then draws further batches for its personal model. The proximal "
+                + "term is centred on the global model as it was received.",
         ],
     };
 

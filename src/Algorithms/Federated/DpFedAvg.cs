@@ -35,12 +35,17 @@ internal sealed class DpFedAvg(double clip, double sigma, PrivacyNoise noise, Op
         HidesClients = true,
         TakesPrivacy = true,
         Implementation = typeof(DpFedAvg),
+        PaperTitles = ["Learning differentially private recurrent language models"],
+        Description = "FedAvg with client-level differential privacy. The server clips each update to the norm S, adds Gaussian noise "
+            + "with standard deviation σS to the sum, and divides by the expected number of participants. The noise hides whether any one "
+            + "client took part.",
+        State = "the global model and the optimiser state on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, with stored noise",
+        Verified = "Trajectories match an independent implementation when both read the same noise from a file",
         Details =
         [
-            "The sum is divided by the expected number of participants qN, not the actual number, so that the actual number is not "
-                + "revealed.",
+            "The sum is divided by the expected number of participants (the sampling rate times the number of clients), so that the "
+                + "actual number is not revealed.",
             "Noise is added in every round, including rounds without participants.",
             "The server clips the updates that it receives, so no client can exceed the bound. Every update has weight 1.",
         ],

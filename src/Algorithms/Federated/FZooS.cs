@@ -44,12 +44,18 @@ internal sealed class FZooS(
         NeedsFullBatches = true,
         TakesOptimizer = true,
         Implementation = typeof(FZooS),
-        Messages = "down 4d + 4M + 4, up 4d + 4M + 4",
-        Verified = "an independent implementation, whose surrogates are those of the authors' code and of scikit-learn; "
-            + "identity: a single client needs no correction",
+        PaperTitles = ["Federated zeroth-order optimization using trajectory-informed surrogate gradients"],
+        Description = "FZooS is a zeroth-order method: clients evaluate only losses, never gradients. Each client fits a Gaussian process "
+            + "(the surrogate) to its recent loss values and steps along the gradient of the surrogate. The server averages the models "
+            + "and the surrogates, and clients use the mean surrogate to correct their drift.",
+        State = "the global model and the mean surrogate on the server; recent points, their losses and the client's own surrogate on "
+            + "each client",
+        Messages = "down 4d + 4M + 4, up 4d + 4M + 4 (M is the number of random features)",
+        Verified = "Trajectories match an independent implementation, whose surrogate gradients equal those of the authors' code and of "
+            + "scikit-learn. Identity: with a single client, the correction has no effect",
         Details =
         [
-            "Each participant evaluates the loss K(1 + e) times per round and computes no gradients.",
+            "Each participant evaluates the loss 1 + e times per local step and computes no gradients.",
             "The kernel is Gaussian with a fixed length scale. The authors' code differs in three ways: it uses a Matérn kernel whose "
                 + "length scale is estimated in every fit, it fits the nearest values instead of the most recent ones, and it chooses the "
                 + "extra points where uncertainty is highest.",

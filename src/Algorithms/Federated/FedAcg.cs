@@ -18,9 +18,14 @@ internal sealed class FedAcg(double beta, double mu) : IFederatedAlgorithm<FedAc
         (o, s) => FederatedRuntime.Of(new FedAcg(o.Number("momentum"), o.Number("mu")), s))
     {
         Implementation = typeof(FedAcg),
+        PaperTitles = ["Communication-efficient federated learning with accelerated client gradient"],
+        Description = "In FedACG, the server sends the look-ahead model x + βm, where m is its momentum. Clients train from that point, "
+            + "with a proximal term that keeps them close to it. The server adds their mean update to βm to get the new m, and then sets "
+            + "x ← x + m.",
+        State = "the global model and the momentum m on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, compared with the server and the loss of the authors' code; identity: FedProx at "
-            + "momentum 0",
+        Verified = "Trajectories match an independent implementation, which was compared with the server and the loss function of the "
+            + "authors' code. Identity: with `momentum: 0`, it equals FedProx",
         Details =
         [
             "The authors multiply the squared distance by 0.001 without the factor ½, which corresponds to μ = 0.002.",

@@ -18,11 +18,16 @@ internal sealed class FedAsync(double alpha, double mu) : IFederatedAlgorithm<Mo
     {
         NeedsSingleUploads = true,
         Implementation = typeof(FedAsync),
+        PaperTitles = ["Asynchronous federated optimization"],
+        Description = "FedAsync mixes each client model into the global model as soon as it arrives: x ← (1 − a) x + a y. The weight a is "
+            + "α times the staleness weight, so a model that was trained from an old global model can count for less.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation; identities: FedAvg with one client, the last model with alpha 1",
+        Verified = "Trajectories match an independent implementation. Identities: with one client, it equals FedAvg; with `alpha: 1`, the "
+            + "global model is the client model that arrived last",
         Details =
         [
-            "Clients send their model, not a difference. Its mixing weight is α times the damping factor from `schedule.staleness`.",
+            "Clients send their model, not a difference. The staleness weight is set by `schedule.staleness`.",
         ],
     };
 

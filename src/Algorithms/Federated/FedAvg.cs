@@ -19,13 +19,18 @@ internal sealed class FedAvg(Weighting weighting, double serverRate)
         TakesPrivacy = true,
         AddsOneVector = true,
         Implementation = typeof(FedAvg),
+        PaperTitles = ["Communication-efficient learning of deep networks from decentralized data"],
+        Description = "In federated averaging, each participant trains a copy of the global model on its own data. The server then adds "
+            + "the weighted mean of the updates to the global model: x ← x + η_g Σ_S p_i Δ_i.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "code of the authors of FedSpeed (uniform) and of FedAU (uniform_all, inverse_probability); "
-            + "an independent implementation (samples)",
+        Verified = "Trajectories match the FedAvg baselines in the code of two later papers: FedSpeed for `weighting: uniform`, and FedAU "
+            + "for `weighting: uniform_all` and `weighting: inverse_probability`. With `weighting: samples`, they match an independent "
+            + "implementation",
         Details =
         [
-            "`weighting` selects the variant of FedAvg: p_i is n_i/Σ_S n_j (`samples`), 1/S (`uniform`), 1/N (`uniform_all`) or 1/(N π_i) "
-                + "(`inverse_probability`). All four appear in the literature.",
+            "`weighting` selects the variant of FedAvg: p_i is n_i/Σ_S n_j (`samples`), 1/|S| (`uniform`), 1/N (`uniform_all`) or 1/(N "
+                + "π_i) (`inverse_probability`). All four appear in the literature.",
             "A round without participants leaves the model unchanged but still counts as a round.",
         ],
     };

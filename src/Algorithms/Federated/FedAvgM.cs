@@ -12,7 +12,7 @@ internal sealed class FedAvgM(double serverRate, double beta, Weighting weightin
 {
     public static AlgorithmEntry Entry { get; } = new(
         "fedavgm", "FedAvgM", "Hsu et al., 2019", AlgorithmKind.Federated, CompressionUse.Optional,
-        FedOpt.Options,
+        FedOpt.OptionsOf("fedavgm"),
         (o, s) => FederatedRuntime.Of(
             new FedAvgM(o.Number("server_learning_rate"), o.Number("beta1"), o.Choice<Weighting>("weighting")), s))
     {
@@ -21,9 +21,12 @@ internal sealed class FedAvgM(double serverRate, double beta, Weighting weightin
         TakesPrivacy = true,
         AddsOneVector = true,
         Implementation = typeof(FedAvgM),
+        PaperTitles = ["Measuring the effects of non-identical data distribution for federated visual classification"],
+        Description = "FedAvgM is FedAvg with momentum m on the server: m ← β₁ m + Δ̄, and then x ← x + η_g m.",
+        State = "the global model and the momentum m on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "identity: FedAvg at beta1 0; algebra: two rounds computed by hand",
-        Details = ["The momentum update is m ← βm + Δ̄, without a factor 1 − β on the new update."],
+        Verified = "Identity: with `beta1: 0`, it equals FedAvg. Algebra: two rounds match values that were computed by hand",
+        Details = ["Unlike in `fedadam`, the new update is not multiplied by 1 − β₁."],
     };
 
     public Server Init(Problem problem) => new(problem.X0, problem.X0.ZerosLike());

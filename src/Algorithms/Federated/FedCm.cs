@@ -17,8 +17,12 @@ internal sealed class FedCm(double alpha) : IFederatedAlgorithm<FedCm.Server, No
         (o, s) => FederatedRuntime.Of(new FedCm(o.Number("alpha")), s))
     {
         Implementation = typeof(FedCm),
+        PaperTitles = ["FedCM: federated learning with client-level momentum"],
+        Description = "FedCM reduces client drift with momentum on the clients. The server sends Γ, the mean gradient per local step of "
+            + "the previous round, and every local step mixes it with the client's own gradient: y ← y − η(α g_i + (1 − α) Γ).",
+        State = "the global model and the momentum Γ on the server; nothing on the clients",
         Messages = "down 8d, up 4d",
-        Verified = "FedCM in the code of FedSpeed's authors; identity: FedAvg at alpha 1",
+        Verified = "Trajectories match the FedCM baseline in the code of the FedSpeed paper. Identity: with `alpha: 1`, it equals FedAvg",
         Details =
         [
             "The momentum Γ = −mean_S Δ_i/(K_i η) is in units of a gradient and uses the learning rate of the round that produced it. It "

@@ -13,8 +13,14 @@ internal sealed class FedDyn(double alpha) : IFederatedAlgorithm<FedDyn.Server, 
         (o, s) => FederatedRuntime.Of(new FedDyn(o.Number("alpha")), s))
     {
         Implementation = typeof(FedDyn),
+        PaperTitles = ["Federated learning based on dynamic regularization"],
+        Description = "FedDyn reduces client drift with a regulariser that changes in every round. Each client keeps a dual variable h_i, "
+            + "the sum of its past updates, and takes the steps y ← y − η(g_i + α(y − x + h_i)). The new global model is the mean of the "
+            + "participants' models plus the mean of all dual variables.",
+        State = "the global model and the mean of the dual variables on the server; the dual variable h_i on each client",
         Messages = "down 4d, up 4d",
-        Verified = "FedDyn in the code of FedSpeed's authors; identity: its paper's form",
+        Verified = "Trajectories match the FedDyn baseline in the code of the FedSpeed paper. Algebra: results match the paper's unscaled "
+            + "update rule, written out in a test",
         Details =
         [
             "The dual variable h_i has the scaled form that the FedSpeed authors use. The paper's dual variable is −α h_i.",

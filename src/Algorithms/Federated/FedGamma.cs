@@ -16,9 +16,13 @@ internal sealed class FedGamma(double rho, double serverRate)
     {
         Passes = 2,
         Implementation = typeof(FedGamma),
+        PaperTitles = ["FedGAMMA: federated learning with global sharpness-aware minimization"],
+        Description = "FedGAMMA is SCAFFOLD with sharpness-aware minimisation (SAM) on the clients. Each local step evaluates the "
+            + "gradient at a point that is moved uphill by the distance ρ, and then corrects it with SCAFFOLD's control variates.",
+        State = "the global model and the control variate c on the server; the control variate c_i on each client",
         Messages = "down 8d, up 8d",
-        Verified = "an independent implementation, compared with the FedGAMMA in the code of FedSpeed's authors; identity: SCAFFOLD at rho "
-            + "0",
+        Verified = "Trajectories match an independent implementation, which was compared with the FedGAMMA baseline in the code of the "
+            + "FedSpeed paper. Identity: with `rho: 0`, it equals SCAFFOLD",
         Details =
         [
             "The perturbation is computed from the gradient only, without the control variates.",

@@ -19,8 +19,14 @@ internal sealed class FedGdaGt : IFederatedAlgorithm<FedGdaGt.Server, FedGdaGt.C
         NeedsFullParticipation = true,
         NeedsRounds = true,
         Implementation = typeof(FedGdaGt),
+        PaperTitles = ["A communication-efficient algorithm with linear convergence for federated minimax learning"],
+        Description = "FedGDA-GT is federated gradient descent-ascent with gradient tracking, for minimax problems. Clients first "
+            + "evaluate their operator F_i (the gradient, negated for the maximising player) at the global model z, and the server "
+            + "returns the mean. Each local step then adds that mean minus F_i(z), so that the steps follow the mean operator.",
+        State = "the global model z and the mean operator on the server; z and F_i(z) on each client",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation; identity: gradient descent ascent on the mean operator with one step",
+        Verified = "Trajectories match an independent implementation. Identity: with one local step, it equals gradient descent-ascent on "
+            + "the mean of the clients' operators",
         Details =
         [
             "Rounds come in pairs. In the first round, the model does not change, and each client sends F_i(z) evaluated on all of its "

@@ -47,8 +47,15 @@ internal sealed class FedHyper(HyperServer server)
         TakesOptimizer = true,
         RateColumn = "alpha",
         Implementation = typeof(FedHyper),
-        Messages = "down 4d, up 4d; server_local down 4d + 8, client_local and full down 8d + 4 (paper: 8d)",
-        Verified = "the authors' code; the paper's form and server_local: an independent implementation",
+        PaperTitles = ["FedHyper: a universal and robust learning rate scheduler for federated learning with hypergradient descent"],
+        Description = "FedHyper adapts learning rates during training by hypergradient descent. A learning rate grows while successive "
+            + "updates point in the same direction (their inner product is positive), and shrinks otherwise. `variant` selects whether "
+            + "this applies to the server learning rate α, the client learning rate, or both.",
+        State = "the global model, the last mean update, its momentum, the adapted learning rates and their inner products on the server; "
+            + "nothing on the clients",
+        Messages = "down 4d, up 4d; down is 4d + 8 for variant server_local, and 8d + 4 for client_local and full (8d if form is paper)",
+        Verified = "Trajectories match the authors' code, except that `form: paper` and `variant: server_local` are compared with an "
+            + "independent implementation",
         Details =
         [
             "The inner product is taken between the unscaled mean updates Δ̄, not between the scaled updates α Δ̄.",

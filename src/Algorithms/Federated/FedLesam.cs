@@ -32,9 +32,19 @@ internal static class FedLesam
         })
     {
         Implementation = typeof(FedLesam<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>),
+        PaperTitles =
+        [
+            "Locally estimated global perturbations are better than local perturbations for federated sharpness-aware minimization",
+        ],
+        Description = "FedLESAM approximates sharpness-aware minimisation (SAM) of the global loss with only one gradient per step. It "
+            + "estimates the uphill direction from the last change of the global model, and clients evaluate their gradients at a point "
+            + "that is moved by the distance ρ in that direction. The base algorithm is FedAvg, SCAFFOLD or FedDyn.",
+        State = "the state of the base algorithm, plus the last received model on each client (`direction: received`) or the last step on "
+            + "the server (other directions)",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, compared with the authors' code (whose norm differs); identities: FedAvg in round 1, "
-            + "received is last_round with full participation",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code. That code adds up the "
+            + "norms of the tensors, whereas Starling takes one norm over all parameters. Identities: round 1 equals FedAvg; with full "
+            + "participation, `direction: received` equals `direction: last_round`",
         Details =
         [
             "`received` is the rule from the paper. A client that participates for the first time applies no perturbation.",

@@ -14,8 +14,8 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
     : IFederatedAlgorithm<FedNest.Server, None, ModelMessage, DeltaMessage, WeightedSum>
 {
     private const string Series =
-        "Starting from u = 0, A adjoint rounds compute η Σ_{k<A} (I − ηH)^k ∇_y f. This is the paper's truncated Neumann series, with the "
-            + "learning rate as its step size.";
+        "Starting from u = 0, A adjoint rounds compute η Σ_{k<A} (I − ηH)^k ∇_y f, where H is the lower-level Hessian and f is the "
+            + "upper-level loss. This is the paper's truncated Neumann series, with the learning rate as its step size.";
 
     private readonly int _lower = isCorrected ? 2 * innerRounds : innerRounds;
 
@@ -44,8 +44,14 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
         NeedsRounds = true,
         CycleOf = o => (2 * o.Integer("inner_rounds")) + o.Integer("adjoint_rounds") + 1,
         Implementation = typeof(FedNest),
-        Messages = "down 4(p + q) or 4d, up 4q or 4p",
-        Verified = "an independent implementation, whose lower level and hypergradient are those of the authors' classes",
+        PaperTitles = ["FedNest: federated bilevel, minimax, and compositional optimization"],
+        Description = "FedNest solves bilevel problems, in which upper-level parameters x are optimised while lower-level parameters y "
+            + "minimise a second loss. Each cycle of rounds first trains y with drift-corrected local steps, then estimates the adjoint u "
+            + "(the inverse lower-level Hessian times the upper-level gradient for y), and finally takes one step on x.",
+        State = "x, y, u and the mean lower-level direction on the server; nothing on the clients",
+        Messages = "down 4(p + q) or 4d, up 4q or 4p, depending on the round (p upper-level and q lower-level parameters, d = p + 2q)",
+        Verified = "Trajectories match an independent implementation, whose lower-level rounds and hypergradients equal those of the "
+            + "authors' code",
         Details =
         [
             "An update of y takes two rounds. In the first, clients send their direction computed on all samples. In the second, they "
@@ -68,8 +74,14 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
         NeedsRounds = true,
         CycleOf = o => o.Integer("inner_rounds") + o.Integer("adjoint_rounds") + 1,
         Implementation = typeof(FedNest),
-        Messages = "down 4(p + q) or 4d, up 4q or 4p",
-        Verified = "an independent implementation; algebra: the error falls with every term of the series",
+        PaperTitles = ["Achieving linear speedup in non-IID federated bilevel learning"],
+        Description = "FedMBO solves bilevel problems, in which upper-level parameters x are optimised while lower-level parameters y "
+            + "minimise a second loss. Each cycle of rounds first trains y with minibatch SGD, then estimates the adjoint u (the inverse "
+            + "lower-level Hessian times the upper-level gradient for y), and finally takes one step on x.",
+        State = "x, y and u on the server; nothing on the clients",
+        Messages = "down 4(p + q) or 4d, up 4q or 4p, depending on the round (p upper-level and q lower-level parameters, d = p + 2q)",
+        Verified = "Trajectories match an independent implementation. Algebra: the distance from the exact optimum falls as "
+            + "`adjoint_rounds` adds terms to the Neumann series",
         Details =
         [
             Series,

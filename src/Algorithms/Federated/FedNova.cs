@@ -15,12 +15,17 @@ internal sealed class FedNova(double serverRate, Weighting weighting)
         (o, s) => FederatedRuntime.Of(new FedNova(o.Number("server_learning_rate"), o.Choice<Weighting>("weighting")), s))
     {
         Implementation = typeof(FedNova),
+        PaperTitles = ["Tackling the objective inconsistency problem in heterogeneous federated optimization"],
+        Description = "FedNova normalises each update by the client's effective number of local steps a_i, so that clients that take more "
+            + "steps do not get more weight. The server sets x ← x + η_g (Σ_S p_i a_i)(Σ_S p_i Δ_i/a_i).",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d + 8",
-        Verified = "an independent implementation; identity: FedAvg when all clients take the same number of steps",
+        Verified = "Trajectories match an independent implementation. Identity: when all clients take the same number of steps, it equals "
+            + "FedAvg",
         Details =
         [
-            "The normalisation factor a_i is the effective number of steps: the total weight of the gradients in K_i steps with momentum "
-                + "ρ. The momentum buffer is reset in every round. Without momentum, a_i = K_i.",
+            "Without momentum, a_i is the number of local steps K_i. With `local.momentum` β, each gradient also contributes to later "
+                + "steps, so a_i = (K_i − β(1 − β^K_i)/(1 − β))/(1 − β). The momentum buffer is reset in every round.",
         ],
     };
 

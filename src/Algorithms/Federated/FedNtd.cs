@@ -21,8 +21,14 @@ internal sealed class FedNtd(double beta, double tau, Weighting weighting)
     {
         NeedsLayer = Layer.Outputs,
         Implementation = typeof(FedNtd),
+        PaperTitles = ["Preservation of the global knowledge by not-true distillation in federated learning"],
+        Description = "FedNTD (not-true distillation) keeps clients from forgetting what the global model has learned. Each client adds a "
+            + "distillation loss that keeps its predictions for the wrong classes of a sample close to those of the global model. The "
+            + "server aggregates as in FedAvg.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, compared with the loss of the authors' code; identity: FedAvg at beta 0",
+        Verified = "Trajectories match an independent implementation, which was compared with the loss function of the authors' code. "
+            + "Identity: with `beta: 0`, it equals FedAvg",
         Details =
         [
             "FedNTD requires `model.loss: cross_entropy`. With two classes there is only one not-true class and nothing to distil, so it "

@@ -13,28 +13,42 @@ namespace Starling.Algorithms.Federated;
 internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, double beta1, double epsilon, double v0, Weighting weighting)
     : IFederatedAlgorithm<FedOpt.Server, None, ModelMessage, DeltaMessage, WeightedSum>, IStateReport<FedOpt.Server, None>
 {
+    private const string Unused = "Has no effect. It is accepted so that you can switch from fedadam by changing only the name.";
+
     /// <summary>What the catalogue says of FedAdam.</summary>
     public static AlgorithmEntry Adam { get; } = Of("fedadam", "FedAdam", o => SecondMoments.Adam(o.Number("beta2"))) with
     {
-        Verified = "FedAdam in the code of FedSpeed's authors; algebra: two rounds computed by hand",
+        Description = "FedAdam is FedAvg with Adam as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ and v ← "
+            + "β₂ v + (1 − β₂) Δ̄², and then sets x ← x + η_g m/(√v + τ).",
+        Verified = "Trajectories match the FedAdam baseline in the code of the FedSpeed paper. Algebra: two rounds match values that were "
+            + "computed by hand",
     };
 
     /// <summary>What the catalogue says of FedYogi.</summary>
-    public static AlgorithmEntry Yogi { get; } = Of("fedyogi", "FedYogi", o => SecondMoments.Yogi(o.Number("beta2")));
+    public static AlgorithmEntry Yogi { get; } = Of("fedyogi", "FedYogi", o => SecondMoments.Yogi(o.Number("beta2"))) with
+    {
+        Description = "FedYogi is FedAvg with Yogi as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ and v ← "
+            + "v − (1 − β₂) Δ̄² sign(v − Δ̄²), and then sets x ← x + η_g m/(√v + τ).",
+    };
 
     /// <summary>What the catalogue says of FedAdagrad.</summary>
-    public static AlgorithmEntry Adagrad { get; } = Of("fedadagrad", "FedAdagrad", _ => SecondMoments.Adagrad);
+    public static AlgorithmEntry Adagrad { get; } = Of("fedadagrad", "FedAdagrad", _ => SecondMoments.Adagrad) with
+    {
+        Description = "FedAdagrad is FedAvg with Adagrad as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ "
+            + "and v ← v + Δ̄², and then sets x ← x + η_g m/(√v + τ).",
+    };
 
     /// <summary>
     /// The options of the three and of <see cref="FedAvgM"/>: the same, so that they can be compared by changing the name alone.
     /// </summary>
-    internal static IReadOnlyList<Option> Options =>
+    internal static IReadOnlyList<Option> OptionsOf(string name) =>
     [
         Option.ServerRate(0.1),
         Option.Decay("beta1", 0.9, "Server momentum β₁."),
-        Option.Decay("beta2", 0.99, "Decay rate β₂ of the second moment. Ignored by fedadagrad and fedavgm."),
-        Option.Positive("epsilon", 1e-3, "Constant τ that is added to √v. Ignored by fedavgm."),
-        Option.NonNegative("initial_second_moment", 0, "Initial value of every element of the second moment v. Ignored by fedavgm."),
+        Option.Decay("beta2", 0.99, name is "fedadagrad" or "fedavgm" ? Unused : "Decay rate β₂ of the second moment."),
+        Option.Positive("epsilon", 1e-3, name is "fedavgm" ? Unused : "The constant that is added to √v. The paper calls it τ."),
+        Option.NonNegative(
+            "initial_second_moment", 0, name is "fedavgm" ? Unused : "Initial value of every element of the second moment v."),
         Option.Weighting("uniform"),
     ];
 
@@ -65,7 +79,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
 
     private static AlgorithmEntry Of(string name, string title, Func<OptionValues, SecondMoment> secondMoment) => new(
         name, title, "Reddi et al., ICLR 2021", AlgorithmKind.Federated, CompressionUse.Optional,
-        Options,
+        OptionsOf(name),
         (o, s) => FederatedRuntime.Of(
             new FedOpt(
                 secondMoment(o),
@@ -81,8 +95,10 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
         TakesPrivacy = true,
         AddsOneVector = true,
         Implementation = typeof(FedOpt),
+        PaperTitles = ["Adaptive federated optimization"],
+        State = "the global model and the moments m and v on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "algebra: two rounds computed by hand",
+        Verified = "Algebra: two rounds match values that were computed by hand",
         Details =
         [
             "There is no bias correction. v starts at `initial_second_moment`, which defaults to 0; the paper uses τ². τ is added outside "

@@ -23,8 +23,14 @@ internal sealed class FedPca(bool euclidean, double rho)
         HasOwnSteps = true,
         NeedsModel = "subspace",
         Implementation = typeof(FedPca),
+        PaperTitles = ["Federated PCA on Grassmann manifold for anomaly detection in IoT networks"],
+        Description = "Federated principal component analysis. Each client fits a subspace U_i to its own data, while a penalty and "
+            + "Lagrange multipliers pull U_i towards the server's consensus subspace Z. The variant FedPG takes its steps on the "
+            + "Grassmann manifold, and FedPE in Euclidean space.",
+        State = "the consensus subspace Z on the server; the subspace U_i and the multipliers on each client",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation of the corrected rule of the authors' code; identity: ordinary PCA with one client",
+        Verified = "Trajectories match an independent implementation. Both use Starling's correction of the update rule in the authors' "
+            + "code, so they do not reproduce that code. Identity: with one client, it equals ordinary PCA",
         Details =
         [
             "Each client continues from its own U_i, which the server's Z does not replace. The multipliers are updated before the local "

@@ -19,11 +19,15 @@ internal sealed class FedProx(double mu, Weighting weighting)
         TakesPrivacy = true,
         AddsOneVector = true,
         Implementation = typeof(FedProx),
+        PaperTitles = ["Federated optimization in heterogeneous networks"],
+        Description = "FedProx is FedAvg with the proximal term (μ/2)‖y − x‖² added to each client's loss. The term keeps local models "
+            + "close to the global model, which limits client drift on non-IID data.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "FedProx in the code of FedSpeed's authors; identity: FedAvg at mu 0",
+        Verified = "Trajectories match the FedProx baseline in the code of the FedSpeed paper. Identity: with `mu: 0`, it equals FedAvg",
         Details =
         [
-            "The proximal term is (μ/2)‖y − x_t‖², so μ(y − x_t) is added to the gradient. It is added after gradient clipping.",
+            "The proximal term adds μ(y − x) to the gradient. It is added after gradient clipping.",
             "By default, all clients have equal weight, whereas `fedavg` weights them by sample count. To compare the two, set the same "
                 + "`weighting` for both.",
         ],

@@ -16,8 +16,12 @@ internal sealed class FedSam(double rho, Weighting weighting)
     {
         Passes = 2,
         Implementation = typeof(FedSam),
+        PaperTitles = ["Generalized federated learning via sharpness aware minimization"],
+        Description = "FedSAM is FedAvg with sharpness-aware minimisation (SAM) on the clients. Each local step computes the gradient g, "
+            + "and then descends along a second gradient that is evaluated at the perturbed point y + ρ g/‖g‖.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "FedSAM in the code of FedSpeed's authors; identity: FedAvg at rho 0",
+        Verified = "Trajectories match the FedSAM baseline in the code of the FedSpeed paper. Identity: with `rho: 0`, it equals FedAvg",
         Details =
         [
             "The perturbation is ρ g/(‖g‖ + 1e-7), with the norm taken over all parameters. Both gradients use the same batch.",

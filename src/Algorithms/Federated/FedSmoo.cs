@@ -16,8 +16,16 @@ internal sealed class FedSmoo(double alpha, double rho)
     {
         Passes = 2,
         Implementation = typeof(FedSmoo),
+        PaperTitles =
+        [
+            "Dynamic regularized sharpness aware minimization in federated learning: approaching global consistency and smooth landscape",
+        ],
+        Description = "FedSMOO combines FedDyn's dynamic regulariser with sharpness-aware minimisation (SAM). In addition to FedDyn's "
+            + "dual variable, each client keeps a dual variable μ_i that pulls its SAM perturbation towards a global perturbation s.",
+        State = "the global model, the mean of FedDyn's dual variables and s on the server; FedDyn's dual variable and μ_i on each client",
         Messages = "down 8d, up 8d",
-        Verified = "an independent implementation, compared with the authors' code; identity: FedDyn at rho 0",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code. Identity: with `rho: 0`, "
+            + "it equals FedDyn",
         Details =
         [
             "μ_i is updated in every step, between the step's two gradients, and is kept across rounds.",

@@ -25,7 +25,8 @@ internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAver
                 "all", "active"),
             Option.Choice(
                 "clip", "loss_gradient",
-                "What local.clip_norm clips: the quasi-gradient g̃ (loss_gradient), or the same quantity as the authors' code (official).",
+                "What local.clip_norm is applied to: the quasi-gradient g̃ (loss_gradient), or g̃ + (h_i − x)/λ as in the authors' code "
+                    + "(official).",
                 "loss_gradient", "official"),
         ],
         (o, s) => FederatedRuntime.Of(
@@ -39,15 +40,22 @@ internal sealed class FedSpeed(double lambda, double rho, double alpha, DualAver
     {
         Passes = 2,
         Implementation = typeof(FedSpeed),
+        PaperTitles = ["FedSpeed: larger local interval, less communication round, and higher generalization accuracy"],
+        Description = "FedSpeed combines a corrected proximal term with sharpness-aware minimisation (SAM), so that clients can take many "
+            + "local steps. Each step uses the quasi-gradient g̃ = (1 − α) g₁ + α g₂, where g₁ is the gradient at y and g₂ is the "
+            + "gradient at y + ρ g₁/‖g₁‖. The step is y ← y − η(g̃ + (y − x + h_i)/λ), where the dual variable h_i is the sum of the "
+            + "client's past updates.",
+        State = "the global model and the mean of the dual variables on the server; the dual variable h_i on each client",
         Messages = "down 4d, up 4d",
-        Verified = "authors' code (dual_average all, clip official); "
-            + "an independent implementation (dual_average active, alpha below 1); identity: FedDyn at rho 0",
+        Verified = "Trajectories match the authors' code with `dual_average: all` and, where gradients are clipped, `clip: official` (not "
+            + "the default). With `dual_average: active` or `alpha` below 1, they match an independent implementation. Identity: with "
+            + "`rho: 0`, it equals FedDyn",
         Details =
         [
             "The perturbation is ρ g₁/(‖g₁‖ + 1e-7), with the norm taken over all parameters. Both gradients use the same batch.",
             "`dual_average: all` matches the authors' code. `active` matches the paper, and needs a decaying learning rate under partial "
                 + "participation.",
-            "`local.clip_norm` clips g̃ before the proximal term is added. With `clip: official`, it clips g̃ + (1/λ)(h_i − x_t) as the "
+            "`local.clip_norm` clips g̃ before the proximal term is added. With `clip: official`, it clips g̃ + (h_i − x)/λ as the "
                 + "authors' code does, and the rest of the proximal term is added afterwards.",
         ],
     };

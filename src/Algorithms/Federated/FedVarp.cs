@@ -15,8 +15,13 @@ internal sealed class FedVarp(double serverRate) : IFederatedAlgorithm<Mifa.Serv
     {
         TakesOptimizer = true,
         Implementation = typeof(FedVarp),
+        PaperTitles = ["FedVARP: tackling the variance due to partial client participation in federated learning"],
+        Description = "FedVARP reduces the variance that partial participation causes. It remembers each client's most recent update y_i "
+            + "and the mean ȳ of these over all clients, and uses them as control variates for the participants' new updates.",
+        State = "the global model and ȳ on the server; the most recent update y_i on each client",
         Messages = "down 4d, up 4d",
-        Verified = "FedVARP in the code of FedAU's authors; identity: FedAvg in full participation",
+        Verified = "Trajectories match the FedVARP baseline in the code of the FedAU paper. Identity: with full participation, it equals "
+            + "FedAvg",
         Details =
         [
             "The server step is ȳ + mean_S (Δ_i − y_i), using the values of ȳ and y_i from before the round.",

@@ -12,7 +12,7 @@ internal sealed class FedWmSam(double alpha, double rho, bool isReleased)
         IStateReport<FedWmSam.Server, Scaffold.Client>
 {
     public static AlgorithmEntry Entry { get; } = new(
-        "fedwmsam", "FedWMSAM", "NeurIPS 2025", AlgorithmKind.Federated, CompressionUse.Optional,
+        "fedwmsam", "FedWMSAM", "Li et al., NeurIPS 2025", AlgorithmKind.Federated, CompressionUse.Optional,
         [
             Option.Decay("alpha", 0.1, "Initial weight a of the client's own gradient. The momentum has weight 1 − a.") with
             {
@@ -29,9 +29,17 @@ internal sealed class FedWmSam(double alpha, double rho, bool isReleased)
             : FederatedRuntime.Of(new FedWmSam(o.Number("alpha"), o.Number("rho"), o.Text("direction") == "released"), s))
     {
         Implementation = typeof(FedWmSam),
+        PaperTitles = ["FedWMSAM: fast and flat federated learning via weighted momentum and sharpness-aware minimization"],
+        Description = "FedWMSAM extends FedCM: each local step mixes the client's gradient, with an adaptive weight a, and a momentum Γ "
+            + "that control variates adjust for each client. It also applies sharpness-aware minimisation (SAM) without a second "
+            + "gradient. The perturbation points along y − z, where z starts at the global model and moves by the client's momentum in "
+            + "every step.",
+        State = "the global model, the control variate c, the momentum Γ and the weight a on the server; the control variate c_i on each "
+            + "client",
         Messages = "down 12d + 8, up 4d + 8",
-        Verified = "an independent implementation, compared with the authors' code (whose norm differs); identity: the server's control is "
-            + "the mean of the clients'",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code. That code adds up the "
+            + "norms of the tensors, whereas Starling takes one norm over all parameters. Algebra: the server's control variate stays "
+            + "equal to the mean of the clients' control variates",
         Details =
         [
             "The effective learning rate in round 1 is only aη, and a grows slowly, if at all. Run hundreds of rounds before you compare "

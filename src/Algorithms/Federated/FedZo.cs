@@ -30,9 +30,14 @@ internal sealed class FedZo(int directions, double mu, bool orthonormal, Weighti
         AsksForLosses = true,
         HasUnevenWork = true,
         Implementation = typeof(FedZo),
+        PaperTitles = ["Communication-efficient stochastic zeroth-order optimization for federated learning"],
+        Description = "FedZO is a zeroth-order version of FedAvg: clients evaluate only losses, never gradients. Each local step "
+            + "estimates the gradient from finite differences of the loss in q random directions.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, whose estimate is that of the code of FZooS's authors; "
-            + "identities: the gradient over d where there are d orthonormal directions",
+        Verified = "Trajectories match an independent implementation, whose gradient estimator matches the one in the code of the FZooS "
+            + "paper. Algebra: with as many orthonormal directions as there are parameters (d), the estimate is the true gradient divided "
+            + "by d",
         Details =
         [
             "The gradient estimate is not multiplied by d. With orthonormal directions its expectation is ∇f/d, so use learning rates "

@@ -18,15 +18,20 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
         NeedsRounds = true,
         TakesOptimizer = true,
         Implementation = typeof(FlexLora),
+        PaperTitles = ["Federated fine-tuning of large language models under heterogeneous tasks and client resources"],
+        Description = "FlexLoRA aggregates LoRA adapters by averaging the clients' products BA instead of averaging the factors B and A "
+            + "separately. The server then splits the mean product into new factors with a truncated singular value decomposition (SVD).",
+        State = "the shared part of the model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation",
+        Verified = "Trajectories match an independent implementation",
         Details =
         [
             "Here d is the size of the shared part of the model: A and B of every adapter, plus any other shared tensors, which are "
                 + "averaged.",
-            "All clients use the same rank. Each of the two factors is scaled by the square roots of the singular values.",
-            "If the mean has a lower rank, the remaining columns of B are set to 0 and the matching rows of A are kept, so that they can "
-                + "still be trained.",
+            "All clients use the same rank r. If UΣVᵀ is the SVD of the mean product, truncated to rank r, the new factors are B = U√Σ "
+                + "and A = √Σ Vᵀ.",
+            "If the mean product has a rank below r, the remaining columns of B are set to 0 and the matching rows of A are kept, so that "
+                + "they can still be trained.",
             "If the weights p_i of a round do not sum to 1, the server's previous value gets the remaining weight.",
         ],
     };

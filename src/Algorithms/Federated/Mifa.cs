@@ -18,8 +18,13 @@ internal sealed class Mifa(double serverRate) : IFederatedAlgorithm<Mifa.Server,
     {
         TakesOptimizer = true,
         Implementation = typeof(Mifa),
+        PaperTitles = ["Fast federated learning in the presence of arbitrary device unavailability"],
+        Description = "MIFA handles clients that are often unavailable by reusing their old updates. In every round, the server steps "
+            + "along the mean of the most recent update of every client, including the absent ones.",
+        State = "the global model and the mean of the most recent updates on the server; its own most recent update on each client",
         Messages = "down 4d, up 4d",
-        Verified = "MIFA in the code of FedAU's authors; identity: FedAvg in full participation",
+        Verified = "Trajectories match the MIFA baseline in the code of the FedAU paper. Identity: with full participation, it equals "
+            + "FedAvg",
         Details =
         [
             "Each client stores its last update and sends the difference from it, so the server does not need a table of N updates.",

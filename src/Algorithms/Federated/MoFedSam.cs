@@ -15,8 +15,13 @@ internal sealed class MoFedSam(double alpha, double rho) : IFederatedAlgorithm<F
     {
         Passes = 2,
         Implementation = typeof(MoFedSam),
+        PaperTitles = ["Generalized federated learning via sharpness aware minimization"],
+        Description = "MoFedSAM is FedCM with sharpness-aware minimisation (SAM) on the clients. Each local step evaluates the gradient "
+            + "at a point that is moved uphill by the distance ρ, and mixes it with Γ, the mean gradient per local step of the previous "
+            + "round.",
+        State = "the global model and the momentum Γ on the server; nothing on the clients",
         Messages = "down 8d, up 4d",
-        Verified = "identities: FedCM at rho 0, FedSAM at alpha 1",
+        Verified = "Identities: it equals FedCM with `rho: 0`, and FedSAM with `alpha: 1`",
         Details =
         [
             "Only the perturbed gradient is mixed with the momentum Γ, which is defined as in `fedcm`.",

@@ -22,9 +22,13 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
         Passes = 2,
         NeedsLayer = Layer.Representation,
         Implementation = typeof(Moon),
+        PaperTitles = ["Model-contrastive federated learning"],
+        Description = "MOON adds a contrastive loss to the local training of FedAvg. The loss pulls the representation of each sample "
+            + "towards the one that the global model computes, and away from the one that the client's previous model computes.",
+        State = "the global model on the server; the previous local model on each client",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, compared with the authors' code (without momentum or projection head); identities: "
-            + "FedAvg in round 1, and at mu 0",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code, without momentum or a "
+            + "projection head. Identities: it equals FedAvg in round 1, and in all rounds with `mu: 0`",
         Details =
         [
             "The representation is the input of the last layer, so the `linear` model has none. The authors' networks end in a two-layer "

@@ -16,8 +16,13 @@ internal sealed class MultiBlock(Weighting weighting)
     {
         NeedsLevels = true,
         Implementation = typeof(MultiBlock),
-        Messages = "down 4p, up 4p (p: upper level)",
-        Verified = "an independent implementation; identity: FedAvg with one client",
+        PaperTitles = ["Blockwise stochastic variance-reduced methods with parallel speedup for multi-block bilevel optimization"],
+        Description = "This method solves bilevel problems in which every client has its own lower-level problem. Clients share only the "
+            + "upper-level parameters x, which the server averages. Each client keeps its own lower-level parameters y_i and its own "
+            + "adjoint u_i, the vector from which the hypergradient is computed.",
+        State = "x on the server; a copy of x, y_i and u_i on each client",
+        Messages = "down 4p, up 4p (p is the number of upper-level parameters)",
+        Verified = "Trajectories match an independent implementation. Identity: with one client, it equals FedAvg",
         Details =
         [
             "Every local step updates all blocks, including x. After an absence, a client continues from its own y_i and u_i with the x "

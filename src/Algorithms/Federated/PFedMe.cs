@@ -33,8 +33,14 @@ internal sealed class PFedMe(double lambda, int innerSteps, double personalRate,
         PassesOption = "inner_steps",
         HasOwnSteps = true,
         Implementation = typeof(PFedMe),
+        PaperTitles = ["Personalized federated learning with Moreau envelopes"],
+        Description = "pFedMe trains a personal model θ_i for each client. On each batch, θ_i takes K steps on the client's loss plus "
+            + "(λ/2)‖θ_i − w_i‖², where w_i is the client's copy of the global model, and w_i then moves towards θ_i. The server averages "
+            + "the copies w_i.",
+        State = "the global model on the server; the personal model θ_i on each client",
         Messages = "down 4d, up 4d",
-        Verified = "the authors' code, with the personal models before it overwrites them",
+        Verified = "Trajectories match the authors' code. That code overwrites the personal models after training, so they were recorded "
+            + "just before it does",
         Details =
         [
             "θ_i is reset to the received model at the start of every round and carries over from batch to batch within the round.",

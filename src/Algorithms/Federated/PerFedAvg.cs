@@ -19,8 +19,13 @@ internal sealed class PerFedAvg(double alpha, Weighting weighting)
         HasOwnSteps = true,
         AdaptationOption = "alpha",
         Implementation = typeof(PerFedAvg),
+        PaperTitles = ["Personalized federated learning with theoretical guarantees: a model-agnostic meta-learning approach"],
+        Description = "Per-FedAvg applies meta-learning (MAML) to find a global model that performs well after one gradient step on a "
+            + "client's own data. Each local step takes a trial step with learning rate α, evaluates the gradient at the resulting point, "
+            + "and applies that gradient to the model from before the trial step.",
+        State = "the global model on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "its implementation in the code of pFedMe's authors",
+        Verified = "Trajectories match the Per-FedAvg baseline in the code of the pFedMe paper",
         Details =
         [
             "This is the first-order variant, which uses no Hessian. Each step takes two batches, one for each of its two gradients.",

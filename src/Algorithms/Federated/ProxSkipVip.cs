@@ -33,9 +33,18 @@ internal sealed class ProxSkipVip(double p, double? q)
         NeedsRounds = true,
         NeedsSingleStep = true,
         Implementation = typeof(ProxSkipVip),
+        PaperTitles =
+        [
+            "Communication-efficient gradient descent-ascent methods for distributed variational inequalities: unified analysis and local "
+                + "updates",
+        ],
+        Description = "In ProxSkip-VIP, clients take local steps that a control variate h_i corrects, and communicate after each step "
+            + "only with probability p. It solves variational inequalities such as minimax problems. On an ordinary loss, it is ProxSkip "
+            + "(Scaffnew).",
+        State = "the global model on the server; the last local model, h_i and the optional reference point on each client",
         Messages = "down 4d, up 4d",
-        Verified = "an independent implementation, compared with the authors' code; identity: gradient descent ascent on the mean operator "
-            + "at probability 1",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code. Identity: with "
+            + "`probability: 1`, it equals gradient descent-ascent on the mean of the clients' operators",
         Details =
         [
             "A round lasts until a shared coin flip triggers communication. It has at least one step, and all clients take the same number "

@@ -14,9 +14,14 @@ internal sealed class Scaffold(double serverRate)
         (o, s) => FederatedRuntime.Of(new Scaffold(o.Number("server_learning_rate")), s))
     {
         Implementation = typeof(Scaffold),
+        PaperTitles = ["SCAFFOLD: stochastic controlled averaging for federated learning"],
+        Description = "SCAFFOLD corrects client drift with control variates: c_i estimates the gradient of client i, and c is the mean of "
+            + "these estimates over all clients. Each local step is y ← y − η(g_i − c_i + c). Control variates are exchanged together "
+            + "with the model, which doubles the message sizes.",
+        State = "the global model and the control variate c on the server; the control variate c_i on each client",
         Messages = "down 8d, up 8d",
-        Verified = "SCAFFOLD in the code of FedSpeed's authors; "
-            + "identities: FedAvg in round 1, the server's control is the mean of the clients'",
+        Verified = "Trajectories match the SCAFFOLD baseline in the code of the FedSpeed paper. Identity: round 1 equals FedAvg. Algebra: "
+            + "the server's control variate stays equal to the mean of the clients' control variates",
         Details =
         [
             "Control variates use option II of the paper: c_i⁺ = c_i − c − Δ_i/(Kη), where K is the client's own number of steps.",

@@ -28,8 +28,13 @@ internal sealed class ServerOptimizer(Optimizer optimizer, RateSchedule rate, We
         TakesPrivacy = true,
         AddsOneVector = true,
         Implementation = typeof(ServerOptimizer),
+        PaperTitles = ["Adaptive federated optimization"],
+        Description = "FedOpt is FedAvg with an optimiser of your choice on the server. The server treats the negated mean update −Δ̄ as "
+            + "a gradient (the pseudo-gradient) and passes it to the optimiser.",
+        State = "the global model and the optimiser state on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "torch.optim and its schedules, code of the authors of DoG, Prodigy, AdEMAMix, AdaBelief, Cautious, Grams and Lookahead",
+        Verified = "Trajectories match the optimisers and learning rate schedules of `torch.optim`, and the authors' code of the "
+            + "optimisers DoG, Prodigy, AdEMAMix, AdaBelief, Cautious, Grams and Lookahead",
         Details =
         [
             "The pseudo-gradient is −Δ̄. In a round without participants, the optimiser takes no step and keeps its moments, but the "

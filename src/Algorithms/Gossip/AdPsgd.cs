@@ -24,8 +24,12 @@ internal sealed class AdPsgd : IGossipAlgorithm<AdPsgd.Node, NodeMessage>
         NeedsFixedTopology = true,
         IsAsynchronous = true,
         Implementation = typeof(AdPsgd),
+        PaperTitles = ["Asynchronous decentralized parallel stochastic gradient descent"],
+        Description = "AD-PSGD is asynchronous decentralised SGD. When a node has computed a gradient, it averages its model with that of "
+            + "one random neighbour and then applies the gradient, without waiting for the other nodes.",
+        State = "the model, and the model at which the current gradient is evaluated, on each node",
         Messages = "4d to one neighbour per event",
-        Verified = "an independent implementation",
+        Verified = "Trajectories match an independent implementation",
         Details =
         [
             "Nodes do not synchronise. A node's k-th step uses the batch, learning rate and decay of round k, regardless of the other "

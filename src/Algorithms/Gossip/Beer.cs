@@ -18,8 +18,15 @@ internal sealed class Beer(double gamma, ICompressor compressor) : IGossipAlgori
         NeedsFullParticipation = true,
         NeedsFixedTopology = true,
         Implementation = typeof(Beer),
+        PaperTitles = ["BEER: fast O(1/T) rate for decentralized nonconvex optimization with communication compression"],
+        Description = "BEER is gradient tracking with compressed messages. Each node steps along a tracker, its estimate of the mean "
+            + "gradient of all nodes. For both the model and the tracker, it sends only the compressed difference from a copy that its "
+            + "neighbours know.",
+        State = "the model, the gradient tracker, the previous gradient, the copies of the model and tracker that the neighbours know, "
+            + "and the weighted sums of the neighbours' copies on each node",
         Messages = "2C to each neighbour",
-        Verified = "an independent implementation, compared with the authors' code; algebra: the trackers' mean is the gradients' mean",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code. Algebra: the mean of the "
+            + "gradient trackers stays equal to the mean of the gradients",
         Details =
         [
             "Mixing uses the copies from the previous round, unlike in `choco_sgd` and `cdproxsgt`.",

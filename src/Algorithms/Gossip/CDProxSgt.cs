@@ -24,9 +24,19 @@ internal sealed class CDProxSgt(double l1, double gammaX, double gammaY, ICompre
         NeedsFullParticipation = true,
         NeedsFixedTopology = true,
         Implementation = typeof(CDProxSgt),
+        PaperTitles =
+        [
+            "Compressed decentralized proximal stochastic gradient method for nonconvex composite problems with heterogeneous data",
+        ],
+        Description = "CDProxSGT is DProxSGT (gradient tracking with a proximal step for an L1 penalty) with compressed messages. For "
+            + "both the model and the gradient tracker, each node sends only the compressed difference from a copy that its neighbours "
+            + "know.",
+        State = "the model, the gradient tracker, the previous gradient, the copies of the model and tracker that the neighbours know, "
+            + "and the weighted sums of the neighbours' copies on each node",
         Messages = "2C to each neighbour",
-        Verified = "an independent implementation, compared on the ring with the authors' code (with its proximal step added); identity: "
-            + "DProxSGT without compression at gamma 1",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code on a ring graph, after "
+            + "adding the authors' proximal step to their training loop, which omits it. Identity: without compression and with `gamma_x: "
+            + "1` and `gamma_y: 1`, it equals DProxSGT",
         Details =
         [
             "Mixing starts from the half-step iterates and uses the copies that have just been updated.",

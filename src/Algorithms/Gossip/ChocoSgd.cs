@@ -16,8 +16,14 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
     {
         NeedsFixedTopology = true,
         Implementation = typeof(ChocoSgd),
+        PaperTitles = ["Decentralized stochastic optimization and gossip algorithms with compressed communication"],
+        Description = "CHOCO-SGD is decentralised SGD with compressed messages. After its local steps, each node sends the compressed "
+            + "difference between its model and a copy x̂ that its neighbours know. It then adds ζ times the difference between the "
+            + "weighted mean of the copies in its neighbourhood and its own copy to its model.",
+        State = "the model, its copy x̂ and the weighted sum of the neighbours' copies on each node",
         Messages = "C to each neighbour",
-        Verified = "identity: DFedAvg without compression at consensus_step 1; algebra: neighbours' sums equal their copies",
+        Verified = "Identity: without compression and with `consensus_step: 1`, it equals DFedAvg. Algebra: the sum that a node stores "
+            + "stays equal to the weighted sum of its neighbours' copies",
         Details =
         [
             "The copies x̂ start at 0, not at x₀, and are updated before the gossip step that uses them.",

@@ -14,8 +14,13 @@ internal sealed class DFedAvg(int gossipSteps) : IGossipAlgorithm<NodeState, Nod
         TakesOptimizer = true,
         TakesAggregation = true,
         Implementation = typeof(DFedAvg),
-        Messages = "4dQ to each neighbour",
-        Verified = "identity: FedAvg on the complete graph; algebra: one round written out, step before mix",
+        PaperTitles = ["Decentralized federated averaging"],
+        Description = "DFedAvg is FedAvg without a server. In each round, every node takes local SGD steps and then replaces its model "
+            + "with a weighted average of its own and its neighbours' models. This averaging is called mixing, or a gossip step.",
+        State = "the model on each node",
+        Messages = "4d to each neighbour in each of the Q gossip steps",
+        Verified = "Identity: on the complete graph, it equals FedAvg. Algebra: one round matches the rule written out in a test, with "
+            + "the local step before mixing",
         Details =
         [
             "Nodes train first and then mix (adapt-then-combine). Models, including the node's own, are summed in ascending order of "

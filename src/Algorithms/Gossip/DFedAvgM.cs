@@ -13,8 +13,12 @@ internal sealed class DFedAvgM(double theta, int gossipSteps) : IGossipAlgorithm
         (o, s) => GossipRuntime.Of(new DFedAvgM(o.Number("theta"), o.Integer("gossip_steps")), s))
     {
         Implementation = typeof(DFedAvgM),
-        Messages = "4dQ to each neighbour",
-        Verified = "identity: DFedAvg at theta 0; algebra: heavy-ball steps written out",
+        PaperTitles = ["Decentralized federated averaging"],
+        Description = "DFedAvgM is decentralised FedAvg with heavy-ball momentum. In each round, every node takes local steps that add θ "
+            + "times the previous step, and then averages its model with those of its neighbours (a gossip step).",
+        State = "the model on each node",
+        Messages = "4d to each neighbour in each of the Q gossip steps",
+        Verified = "Identity: with `theta: 0`, it equals DFedAvg. Algebra: the heavy-ball steps match the rule written out in a test",
         Details =
         [
             "The heavy-ball term θ(y_k − y_{k−1}) is reset in every round.",

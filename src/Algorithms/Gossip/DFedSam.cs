@@ -26,15 +26,23 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
             Option.NonNegative("rho", 0.01, "Radius ρ of the SAM perturbation."),
             Mixing.Steps,
             Option.Choice(
-                "order", "adapt_then_combine", "Whether nodes train before or after mixing.", "adapt_then_combine", "combine_then_adapt"),
+                "order", "adapt_then_combine",
+                "Whether nodes train first and then mix (adapt_then_combine), or mix first (combine_then_adapt).",
+                "adapt_then_combine", "combine_then_adapt"),
         ],
         (o, s) => GossipRuntime.Of(new DFedSam(o.Number("rho"), o.Integer("gossip_steps"), o.Choice<GossipOrder>("order")), s))
     {
         Passes = 2,
         Implementation = typeof(DFedSam),
-        Messages = "4dQ to each neighbour",
-        Verified = "an independent implementation, compared with a third party's on the ring; "
-            + "identities: DFedAvg at rho 0, FedSAM on the complete graph",
+        PaperTitles = ["Improving the model consistency of decentralized federated learning"],
+        Description = "DFedSAM is decentralised FedAvg with sharpness-aware minimisation (SAM): each local step computes the gradient g, "
+            + "and then descends along a second gradient at a point that is moved by ρ g/‖g‖. After its local steps, every node averages "
+            + "its model with those of its neighbours (mixing, or a gossip step). DFedSAM-MGS (multiple gossip steps) mixes several times "
+            + "per round to bring the models closer together.",
+        State = "the model on each node",
+        Messages = "4d to each neighbour in each of the Q gossip steps",
+        Verified = "Trajectories match an independent implementation, which was compared with third-party DFedSAM code on a ring graph. "
+            + "Identities: it equals DFedAvg with `rho: 0`, and FedSAM on the complete graph",
         Details =
         [
             "The perturbation is ρ g/(‖g‖ + 1e-12), with the norm taken over all parameters. Both gradients use the same batch.",

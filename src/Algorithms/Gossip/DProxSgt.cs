@@ -23,9 +23,17 @@ internal sealed class DProxSgt(double l1) : IGossipAlgorithm<TrackingState, Node
         NeedsSingleStep = true,
         NeedsFullParticipation = true,
         Implementation = typeof(DProxSgt),
+        PaperTitles =
+        [
+            "Compressed decentralized proximal stochastic gradient method for nonconvex composite problems with heterogeneous data",
+        ],
+        Description = "DProxSGT trains sparse models by gradient tracking with an L1 penalty. Each node steps along a tracker, its "
+            + "estimate of the mean gradient of all nodes, and applies soft thresholding (the proximal step). Nodes average (mix) both "
+            + "their trackers and their models with those of their neighbours.",
+        State = "the model, the gradient tracker and the previous gradient on each node",
         Messages = "8d to each neighbour",
-        Verified = "an independent implementation, compared on the ring with the authors' code (for step mixed, with its proximal step "
-            + "added)",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code on a ring graph. For "
+            + "`step: mixed`, the authors' proximal step was added to their training loop, which omits it",
         Details =
         [
             "Soft thresholding with threshold ηλ₁ is applied before mixing, to every parameter including biases. Models are therefore "

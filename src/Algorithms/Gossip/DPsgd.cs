@@ -13,8 +13,13 @@ internal sealed class DPsgd : IGossipAlgorithm<NodeState, NodeMessage>
         (_, s) => GossipRuntime.Of(new DPsgd(), s))
     {
         Implementation = typeof(DPsgd),
+        PaperTitles = ["Can decentralized algorithms outperform centralized algorithms?"],
+        Description = "D-PSGD is decentralised parallel SGD: each node averages (mixes) its model with those of its neighbours, and adds "
+            + "the update that it computed from its model before mixing. It is unrelated to differentially private SGD (DP-SGD), for "
+            + "which you use `local.privacy`.",
+        State = "the model on each node",
         Messages = "4d to each neighbour",
-        Verified = "algebra: one round written out, mix before step",
+        Verified = "Algebra: one round matches the rule written out in a test, with mixing before the step",
         Details =
         [
             "The gradient is evaluated at the model before mixing. `dfedavg` with one local step trains first and then mixes, so its "

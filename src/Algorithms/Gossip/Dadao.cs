@@ -36,8 +36,13 @@ internal sealed class Dadao(double mu, double gamma) : IGossipAlgorithm<Dadao.No
         IsAsynchronous = true,
         ExchangeRate = graph => graph.Connectivity.Rate,
         Implementation = typeof(Dadao),
+        PaperTitles = ["DADAO: decoupled accelerated decentralized asynchronous optimization"],
+        Description = "DADAO is an accelerated asynchronous method for smooth, strongly convex losses. Gradient steps and exchanges with "
+            + "a neighbour are separate random events. Between events, a node's model x and five auxiliary vectors, including the "
+            + "momentum variable x̃, follow a linear differential equation.",
+        State = "the model, five auxiliary vectors and the time of the last event on each node",
         Messages = "4d to one neighbour per exchange",
-        Verified = "an independent implementation, compared with the authors' code",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code",
         Details =
         [
             "Set `local.learning_rate` to 1/(4L), where L is the Lipschitz constant of the gradients. It stays constant. Training diverges "

@@ -38,8 +38,14 @@ internal sealed class GradientTracking(bool stepsFirst) : IGossipAlgorithm<Track
     {
         NeedsSingleStep = true,
         Implementation = typeof(GradientTracking),
+        PaperTitles = ["Distributed stochastic gradient tracking methods"],
+        Description = "In gradient tracking, each node steps along a tracker, its estimate of the mean gradient of all nodes, which "
+            + "removes the bias that non-IID data causes in decentralised SGD. In each round, nodes average (mix) their models and "
+            + "trackers with those of their neighbours, and add the change of their own gradient to the tracker.",
+        State = "the model, the gradient tracker and the previous gradient on each node",
         Messages = "8d to each neighbour",
-        Verified = "an independent implementation (forms pu_nedic and atc); algebra: the trackers' mean is the gradients' mean",
+        Verified = "With `form: pu_nedic` and `form: atc`, trajectories match an independent implementation. Algebra: the mean of the "
+            + "gradient trackers stays equal to the mean of the gradients",
         Details =
         [
             "The three forms converge to the same limit along different trajectories. `diging` steps after mixing, `pu_nedic` steps before "

@@ -18,11 +18,16 @@ internal sealed class NoLoCo(double eta, double mu) : IGossipAlgorithm<NoLoCo.No
         NeedsFullParticipation = true,
         NeedsPairs = true,
         Implementation = typeof(NoLoCo),
+        PaperTitles = ["NoLoCo: No-all-reduce low communication training method for large models"],
+        Description = "NoLoCo is a decentralised relative of DiLoCo that needs no all-reduce. Nodes take many steps with a local (inner) "
+            + "optimiser and then meet in pairs. Each node takes an outer momentum step along the pair's mean update and towards the "
+            + "pair's mean model.",
+        State = "the model, the outer momentum and the state of the local optimiser on each node",
         Messages = "8d to the partner",
-        Verified = "an independent implementation, compared with the authors' code (six replicas)",
+        Verified = "Trajectories match an independent implementation, which was compared with the authors' code on six replicas",
         Details =
         [
-            "Nodes keep the state of `local.optimizer` between rounds unless you set `keep_state: false`.",
+            "For this algorithm, `local.optimizer.keep_state` defaults to true, so nodes keep their optimiser state between rounds.",
             "The momentum points in the direction in which the model moves, which is the opposite of the paper's sign convention.",
         ],
     };

@@ -12,9 +12,12 @@ internal static class AlgorithmPages
         # Algorithms
 
         Select an algorithm with `algorithm.name`, and set its options next to the name:
-        `algorithm: { name: fedau, interval_cutoff: 50 }`. Each name in the tables links to a page with the algorithm's options, the
-        details in which implementations differ, and how it was checked. Algorithms are grouped into those with a server and
-        decentralised ones, which run without a server.
+        `algorithm: { name: fedau, interval_cutoff: 50 }`. Each name in the tables links to a page that explains what the algorithm
+        does, its options, the details in which implementations differ, and how it was checked. Algorithms are grouped into those
+        with a server and [decentralised](#decentralised) ones, which run without a server.
+
+        Three names are easy to confuse. `dsgd` is distributed SGD with a server, and `dpsgd` is decentralised parallel SGD (D-PSGD).
+        Neither is differentially private SGD (DP-SGD), which you configure in [`local.privacy`](experiment-file.md#localprivacy).
 
         Some methods are sections of [the experiment file](experiment-file.md) that you combine with an algorithm. FedBuff (buffered
         asynchronous aggregation) is `schedule: { kind: buffered }`; see [simulated time](simulated-time.md). Other sections configure
@@ -27,8 +30,8 @@ internal static class AlgorithmPages
 
         Not every algorithm was compared with its authors' code. The column "checked against" lists the evidence for each one:
 
-        - **Authors' code**: a test compares the parameters with a trajectory recorded from the authors' implementation. If the code
-          comes from the authors of another paper or from a library, the entry says so.
+        - **Authors' code**: a test compares the trajectory (the parameters over the rounds of a run) with one recorded from the
+          authors' implementation. If the code is a baseline from another paper or comes from a library, the entry says so.
         - **Independent implementation**: the trajectory was recorded from a separate implementation, not from the authors' code.
         - **Identity**: with certain options, the algorithm must reduce to another one, for example FedProx to FedAvg at `mu: 0`.
         - **Algebra**: a test checks an invariant, or rounds that are written out step by step.
@@ -38,25 +41,28 @@ internal static class AlgorithmPages
 
         ## Message sizes
 
-        The column "messages" gives the encoded bytes per participant and round, or per edge for decentralised algorithms. d is the
-        number of parameters, Q the number of gossip steps, and T_w the number of warm-up rounds. C is the size of d values after the
-        compressor in `compression.up`: keeping k values takes 8k bytes with `top_k` and 4k bytes with `rand_k`. If an algorithm sends
-        a single vector, the `compression` section can reduce 4d to C in either direction.
+        The column "messages" gives the encoded bytes per participant and round, or per edge for decentralised algorithms. "Down" is
+        from the server to a client, and "up" is from a client to the server. d is the number of parameters. Each value takes 4 bytes,
+        so 4d is one vector of the model's size, and 8d is two. Q is the number of gossip steps per round.
 
-        By default, `rand_k` does not rescale the values that it keeps, so on average it sends k/d of the vector. That is correct with
-        error feedback, and shortens the step without it. With `unbiased: true`, it multiplies the values by d/k, so that their
-        expectation is the vector itself. This would diverge with error feedback (`error_feedback`, `ef`, `ef21`, `ef21_sgdm`,
-        `econtrol`, `choco_sgd` and `down`), so that combination is rejected.
+        C is the size of one vector after the compressor in `compression.up`: keeping k values takes 8k bytes with `top_k` and 4k bytes
+        with `rand_k`. If an algorithm sends a single vector, the `compression` section can reduce 4d to C in either direction.
+
+        By default, `rand_k` does not rescale the values that it keeps, so on average it sends k/d of the vector. Error feedback sends
+        the remainder in later rounds. Without error feedback, the steps are shorter by the factor k/d.
+
+        With `unbiased: true`, `rand_k` multiplies the values by d/k, so that their expectation is the vector itself. Error feedback
+        would then diverge, so `unbiased: true` is rejected in three cases:
+
+        - together with `error_feedback: true`;
+        - in `compression.down`, which always corrects the compression error of earlier broadcasts;
+        - with algorithms that have built-in error feedback, such as `ef`, `ef21`, `ef21_sgdm`, `econtrol` and `choco_sgd`.
 
 
         """;
 
     private const string Verification =
-        """
-        Comparisons with authors' code or an independent implementation use trajectories recorded in
-        [tests/golden](../../tests/golden/README.md), where their sources are listed. An identity means that the algorithm must reduce
-        to another one with certain options. Algebra means that a test checks an invariant, or rounds that are written out step by step.
-        """;
+        "See [how the algorithms were checked](../algorithms.md#how-the-algorithms-were-checked) for what each type of evidence means.";
 
     /// <summary>The pages, by their paths in the folder docs.</summary>
     public static IEnumerable<(string Path, string Text)> Of(Catalogue catalogue)
@@ -114,13 +120,23 @@ internal static class AlgorithmPages
     /// <summary>What an algorithm keeps, sends and needs, as Markdown.</summary>
     public static IEnumerable<(string Name, string Text)> Facts(AlgorithmEntry entry)
     {
-        yield return ("State", Kept(entry));
+        yield return ("State", entry.State == "" ? Kept(entry) : entry.State);
         if (entry.Messages != "")
-            yield return ("Messages", entry.Messages);
-        yield return ("Compression", Text(entry.Compression));
+            yield return ("Messages", $"{entry.Messages}. {AlgorithmSymbols.OfMessages(entry)}");
+        yield return ("Compression", CompressionText(entry));
         if (Needs(entry) is { Length: > 0 } needs)
             yield return ("Requires", needs);
     }
+
+    /// <summary>The authors, venue and year, followed by the titles of the papers.</summary>
+    public static string Citation(AlgorithmEntry entry) => entry.PaperTitles.Count == 0
+        ? entry.Paper
+        : $"{entry.Paper}: {string.Join(" and ", entry.PaperTitles.Select(title => $"\"{title}\""))}";
+
+    /// <summary>The values that an option allows. For a mapping, null comes first so that it is not mistaken for a key.</summary>
+    public static string Values(Algorithms.Catalogue.Option option) => option is { Nullable: true, Section: not null }
+        ? $"null or {Allowed.Values(option with { Nullable = false })}"
+        : Allowed.Values(option);
 
     private static string Index(Catalogue catalogue)
     {
@@ -146,11 +162,16 @@ internal static class AlgorithmPages
         var isOurs = entry.Implementation.Assembly == typeof(AlgorithmEntry).Assembly;
         var source = isOurs ? entry.File : $"class {entry.Implementation.Name}";
         var text = new StringBuilder($"<!-- Written by `./starling algorithms --pages docs`; change {source} instead. -->\n\n");
-        text.Append($"# {entry.Title}\n\n{entry.Paper}. The implementation is in {(isOurs ? $"[{source}](../../{source})" : source)}.\n\n");
+        text.Append($"# {entry.Title}\n\n");
+        if (entry.Description != "")
+            text.Append($"{entry.Description}\n\n");
+        if (AlgorithmSymbols.Notation(entry) is { Length: > 0 } notation)
+            text.Append($"{notation}\n\n");
+        text.Append($"{Citation(entry)}. The implementation is in {(isOurs ? $"[{source}](../../{source})" : source)}.\n\n");
         text.Append("```\n./starling run examples/quickstart.yaml");
         text.Append(string.Concat(Sets(entry).Select(set => $" \\\n  --set \"{set}\""))).Append("\n```\n\n## Options\n\n");
         Append(text, entry.Options);
-        text.Append(entry.Options.Count > 0 ? "\n" : "None.\n\n");
+        text.Append(entry.Options.Count > 0 ? "\n" : "None.\n\n").Append("## State and messages\n\n");
         foreach (var (name, fact) in Facts(entry))
             text.Append($"- {name}: {fact}\n");
         text.Append(entry.Details.Count > 0 ? "\n## Implementation details\n\n" : "");
@@ -162,7 +183,7 @@ internal static class AlgorithmPages
         if (entry.Verified == "")
             return text.ToString();
         text.Append($"\n## Checked against\n\n{char.ToUpperInvariant(entry.Verified[0])}{entry.Verified[1..]}.\n\n");
-        return text.Append(Verification.ReplaceLineEndings("\n")).Append('\n').ToString();
+        return text.Append(Verification).Append('\n').ToString();
     }
 
     private static IEnumerable<string> Measured(AlgorithmEntry entry)
@@ -202,7 +223,7 @@ internal static class AlgorithmPages
         if (options.Count > 0)
             text.Append("| option | default | allowed | description |\n|---|---|---|---|\n");
         foreach (var option in options)
-            text.Append($"| `{option.Name}` | {Default(option)} | {Allowed.Values(option)} | {option.Summary} |\n");
+            text.Append($"| `{option.Name}` | {Default(option)} | {Values(option)} | {option.Summary} |\n");
     }
 
     // States of the server and a client, or of a node, by the names that the algorithm's class has for them.
@@ -224,14 +245,15 @@ internal static class AlgorithmPages
     {
         AlgorithmKind.Federated => "With a server and local steps",
         AlgorithmKind.OneStep => "With a server, one step per round",
-        _ => "Without a server",
+        _ => "Decentralised",
     };
 
-    private static string Text(CompressionUse use) => use switch
+    private static string CompressionText(AlgorithmEntry entry) => entry.Compression switch
     {
-        CompressionUse.Optional => "can compress updates in either direction, with optional error feedback",
-        CompressionUse.Own => "`up` selects the compressor that the algorithm applies",
-        _ => "not supported",
+        CompressionUse.Optional => "the `compression` section can compress updates in either direction, with optional error feedback",
+        CompressionUse.Own => "`compression.up` selects the compressor that the algorithm applies",
+        _ when entry.Name is "onebit_adam" or "signsgd" => "built in, so the `compression` section is rejected",
+        _ => "the `compression` section is not supported",
     };
 
     private static string Needs(AlgorithmEntry entry)

@@ -4,29 +4,31 @@ namespace Starling.Client.Display;
 internal static class AlgorithmText
 {
     private const int Width = 80;
-    private const string Symbols =
-        "Sizes are in bytes: d is the number of parameters, C their compressed size, Q the number of gossip steps, T_w the number "
-            + "of warm-up rounds.";
 
     /// <summary>The lines.</summary>
     /// <param name="program">The user's program that the example needs; null: none.</param>
     public static IEnumerable<string> Of(AlgorithmEntry entry, ProgramSource? program)
     {
-        var options = entry.Options.Select(key => (key.Name, (string[])[key.Summary, $"{Allowed.Values(key)}; {Default(key)}"]));
+        var options = entry.Options
+            .Select(key => (key.Name, (string[])[key.Summary, $"{AlgorithmPages.Values(key)}; {Default(key)}"]));
         var facts = AlgorithmPages.Facts(entry).Select(fact => (fact.Name.Replace("`", ""), (string[])[fact.Text.Replace("`", "")]));
         var details = entry.Details.Select((detail, i) => ($"{i + 1}.", (string[])[detail]));
         // What is longer than a line goes on in the next, also within quotes.
         var sets = AlgorithmPages.Sets(entry).SelectMany(set => Wrapped($"--set \"{set}\"", 4, Width - 2));
         return
         [
-            .. Wrapped($"{entry.Name}: {entry.Title}", 0), .. Wrapped(entry.Paper, 0),
+            .. Wrapped($"{entry.Name}: {entry.Title}", 0),
+            .. Paragraph(entry.Description), .. Paragraph(AlgorithmSymbols.Notation(entry)), .. Paragraph(AlgorithmPages.Citation(entry)),
             "", "Options", .. entry.Options.Count > 0 ? Listed(options) : ["  None."],
-            "", "State and messages", .. Listed(facts), .. Wrapped(Symbols, 2),
+            "", "State and messages", .. Listed(facts),
             .. entry.Details.Count > 0 ? ["", "Implementation details", .. Listed(details)] : Array.Empty<string>(),
             "", "Example", "  starling new experiment",
             string.Join(" \\\n", sets.Prepend($"  starling run {(program is null ? "" : program.Name + " ")}experiment.yaml")),
         ];
     }
+
+    // An empty line and the text, or nothing if there is no text.
+    private static string[] Paragraph(string text) => text == "" ? [] : ["", .. Wrapped(text.Replace("`", ""), 0)];
 
     private static string Default(Algorithms.Catalogue.Option option)
     {

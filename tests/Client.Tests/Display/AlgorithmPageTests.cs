@@ -78,6 +78,16 @@ public sealed partial class AlgorithmPageTests
             contract => contract.Name.StartsWith(entry.Kind == AlgorithmKind.Gossip ? "IGossipAlgorithm`" : "IFederatedAlgorithm`", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void EveryAlgorithm_SaysWhatItDoesAndWhatItKeeps(string name)
+    {
+        var entry = AlgorithmCatalogue.All.Named(name);
+
+        Assert.EndsWith(".", entry.Description, StringComparison.Ordinal);
+        Assert.NotEmpty(entry.State);
+    }
+
     private static IEnumerable<string> Texts(string docs) => Directory.GetFiles(Path.Combine(docs, "algorithms")).Order(StringComparer.Ordinal)
         .Prepend(Path.Combine(docs, "algorithms.md")).Prepend(Path.Combine(docs, "experiment-file.md")).Select(path => Path.GetFileName(path) + File.ReadAllText(path));
 
