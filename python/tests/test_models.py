@@ -206,3 +206,12 @@ def test_a_script_that_runs_itself_again_is_told_of_the_guard(folder):
     environment = {**os.environ, "PYTHONPATH": os.path.dirname(os.path.dirname(package.__file__))}
     done = subprocess.run(line, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=100)
     assert done.returncode == 1 and 'if __name__ == "__main__":' in done.stdout, done.stdout
+
+
+def test_a_python_without_pytorch_is_told_what_to_install(folder, starling, monkeypatch):
+    (folder / "net.py").write_text(NET)
+    (folder / "hidden").mkdir()
+    (folder / "hidden" / "torch.py").write_text("raise ModuleNotFoundError(\"No module named 'torch'\")")
+    monkeypatch.setenv("PYTHONPATH", str(folder / "hidden"))
+    code, output = starling("run", "net.py", "digits.yaml")
+    assert code == 2 and "pip install numpy torch" in output, output

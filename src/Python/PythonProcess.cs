@@ -19,6 +19,7 @@ internal sealed class PythonProcess : IDisposable
     private MemoryMappedViewAccessor? _view;
     private long _size;
     private int _dim;
+    private bool _hasAnswered;
     private PythonRule? _algorithm;
 
     /// <summary>Starts one. The first call tells what is wrong with the file.</summary>
@@ -83,6 +84,7 @@ internal sealed class PythonProcess : IDisposable
         {
             using var document = JsonDocument.Parse(_process.StandardOutput.ReadLine() ?? throw Ended());
             var answer = document.RootElement;
+            _hasAnswered = true;
             IsIdle = answer[0].GetString() is "ok" or "error";
             if (IsIdle)
                 return answer[0].GetString() == "ok" ? answer[1].Clone() : throw new StarlingException(answer[1].GetString()!);
@@ -206,8 +208,13 @@ internal sealed class PythonProcess : IDisposable
     private StarlingException Ended()
     {
         _process.WaitForExit();
-        return new(
-            $"A Python worker process ended within a call, with exit code {_process.ExitCode}. "
-            + "Exit code 137 usually means that it ran out of memory.");
+        var hint = _process.ExitCode switch
+        {
+            137 => "That usually means that it ran out of memory.",
+            _ when _hasAnswered => "See its output above.",
+            _ => $"See its output above, and check that '{_process.StartInfo.FileName}' has NumPy and PyTorch (pip install numpy torch), "
+                + "or set STARLING_PYTHON to a Python that does.",
+        };
+        return new($"A Python worker process ended within a call, with exit code {_process.ExitCode}. {hint}");
     }
 }

@@ -104,7 +104,7 @@ internal sealed class RunReport(
         ("partition", manifest.Hashes.Partition),
         ("resolved experiment", manifest.Hashes.Experiment),
         ("kernel signature", $"{manifest.KernelSignature}{(manifest.MixedKernels ? "; other kernels computed part of the run" : "")}"),
-        ("objective path", views.ObjectivePath),
+        ("computed by", PlanRows.BackendOf(views.ObjectivePath)),
         ("Starling", manifest.Version),
         .. manifest.Packages.OrderBy(package => package.Key, StringComparer.Ordinal).Select(package => (package.Key, package.Value)),
     ];

@@ -15,7 +15,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
 {
     private const string Unused = "Has no effect. It is accepted so that you can switch from fedadam by changing only the name.";
 
-    /// <summary>What the catalogue says of FedAdam.</summary>
+    /// <summary>The catalogue entry of FedAdam.</summary>
     public static AlgorithmEntry Adam { get; } = Of("fedadam", "FedAdam", o => SecondMoments.Adam(o.Number("beta2"))) with
     {
         Description = "FedAdam is FedAvg with Adam as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ and v ← "
@@ -24,14 +24,14 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
             + "computed by hand",
     };
 
-    /// <summary>What the catalogue says of FedYogi.</summary>
+    /// <summary>The catalogue entry of FedYogi.</summary>
     public static AlgorithmEntry Yogi { get; } = Of("fedyogi", "FedYogi", o => SecondMoments.Yogi(o.Number("beta2"))) with
     {
         Description = "FedYogi is FedAvg with Yogi as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ and v ← "
             + "v − (1 − β₂) Δ̄² sign(v − Δ̄²), and then sets x ← x + η_g m/(√v + τ).",
     };
 
-    /// <summary>What the catalogue says of FedAdagrad.</summary>
+    /// <summary>The catalogue entry of FedAdagrad.</summary>
     public static AlgorithmEntry Adagrad { get; } = Of("fedadagrad", "FedAdagrad", _ => SecondMoments.Adagrad) with
     {
         Description = "FedAdagrad is FedAvg with Adagrad as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ "
@@ -98,7 +98,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
         PaperTitles = ["Adaptive federated optimization"],
         State = "the global model and the moments m and v on the server; nothing on the clients",
         Messages = "down 4d, up 4d",
-        Verified = "Algebra: two rounds match values that were computed by hand",
+        Verified = "Trajectories match an independent implementation. Algebra: two rounds match values that were computed by hand",
         Details =
         [
             "There is no bias correction. v starts at `initial_second_moment`, which defaults to 0; the paper uses τ². τ is added outside "

@@ -36,9 +36,10 @@ internal static class VerifyCommand
     {
         foreach (var fault in study.Differing)
             terminal.Out.WriteLine($"differs: {fault}");
+        var runs = study.Runs == 1 ? "1 run" : $"{study.Runs} runs";
         var how = study.SameKernels ? "is bit-identical" : "agrees within 0.1 % of the training loss (other kernels computed them)";
         if (study.Differing.Count == 0)
-            terminal.Out.WriteLine($"identical: every round of {study.Runs} runs {how}, and the tables match the runs.");
+            terminal.Out.WriteLine($"identical: every round of {runs} {how}, and the tables match the runs.");
         return study.Differing.Count == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 

@@ -3,6 +3,9 @@ namespace Starling.Reports.Planning;
 /// <summary>A plan as rows of name and text.</summary>
 internal static class PlanRows
 {
+    /// <summary>What computes a model, in the words of the documentation. Stored files keep the value <c>closed form</c>.</summary>
+    public static string BackendOf(string path) => path == "closed form" ? "native kernels" : path;
+
     public static IEnumerable<(string Name, string Text)> Of(RunSetup setup, RunPlan plan)
     {
         var (experiment, samples, memory) = (setup.Experiment, plan.Samples, plan.Memory);
@@ -18,7 +21,7 @@ internal static class PlanRows
         yield return ("samples", $"{samples.Train} for training{range}, {samples.Test} for testing");
         foreach (var note in setup.Notes)
             yield return ("note", note);
-        var backend = setup.Architecture.Path == "closed form" ? "native kernels" : setup.Architecture.Path;
+        var backend = BackendOf(setup.Architecture.Path);
         yield return ("parameters", $"{dim:N0} ({TerminalNumbers.Bytes(4L * dim)}), {backend}");
         if (setup.Problem.Parts?.Layout is { } parts)
         {
