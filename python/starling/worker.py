@@ -251,12 +251,18 @@ class Worker:
         return inputs, labels, at + width + rows
 
 
+def _use_deterministic_algorithms() -> None:
+    # In PyTorch 2 the public function imports the compiler, for one flag, which takes a second. The variable sets that flag too.
+    os.environ["TORCHINDUCTOR_DETERMINISTIC"] = "1"
+    getattr(torch._C, "_set_deterministic_algorithms", torch.use_deterministic_algorithms)(True, warn_only=True)
+
+
 def main() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)        # Ctrl-C is the engine's
     answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(2, 1)                                       # what the user prints goes to the terminal
     torch.set_num_threads(1)
-    torch.use_deterministic_algorithms(True, warn_only=True)  # type: ignore[no-untyped-call]
+    _use_deterministic_algorithms()
     engine.IS_WORKER = True
     program = Program(Path(sys.argv[1]))
     try:

@@ -184,6 +184,12 @@ def test_shared_memory_that_cannot_be_created_is_reported(folder, starling, init
     assert "Internal error" not in output
 
 
+def test_workers_use_deterministic_algorithms_and_collect_garbage(folder, starling):
+    (folder / "net.py").write_text("import gc, torch\nassert torch.are_deterministic_algorithms_enabled() and gc.isenabled()\n" + NET)
+    code, output = starling("plan", "net.py", "digits.yaml")
+    assert code == 0, output
+
+
 def test_an_infinite_loss_is_a_divergence(folder, starling):
     (folder / "net.py").write_text(NET)
     code, output = starling("run", "net.py", "digits.yaml", "--set", "local.learning_rate=1e30")

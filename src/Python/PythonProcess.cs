@@ -12,7 +12,9 @@ namespace Starling.Python;
 internal sealed class PythonProcess : IDisposable
 {
     // So that the worker's own package is found before another one of that name.
-    private const string Main = "import sys; sys.path.insert(0, sys.argv.pop(1)); from starling.worker import main; main()";
+    // PyTorch's import creates many objects that never die. Garbage collections that scan them take a third of a worker's start.
+    private const string Main = "import gc, sys; sys.path.insert(0, sys.argv.pop(1)); "
+        + "gc.disable(); from starling.worker import main; gc.freeze(); gc.enable(); main()";
 
     private readonly Process _process;
     private MemoryMappedFile? _file;

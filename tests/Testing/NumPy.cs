@@ -6,13 +6,16 @@ namespace Starling.Testing;
 /// <summary>Runs scripts with <see cref="TestPython"/> and its NumPy.</summary>
 public static class NumPy
 {
+    // The scripts are short, and garbage collections take a third of the time of importing PyTorch and of exiting.
+    private const string Imports = "import atexit, gc; gc.disable(); atexit.register(gc.freeze); import numpy as np\n";
+
     /// <summary>Why scripts cannot run here, or null.</summary>
     public static string? Missing { get; } = TestPython.Missing(("numpy", "python3-numpy"));
 
     /// <summary>Runs a script after <c>import numpy as np</c>, in a folder, and returns what it printed.</summary>
     public static string Run(string folder, string script)
     {
-        var start = new ProcessStartInfo(TestPython.Interpreter, ["-c", "import numpy as np\n" + script])
+        var start = new ProcessStartInfo(TestPython.Interpreter, ["-c", Imports + script])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
