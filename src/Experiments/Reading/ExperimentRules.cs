@@ -37,7 +37,7 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
         var dealt = file.Get<string>("data.partition.kind") != "pool";
         var simulated = file.Get<long?>("data.clients");
         if (dealt && simulated is { } clients && file.Get<long?>("data.train_samples") is { } samples && clients > samples)
-            Fault("data.clients", $"{clients} clients cannot share {samples} training samples; use at most {samples} clients");
+            Fault("data.clients", $"cannot partition {samples} training samples across {clients} clients; use at most {samples}");
         var squared = file.Get<string>("model.loss") == "half_squared_error";
         var source = file.Get<string>("data.source");
         var synthetic = file.Get<string>("data.synthetic.kind");

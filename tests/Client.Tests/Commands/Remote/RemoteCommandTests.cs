@@ -203,12 +203,12 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
     [Fact]
     public async Task AFaultThatOnlyTheServerFinds_NamesFileAndLine()
     {
-        var file = served.Write("many.yaml", Small.Replace("clients: 4", "clients: 5000"));
+        var file = served.Write("many.yaml", Small.Replace("clients: 4, train_samples: 200", "clients: 5000"));
 
         var (code, _, error) = await served.RunAsync("submit", file);
 
         Assert.Equal(ExitCode.BadInput, code);
-        Assert.StartsWith($"error: {file}:4: data.clients: cannot partition 200 training samples across 5000 clients", error);
+        Assert.StartsWith($"error: {file}:4: data.clients: cannot partition 1438 training samples across 5000 clients", error);
     }
 
     [Fact]
@@ -229,16 +229,16 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
     [InlineData("run", "--quiet")]
     public async Task OfSeveralFiles_ThatOnlyTheServerFindsWrong_NoneIsTaken(string command, params string[] more)
     {
-        var one = served.Write("one.yaml", Small.Replace("clients: 4", "clients: 5000"));
-        var other = served.Write("other.yaml", Small.Replace("clients: 4", "clients: 6000"));
+        var one = served.Write("one.yaml", Small.Replace("clients: 4, train_samples: 200", "clients: 5000"));
+        var other = served.Write("other.yaml", Small.Replace("clients: 4, train_samples: 200", "clients: 6000"));
         var (_, before, _) = await served.RunAsync("list", "--json");
 
         var (code, output, error) = await served.RunAsync([command, File(), one, other, .. more]);
         var (_, after, _) = await served.RunAsync("list", "--json");
 
         Assert.Equal((ExitCode.BadInput, ""), (code, output));
-        Assert.Contains($"{one}:4: data.clients: cannot partition 200 training samples across 5000 clients", error);
-        Assert.Contains($"{other}:4: data.clients: cannot partition 200 training samples across 6000 clients", error);
+        Assert.Contains($"{one}:4: data.clients: cannot partition 1438 training samples across 5000 clients", error);
+        Assert.Contains($"{other}:4: data.clients: cannot partition 1438 training samples across 6000 clients", error);
         Assert.Equal(before.Split('\n').Length, after.Split('\n').Length);
     }
 

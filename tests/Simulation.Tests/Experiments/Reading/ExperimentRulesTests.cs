@@ -14,7 +14,7 @@ public sealed class ExperimentRulesTests
     [Theory]
     [InlineData("algorithm.name=gossip", "topology: missing; gossip is decentralised and needs a topology, such as { kind: ring }")]
     [InlineData("topology.kind=ring", "topology: server uses a server, not a topology; remove this section, or use a decentralised algorithm")]
-    [InlineData("data.train_samples=3", "data.clients: 4 clients cannot share 3 training samples; use at most 3 clients")]
+    [InlineData("data.train_samples=3", "data.clients: cannot partition 3 training samples across 4 clients; use at most 3")]
     [InlineData("participation={ kind: uniform, count: 5 }", "participation.count: cannot sample 5 of 4 clients; use at most 4")]
     [InlineData("participation={ kind: uniform }", "participation: give exactly one of count, fraction")]
     [InlineData("participation={ kind: uniform, count: 1, fraction: 0.5 }", "participation.fraction: given together with count; give exactly one of count, fraction")]
