@@ -48,6 +48,7 @@ read_options() {
     shift
   done
   [[ -n $suite || -n $filter ]] || suite=quick
+  if [[ $suite == slow || $suite == all ]]; then with_python=true; else with_python=false install=false; fi
 }
 
 # Analysers take a third of the build's time and find no test failure. .ci/run and `dotnet build` run them.
@@ -116,36 +117,41 @@ run_pytest() {
   report "$name" "$passed" "$failed" "$skipped" $((SECONDS - begin)) "$(sed -n 's/^SKIPPED /        skipped: /p' "$log")"
 }
 
-# Repeats the Python tests with the current PyTorch. Without such a Python they are skipped, also in CI.
-run_with_current_python() {
-  local project
+# Runs a job with the Python that has the current PyTorch. Without one, its tests are skipped, also in CI.
+with_current_python() {
   export STARLING_PYTHON=${STARLING_TEST_PYTHON:-$PWD/.starling/python/bin/python3}
-  if [[ -z ${STARLING_TEST_PYTHON-} && ! -f .starling/python/packages.txt ]]; then
-    say "there is no Python with the current PyTorch. Put micromamba on the PATH, or name such a Python in STARLING_TEST_PYTHON."
-    export STARLING_TEST_NO_SKIP=0
-  fi
-  run_pytest -current-pytorch
-  for project in "${projects[@]}"; do
-    run_dotnet "$project" Category=Python -current-pytorch
+  has_current_python || export STARLING_TEST_NO_SKIP=0
+  "$@" -current-pytorch
+}
+
+has_current_python() { [[ -n ${STARLING_TEST_PYTHON-} || -f .starling/python/packages.txt ]]; }
+
+# Prints the commands of a suite, one per line and the longest first.
+list_jobs() {
+  local selection=$1 project others
+  others=$(basename -s .Tests tests/*.Tests | grep -vxE 'Server|Client')
+  printf 'run_dotnet %s %q\n' Server "$selection" Client "$selection"
+  [[ $with_python == false ]] || printf '%s\n' run_pytest 'with_current_python run_pytest'
+  for project in $others; do printf 'run_dotnet %s %q\n' "$project" "$selection"; done
+  [[ $with_python == false ]] || printf 'with_current_python run_dotnet %s Category=Python\n' Server Client $others
+}
+
+# Runs each job that the other lane has not taken. The server's tests have deadlines, so all others yield the CPU to them.
+run_lane() {
+  local number
+  for number in "${!jobs[@]}"; do
+    mkdir "$scratch/job-$number" 2>/dev/null || continue
+    (
+      [[ ${jobs[number]} == *'run_dotnet Server'* ]] || renice -n 2 -p $BASHPID >/dev/null 2>&1 || true
+      eval "${jobs[number]}"
+    )
   done
 }
 
-# Everything but the server's tests, at a lower priority: some of those have deadlines.
-run_busy_tests() {
-  local project
-  renice -n 3 -p $BASHPID >/dev/null 2>&1 || true
-  for project in "${projects[@]}"; do
-    [[ $project == Server ]] || run_dotnet "$project" "$1"
-  done
-  if [[ $suite == slow || $suite == all ]]; then
-    run_pytest
-    run_with_current_python
-  fi
-}
-
-# The server's tests mostly wait for timers, so they run beside the others. Unlike background jobs, a pipeline stops on Ctrl-C.
+# Two jobs run at a time, so that tests that wait leave no core idle. Unlike background jobs, a pipeline stops on Ctrl-C.
 run_suite() {
-  { run_dotnet Server "$1" >&3 | run_busy_tests "$1"; } 3>&1
+  mapfile -t jobs < <(list_jobs "$1")
+  { run_lane >&3 | run_lane; } 3>&1
 }
 
 summarise() {
@@ -164,7 +170,6 @@ if [[ -n ${STARLING_TEST_PYTHON-} ]]; then
   STARLING_TEST_PYTHON=$(command -v -- "$STARLING_TEST_PYTHON") || reject "STARLING_TEST_PYTHON names no program. Set it to the path of a Python with PyTorch."
 fi
 declare -A selections=([fast]='Category!=Slow&Category!=Integration' [quick]='Category!=Slow' [slow]='Category=Slow' [all]='')
-mapfile -t projects < <(basename -s .Tests tests/*.Tests)
 logs=.starling/tests/${suite:-all}
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
@@ -172,10 +177,13 @@ rm -rf "$logs"
 mkdir -p "$logs"
 export STARLING_PYTHON=/usr/bin/python3
 
-if [[ $install == true && ($suite == slow || $suite == all) ]]; then
+if [[ $install == true ]]; then
   begin=$SECONDS
   tests/install.sh
   echo "installation in $((SECONDS - begin)) s"
+fi
+if [[ $with_python == true ]] && ! has_current_python; then
+  say "tests with the current PyTorch are skipped. To run them, put micromamba on the PATH or name a Python in STARLING_TEST_PYTHON."
 fi
 build
 begin=$SECONDS

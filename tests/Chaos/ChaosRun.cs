@@ -8,7 +8,8 @@ namespace Starling.Chaos;
 /// <param name="say">Is told what happens.</param>
 public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
 {
-    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(5);
+    // A look reads the status of every experiment, on the cores that the servers need.
+    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Runs the experiments to their end.</summary>
     public async Task<ChaosResult> Run()
@@ -83,7 +84,7 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
             if (!standings.Any(standing => standing.Status.IsActive))
                 return [.. ids.Select(id => standings.Single(standing => standing.Id == id).Status)];
             deployment.Keep();
-            await Task.Delay(TimeSpan.FromMilliseconds(50), limit);
+            await Task.Delay(TimeSpan.FromMilliseconds(200), limit);
         }
 
         return [];
