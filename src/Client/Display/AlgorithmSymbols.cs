@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace Starling.Client.Display;
 
 /// <summary>Defines the symbols that many algorithms share, on the pages that use them.</summary>
