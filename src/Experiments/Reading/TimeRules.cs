@@ -152,7 +152,7 @@ internal sealed class TimeRules(SectionValues file, AlgorithmEntry algorithm, Fa
         {
             faults.Add(
                 file.PlaceOf(Key), "",
-                $"{Key} needs every client in every round; use full participation without a schedule, or use a server");
+                $"{Key} needs every client in every round; use full participation without schedule or availability, or use a server");
         }
 
         if (file.HasValue("network.server.up") || file.HasValue("network.server.down"))

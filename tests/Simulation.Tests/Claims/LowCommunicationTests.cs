@@ -155,7 +155,7 @@ public sealed class LowCommunicationTests : IDisposable
     [Theory]
     [InlineData("network.all_reduce: all-reduce sums a single vector, which is not enough for scaffold; allowed: ", "scaffold", Ring)]
     [InlineData("network.all_reduce: noloco communicates with neighbours and does not use all-reduce; remove this key", "noloco", Ring)]
-    [InlineData("network.all_reduce needs every client in every round; use full participation without a schedule, or use a server", "diloco", Ring, "schedule.wait_for=2")]
+    [InlineData("network.all_reduce needs every client in every round; use full participation without schedule or availability, or use a server", "diloco", Ring, "schedule.wait_for=2")]
     [InlineData("network.server: with all_reduce there is no server", "diloco", Ring, "network.server.up=1Gbit")]
     [InlineData("network.all_reduce: halving needs a power of two (2, 4, 8, …) as the number of clients, not 6; use ring", "diloco", "network.all_reduce=halving")]
     [InlineData(

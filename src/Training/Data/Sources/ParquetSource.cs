@@ -72,7 +72,7 @@ internal static class ParquetSource
     private static string List(IReadOnlyList<ParquetColumn> columns, Func<ParquetColumn, string> describe)
     {
         const int shown = 20;
-        return string.Join(", ", columns.Take(shown).Select(describe)) + (columns.Count > shown ? $", … ({columns.Count} in all)" : "");
+        return string.Join(", ", columns.Take(shown).Select(describe)) + (columns.Count > shown ? $", … ({columns.Count} in total)" : "");
     }
 
     private static StoredSamples Read(FileRules rules, string path, ParquetTable table, string label, string[] names)
