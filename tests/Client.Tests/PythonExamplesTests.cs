@@ -36,9 +36,9 @@ public sealed class PythonExamplesTests : IDisposable
     [NumPyFact]
     public async Task ModelsPage_HasAGame_ThatIsSolved()
     {
-        NumPy.Run(_folder.Path, Block("Games", "python"));
+        NumPy.Run(_folder.Path, Block("Min-max games", "python"));
 
-        var run = await Train(_folder.Write("game.yaml", Block("Games", "yaml")));
+        var run = await Train(_folder.Write("game.yaml", Block("Min-max games", "yaml")));
 
         Assert.InRange(MetricsCsv.Read(Path.Combine(run, "metrics.csv"))[^1].TrainLoss!.Value, 0, 1e-10);
     }
