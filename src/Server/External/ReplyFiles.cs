@@ -48,8 +48,15 @@ internal sealed class ReplyFiles(string folder)
     public void Forget(string experiment)
     {
         var home = HomeOf(experiment);
-        if (Directory.Exists(home))
-            Directory.Delete(home, recursive: true);
+        try
+        {
+            if (Directory.Exists(home))
+                Directory.Delete(home, recursive: true);
+        }
+        catch (IOException)
+        {
+            // The experiment's grain and the supervisor may delete it at the same time. Leftover files only take space.
+        }
     }
 
     /// <summary>Path for a new file with a partial sum; files of the same name of earlier rounds are deleted.</summary>

@@ -100,8 +100,13 @@ public sealed class SameHashTests : IDisposable
     private async Task Join(FederationHost host, string id, string yaml, int first)
     {
         var (data, told) = (ExternalDigits.Export(yaml, Directory.CreateDirectory(_folder[id]).FullName), new ConcurrentQueue<string>());
-        var ends = await Task.WhenAll(data.Index().Skip(first).Select(client => Task.Run(() =>
+        var joined = Task.WhenAll(data.Index().Skip(first).Select(client => Task.Run(() =>
             new Joiner(new(host.Address, id, client.Index, ExternalDigits.Read(client.Item), _folder["states"]) { Report = told.Enqueue }).Run(default))));
+        await Task.WhenAny(joined, Task.Delay(TimeSpan.FromSeconds(110)));
+        Assert.True(joined.IsCompleted, $"{id} is stuck.\n{string.Join('\n', host.Store.All().Select(Progress).Concat(told))}");
+        var ends = await joined;
         Assert.True(Array.TrueForAll(ends, end => end.Reason == JoinEndReason.Complete), $"{id}: {ends[0]} {string.Join('\n', told)}");
+
+        string Progress(string other) => $"{other}: {host.Store.RoundsDone(other)} rounds, {host.Store.Status(other).State}";
     }
 }
