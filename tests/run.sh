@@ -76,11 +76,12 @@ report() {
 # Runs the tests of one project that belong to a category and match the user's filter.
 run_dotnet() {
   local project=Starling.$1.Tests selection=$2 name=$1${3-} code=0 begin=$SECONDS passed=0 failed=0 skipped=0 reasons=''
-  local log=$logs/$name.log summary='Failed: +([0-9]+), Passed: +([0-9]+), Skipped: +([0-9]+)'
+  local blame=() log=$logs/$name.log summary='Failed: +([0-9]+), Passed: +([0-9]+), Skipped: +([0-9]+)'
   [[ -z $filter ]] || selection="${selection:+($selection)&}($filter)"
-  # A test that hangs fails with its name, instead of blocking the others.
-  dotnet test "tests/$1.Tests/bin/Release/net10.0/$project.dll" ${selection:+--filter "$selection"} --logger "trx;LogFileName=$name.trx" \
-    --results-directory "$logs" --blame-hang-timeout 10m --blame-hang-dump-type none "${options[@]}" >"$log" 2>&1 </dev/null || code=$?
+  # Tests of these projects wait for processes and sockets. One that hangs fails with its name, instead of blocking the others.
+  [[ $1 != Server && $1 != Client ]] || blame=(--blame-hang-timeout 10m --blame-hang-dump-type none)
+  timeout --foreground 1h dotnet test "tests/$1.Tests/bin/Release/net10.0/$project.dll" ${selection:+--filter "$selection"} --logger "trx;LogFileName=$name.trx" \
+    --results-directory "$logs" "${blame[@]}" "${options[@]}" >"$log" 2>&1 </dev/null || code=$?
   if [[ $(<"$log") =~ $summary ]]; then
     failed=${BASH_REMATCH[1]} passed=${BASH_REMATCH[2]} skipped=${BASH_REMATCH[3]}
   elif [[ $code == 0 ]] && grep -q 'No test matches' "$log"; then
@@ -176,6 +177,8 @@ trap 'rm -rf "$scratch"' EXIT
 rm -rf "$logs"
 mkdir -p "$logs"
 export STARLING_PYTHON=/usr/bin/python3
+# Both cores are busy, so threads of BLAS only spin, and profiling the SDK's short-lived processes only costs time.
+export OMP_NUM_THREADS=1 OPENBLAS_NUM_THREADS=1 DOTNET_TieredPGO=0
 
 if [[ $install == true ]]; then
   begin=$SECONDS

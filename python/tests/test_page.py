@@ -17,7 +17,7 @@ def test_the_page_runs(folder):
     (folder / "scaffold.py").write_text(f"{data}\n{scaffold}")
     (folder / "script.py").write_text(script)
     (folder / "examples").symlink_to(ROOT / "examples")
-    (folder / "starling").write_text('#!/bin/sh\nexec $STARLING "$@"\n')
+    (folder / "starling").write_text(f'#!/bin/sh\nexec {os.environ["STARLING"]} "$@"\n')
     (folder / "starling").chmod(0o755)
     environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": str(ROOT / "python")}
     assert install.strip() == "pip install ./python"

@@ -19,30 +19,35 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
 
     [CommandsTheory]
     [MemberData(nameof(Files))]
-    public void Example_RunsAndIsVerified(string file)
+    public Task Example_RunsAndIsVerified(string file)
     {
         var page = Path.Combine("examples", Path.GetDirectoryName(file)!, "README.md");
         var runs = ExamplePages.Includes(page) && Path.GetDirectoryName(file) != "" ? pages.RunsOf(page) : [];
 
-        Verify(runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == Path.GetFileNameWithoutExtension(file)) ?? Run(file));
+        return Verify(runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == Path.GetFileNameWithoutExtension(file)) ?? Run(file));
     }
 
     [FashionMnistFact]
-    public void FashionMnistExample_RunsAndIsVerified() => Verify(Run("fashion-mnist.yaml"));
+    public Task FashionMnistExample_RunsAndIsVerified() => Verify(Run("fashion-mnist.yaml"));
 
     [Slow]
     [Fact(Skip = "examples/language-model/shakespeare.yaml downloads its text and takes three minutes.")]
-    public void ShakespeareExample_RunsAndIsVerified() => Verify(Run("language-model/shakespeare.yaml"));
+    public Task ShakespeareExample_RunsAndIsVerified() => Verify(Run("language-model/shakespeare.yaml"));
 
-    private string Run(string file) => Tool("run", SourceTree.Path($"examples/{file}"), "--quiet").Trim();
-
-    private void Verify(string run) => Assert.StartsWith("identical", Tool("verify", run), StringComparison.Ordinal);
-
-    private string Tool(params string[] command)
+    private static async Task Verify(string run)
     {
-        var (code, output, errors) = ShippedTool.Start("dotnet", _folder.Path, [PublishedTool.Assembly, .. command]);
-        Assert.True(code == 0, $"{output}\n{errors}");
-        return output;
+        var (code, output, errors) = await Captured.RunAsync("verify", run);
+
+        Assert.True(code == ExitCode.Done, output + errors);
+        Assert.StartsWith("identical", output, StringComparison.Ordinal);
+    }
+
+    private string Run(string file)
+    {
+        var (code, output, errors) = ShippedTool.Start(
+            "dotnet", _folder.Path, [PublishedTool.Assembly, "run", SourceTree.Path($"examples/{file}"), "--quiet"]);
+        Assert.True(code == ExitCode.Done, errors);
+        return output.Trim();
     }
 }
 
