@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace Starling.Testing;
@@ -27,10 +28,16 @@ public static class TestPython
 
     private static string[] ReadSearchPath()
     {
-        if (!File.Exists(Interpreter))
+        var start = new ProcessStartInfo(Interpreter, ["-c", "import sys; print(*sys.path[1:], sep='\\n')"]) { RedirectStandardOutput = true };
+        try
+        {
+            using var python = Process.Start(start)!;
+            return python.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        }
+        catch (Win32Exception)
+        {
+            // It is missing, or cannot be executed.
             return [];
-        using var python = Process.Start(
-            new ProcessStartInfo(Interpreter, ["-c", "import sys; print(*sys.path[1:], sep='\\n')"]) { RedirectStandardOutput = true })!;
-        return python.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        }
     }
 }

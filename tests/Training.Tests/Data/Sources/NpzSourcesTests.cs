@@ -6,7 +6,7 @@ public sealed class NpzSourcesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [NumPyFact]
     public void Npz_WithTestArrays_KeepsThem()
     {
         var data = Load(NpzSource.Kind, "X=np.arange(12.).reshape(3, 2, 2), y=np.array([0, 2, 1]), test_X=np.ones((1, 2, 2), 'u1'), test_y=np.array([3], 'i4')");
@@ -16,7 +16,7 @@ public sealed class NpzSourcesTests : IDisposable
         Assert.Equal([0, 2, 1], data.Train.Labels.ToArray());
     }
 
-    [Fact]
+    [NumPyFact]
     public void Npz_WithRealLabels_HasTargets()
     {
         var data = Load(NpzSource.Kind, "X=np.zeros((10, 2)), y=np.linspace(0, 1, 10)", LabelUse.Targets);
@@ -26,7 +26,7 @@ public sealed class NpzSourcesTests : IDisposable
         Assert.Equal(8, data.Train.Targets.Length);
     }
 
-    [Fact]
+    [NumPyFact]
     public void WrongNpz_IsRefused() => AssertRefused(NpzSource.Kind, [
         ("X=np.zeros((3, 2))", "no array 'y'"),
         ("X=np.zeros(3), y=np.zeros(3)", "the shape is (3,), but it must be (samples, features)"),
@@ -44,7 +44,7 @@ public sealed class NpzSourcesTests : IDisposable
         ("X=np.zeros((3, 2)), y=np.array(['a', '', 'b'])", "array 'y': element [1] is empty"),
     ]);
 
-    [Fact]
+    [NumPyFact]
     public void FederatedNpz_KeepsEachClientsArrays()
     {
         var data = Load(FederatedNpzSource.Kind, """
@@ -60,7 +60,7 @@ public sealed class NpzSourcesTests : IDisposable
         Assert.Equal([1, 0, 0, 0, 1], data.ClassCounts(0));
     }
 
-    [Fact]
+    [NumPyFact]
     public void FederatedNpz_WithTargets_HasNoClassesAndNoSplit()
     {
         var data = Load(FederatedNpzSource.Kind, "client0_X=np.zeros((5, 2), 'f4'), client0_y=np.arange(5, dtype='f4')", LabelUse.Targets);
@@ -70,7 +70,7 @@ public sealed class NpzSourcesTests : IDisposable
         Assert.Equal([0f, 1, 2, 3, 4], data.Train.Targets.ToArray());
     }
 
-    [Fact]
+    [NumPyFact]
     public void WrongFederatedNpz_IsRefused() => AssertRefused(FederatedNpzSource.Kind, [
         ("X=np.zeros(3)", "no array 'client0_X'"),
         ("client0_X=np.zeros((1, 2)), client0_y=np.zeros(1), client2_X=np.zeros((1, 2)), client2_y=np.zeros(1)", "no array 'client1_X'"),
@@ -84,7 +84,7 @@ public sealed class NpzSourcesTests : IDisposable
         ("client0_X=np.zeros((1, 2)), client0_y=np.array([1]), test_X=np.zeros((1, 2)), test_y=np.array([2])", "no client has label 2"),
     ]);
 
-    [Fact]
+    [NumPyFact]
     public void FederatedNpz_TakesImagesAndTheClientsOwnTestSamples()
     {
         var data = Load(FederatedNpzSource.Kind, """
@@ -98,7 +98,7 @@ public sealed class NpzSourcesTests : IDisposable
         Assert.Equal(data.Train.Image, data.Test.Image);
     }
 
-    [Fact]
+    [NumPyFact]
     public void FederatedNpz_WithATestLabelOfNoClient_NeedsTheNumberOfClasses()
     {
         const string arrays = "client0_X=np.zeros((1, 2)), client0_y=np.array([1]), test_X=np.zeros((1, 2)), test_y=np.array([4])";
@@ -106,7 +106,7 @@ public sealed class NpzSourcesTests : IDisposable
         Assert.Equal(6, Load(FederatedNpzSource.Kind, arrays, LabelUse.Classes, ("classes", 6)).Train.Classes);
     }
 
-    [Fact]
+    [NumPyFact]
     public void Npz_MayHoldItsOwnPartition()
     {
         NumPy.Run(_folder.Path, "np.savez('a.npz', X=np.zeros((3, 2)), y=np.array([0, 1, 1]), client=np.array([1, 0, 1]))");
