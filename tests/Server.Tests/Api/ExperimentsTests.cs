@@ -25,6 +25,7 @@ public sealed class ExperimentsTests(ServerFixture server) : IClassFixture<Serve
         Assert.Equal(("fedavg", 4u, "fedavg", 6u, 1210ul), (submitted.Name, submitted.Rounds, submitted.Algorithm, submitted.Clients, submitted.Parameters));
         Assert.Equal(expected.StateHashes, events.Where(e => e.Round is not null).Select(e => e.Round.StateHash));
         Assert.Equal((State.Complete, expected.FinalHash), (events[^1].Experiment.State, events[^1].Experiment.FinalHash));
+        Assert.Equal((submitted.Id, 4u), (events[^1].Experiment.Id, events[^1].Experiment.RoundsDone));
         Assert.NotNull(events[0].Experiment);
         Assert.Equal(expected.Records[^1].TestAccuracy, events.Last(e => e.Round is not null).Round.TestAccuracy);
         Assert.Contains(expected.FinalHash, Encoding.UTF8.GetString(files["manifest.json"]));
