@@ -1,9 +1,11 @@
+using System.IO.Hashing;
+
 namespace Starling.Training.Formats;
 
 /// <summary>Reads a zip entry from its beginning and sums what was read, so that damage is found at the end.</summary>
 internal sealed class CheckedStream(Stream inner) : ForwardStream
 {
-    private Crc32 _crc;
+    private readonly Crc32 _crc = new();
 
     /// <summary>
     /// The most bytes that an entry may have, whatever the archive claims: above 256 MiB 64 times what is stored, so that a small file
@@ -16,7 +18,7 @@ internal sealed class CheckedStream(Stream inner) : ForwardStream
     public override int Read(Span<byte> buffer)
     {
         var read = inner.Read(buffer);
-        _crc.Add(buffer[..read]);
+        _crc.Append(buffer[..read]);
         return read;
     }
 
@@ -26,7 +28,7 @@ internal sealed class CheckedStream(Stream inner) : ForwardStream
     {
         if (inner.ReadByte() >= 0)
             throw new InvalidDataException("an array has more data than its shape declares");
-        if (_crc.Value != crc)
+        if (_crc.GetCurrentHashAsUInt32() != crc)
             throw new InvalidDataException("a checksum does not match");
     }
 

@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using StbImageSharp;
 
 namespace Starling.Training.Formats;
@@ -94,9 +95,7 @@ internal sealed class Pictures(int count, bool asStored = false)
             if (length > rest.Length - frame)
                 return false;
             var chunk = rest.Slice(4, (int)length + 4);
-            var crc = default(Crc32);
-            crc.Add(chunk);
-            if (crc.Value != BinaryPrimitives.ReadUInt32BigEndian(rest[((int)length + 8)..]))
+            if (Crc32.HashToUInt32(chunk) != BinaryPrimitives.ReadUInt32BigEndian(rest[((int)length + 8)..]))
                 return false;
             if (chunk.StartsWith("IEND"u8))
                 return true;

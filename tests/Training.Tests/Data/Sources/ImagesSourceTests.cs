@@ -238,9 +238,8 @@ public sealed class ImagesSourceTests : IDisposable
         BinaryPrimitives.WriteInt32BigEndian(chunk, data.Length);
         type.CopyTo(chunk.AsSpan(4));
         data.CopyTo(chunk.AsSpan(8));
-        var crc = default(Crc32);
-        crc.Add(chunk.AsSpan(4, data.Length + 4));
-        BinaryPrimitives.WriteUInt32BigEndian(chunk.AsSpan(data.Length + 8), crc.Value);
+        var crc = System.IO.Hashing.Crc32.HashToUInt32(chunk.AsSpan(4, data.Length + 4));
+        BinaryPrimitives.WriteUInt32BigEndian(chunk.AsSpan(data.Length + 8), crc);
         return chunk;
     }
 
