@@ -15,9 +15,10 @@ debian_packages=(
   dataset-fashion-mnist postgresql chromium nginx
   procps iproute2                                                       # kill, network namespaces
   docker-compose prometheus                                             # readers of the deployment's files
+  texlive-latex-recommended poppler-utils                               # readers of a study's table and figure
   g++ libtorch-dev libopenblas-dev                                      # the C++ loops that benchmarks compare with
 )
-conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography)
+conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography mlflow-skinny)
 
 say() { echo "starling test: $*" >&2; }
 

@@ -52,7 +52,9 @@ public static class ExportReader
         here = os.getcwd()
         stores = glob.glob("../../mlruns/*/*/meta.yaml")
         [(folder, meta)] = [(os.path.dirname(path), meta) for path in stores for meta in [yaml.safe_load(open(path))]
-                            if meta["artifact_uri"] == "file://" + here]
+                            if meta["run_name"] == here.split("/")[-1]]
+        assert meta["artifact_uri"] == "file://" + os.path.abspath(folder + "/artifacts")
+        assert open(folder + "/artifacts/metrics.csv").read() == open("metrics.csv").read()
         experiment = yaml.safe_load(open(folder + "/../meta.yaml"))
         assert experiment["name"] == here.split("/")[-2] and experiment["lifecycle_stage"] == meta["lifecycle_stage"] == "active"
         assert experiment["experiment_id"] == meta["experiment_id"] == folder.split("/")[-2] and int(meta["experiment_id"]) < 1 << 63

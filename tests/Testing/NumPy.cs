@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using Xunit;
-
 namespace Starling.Testing;
 
 /// <summary>Runs scripts with <see cref="TestPython"/> and its NumPy.</summary>
@@ -13,21 +10,7 @@ public static class NumPy
     public static string? Missing { get; } = TestPython.Missing(("numpy", "python3-numpy"));
 
     /// <summary>Runs a script after <c>import numpy as np</c>, in a folder, and returns what it printed.</summary>
-    public static string Run(string folder, string script)
-    {
-        var start = new ProcessStartInfo(TestPython.Interpreter, ["-c", Imports + script])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = folder,
-        };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, errors.Result);
-        return output.ReplaceLineEndings("\n").Trim();
-    }
+    public static string Run(string folder, string script) => Tool.Run(folder, TestPython.Interpreter, "-c", Imports + script);
 }
 
 /// <summary>A test that needs NumPy.</summary>

@@ -7,6 +7,9 @@ namespace Starling.Reports.Exports;
 /// A run in MLflow's file store: <c>mlruns/EXPERIMENT/RUN</c> with <c>meta.yaml</c> and a file for each parameter, tag and metric. The
 /// store is in the output directory, so that all its runs can be compared. Ids follow from names: a resumed run finds its own.
 /// </summary>
+/// <remarks>
+/// <c>mlflow gc</c> erases the artifact directory of a deleted run, so no path in the store may lead to the run directory.
+/// </remarks>
 internal sealed class MlflowRun
 {
     // JSON is YAML.
@@ -34,24 +37,13 @@ internal sealed class MlflowRun
         _folder = Path.Combine(experiment, Convert.ToHexStringLower(Hash($"{name}/{id}"))[..32]);
         if (Directory.Exists(In("metrics")))
             Directory.Delete(In("metrics"), recursive: true);
-        foreach (var kind in (string[])["metrics", "params", "tags"])
+        foreach (var kind in (string[])["artifacts", "metrics", "params", "tags"])
             Directory.CreateDirectory(In(kind));
         foreach (var (key, value) in parameters)
             File.WriteAllText(In("params", key), value);
         File.WriteAllText(In("tags", "mlflow.runName"), id);
         WriteMeta(Status.Running, end: null);
-        if (!File.Exists(Path.Combine(experiment, "meta.yaml")))
-        {
-            Write(Path.Combine(experiment, "meta.yaml"), new
-            {
-                ExperimentId = _experiment,
-                Name = name,
-                ArtifactLocation = new Uri(parent).AbsoluteUri,
-                LifecycleStage = "active",
-                CreationTime = _start,
-                LastUpdateTime = _start,
-            });
-        }
+        WriteExperiment(experiment, name);
     }
 
     // MLflow's numbers.
@@ -80,11 +72,19 @@ internal sealed class MlflowRun
             file.Flush();
     }
 
-    /// <summary>Closes the files and takes over from the manifest how the run ended.</summary>
+    /// <summary>Closes the files, copies the run's files as artifacts, and records how the run ended.</summary>
     public void End(DateTimeOffset time)
     {
         foreach (var file in _metrics.Values)
             file.Dispose();
+        foreach (var path in Directory.GetFiles(_run.Path).Where(IsArtifact))
+        {
+            using var source = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var copy = new AtomicFile(In("artifacts", Path.GetFileName(path)), In("artifact.tmp"));
+            source.CopyTo(copy.Stream);
+            copy.Commit(toDisk: false);
+        }
+
         var status = Manifest.Read(_run.Manifest).Status switch
         {
             "complete" => Status.Finished,
@@ -92,6 +92,26 @@ internal sealed class MlflowRun
             _ => Status.Failed,
         };
         WriteMeta(status, time.ToUnixTimeMilliseconds());
+    }
+
+    // TensorBoard searches the output directory, and would show a copied event file as a second run.
+    private static bool IsArtifact(string path) => !Path.GetFileName(path).Contains(".tfevents.", StringComparison.Ordinal);
+
+    // MLflow rewrites the file as YAML when the user edits the experiment. Earlier versions named the parent of the run directories.
+    private void WriteExperiment(string folder, string name)
+    {
+        var (path, former) = (Path.Combine(folder, "meta.yaml"), new Uri(Path.GetDirectoryName(_run.Path)!).AbsoluteUri);
+        if (File.Exists(path) && !File.ReadAllText(path).Contains(JsonSerializer.Serialize(former), StringComparison.Ordinal))
+            return;
+        Write(path, new
+        {
+            ExperimentId = _experiment,
+            Name = name,
+            ArtifactLocation = new Uri(folder).AbsoluteUri,
+            LifecycleStage = "active",
+            CreationTime = _start,
+            LastUpdateTime = _start,
+        });
     }
 
     private static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
@@ -112,7 +132,7 @@ internal sealed class MlflowRun
         StartTime = _start,
         EndTime = end,
         LifecycleStage = "active",
-        ArtifactUri = new Uri(_run.Path).AbsoluteUri,
+        ArtifactUri = new Uri(In("artifacts")).AbsoluteUri,
     });
 
     // The temporary name is this run's own: others of the experiment may begin at the same time.

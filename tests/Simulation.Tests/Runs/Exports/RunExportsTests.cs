@@ -36,6 +36,50 @@ public sealed class RunExportsTests : IDisposable
         ExportReader.Check(first.Directory, Rounds);
     }
 
+    [MlflowFact]
+    public void Mlflow_OpensARun_AndItsGarbageCollectionLeavesTheRunDirectory()
+    {
+        _recorder.Run(Exported("fedavg"));
+        var files = Directory.GetFiles(_recorder.Directory, "*", SearchOption.AllDirectories).Order().ToArray();
+
+        var printed = Tool.Run(_folder.Path, MlflowFactAttribute.Python, "-c",
+            """
+            import os
+            os.environ.update(MLFLOW_ALLOW_FILE_STORE="true", MLFLOW_DISABLE_TELEMETRY="true", MLFLOW_TRACKING_URI="file://" + os.path.abspath("mlruns"))
+            import mlflow, mlflow.cli
+            client = mlflow.MlflowClient()
+            experiment = client.get_experiment_by_name("digits").experiment_id
+            [listed] = client.search_runs([experiment])
+            run = client.get_run(listed.info.run_id)
+            artifacts = [artifact.path for artifact in client.list_artifacts(run.info.run_id)]
+            print(run.info.status, run.data.params["algorithm.name"], len(client.get_metric_history(run.info.run_id, "train_loss")), "model.npz" in artifacts)
+            client.delete_run(run.info.run_id)
+            mlflow.cli.gc.main(["--backend-store-uri", os.environ["MLFLOW_TRACKING_URI"]], standalone_mode=False)
+            """);
+
+        Assert.Equal($"FINISHED fedavg {Rounds} True", printed.Split('\n')[0]);
+        Assert.Empty(Metas());
+        Assert.Equal(files, Directory.GetFiles(_recorder.Directory, "*", SearchOption.AllDirectories).Order());
+    }
+
+    [Fact]
+    public void Resuming_MovesTheArtifactsOfAnEarlierVersionOutOfTheRunDirectory()
+    {
+        _recorder.Run(Exported("fedavg"));
+        var run = Path.GetDirectoryName(Metas()[0])!;
+        Directory.Delete(Path.Combine(run, "artifacts"), recursive: true);
+        string[] metas = [Metas()[0], Path.Combine(run, "..", "meta.yaml")];
+        var written = metas.Select(File.ReadAllLines).Select(lines => lines.Single(line => line.Contains("\"artifact_", StringComparison.Ordinal))).ToArray();
+        File.WriteAllText(metas[0], $$"""{ "artifact_uri": "{{new Uri(_recorder.Directory).AbsoluteUri}}" }""");
+        File.WriteAllText(metas[1], $$"""{ "artifact_location": "{{new Uri(Path.GetDirectoryName(_recorder.Directory)!).AbsoluteUri}}" }""");
+
+        Simulator.Resume(_recorder.Directory, new Recorder(), CancellationToken.None);
+
+        Assert.All(metas.Zip(written), meta => Assert.Contains(meta.Second, File.ReadAllLines(meta.First)));
+        Assert.All(written, line => Assert.Contains("/mlruns/", line));
+        Assert.True(File.Exists(Path.Combine(run, "artifacts", "model.safetensors")));
+    }
+
     [Fact]
     public void Rounds_AreThereAsSoonAsTheyAreOver()
     {
