@@ -3,6 +3,9 @@ namespace Starling.Reports;
 /// <summary>The resolved experiment file as names and values.</summary>
 public static class Configuration
 {
+    /// <summary>The value of a key that an experiment does not have.</summary>
+    internal const string Unset = "null";
+
     private const int Indent = 2;
 
     /// <summary>Whether there is no server, so that what one client sends is what another one receives.</summary>
@@ -48,12 +51,29 @@ public static class Configuration
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(others.ToString())).AsSpan(0, 8));
     }
 
-    /// <summary>The keys that several experiments have with different values, in their order.</summary>
-    /// <param name="experiments">Of each, its keys with their values.</param>
+    /// <summary>The keys whose values differ between experiments, including those that only some have, in their order.</summary>
+    /// <param name="experiments">The keys and values of each.</param>
     internal static IEnumerable<string> Differing(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) =>
         from key in experiments.SelectMany(experiment => experiment.Keys).Distinct()
-        where experiments.Select(experiment => experiment.GetValueOrDefault(key)).OfType<string>().Distinct().Count() > 1
+        where experiments.Select(experiment => ValueOf(key, experiment)).Distinct().Count() > 1
         select key;
+
+    /// <summary>
+    /// Those of <see cref="Differing"/> that at least two experiments have with different values. They make short labels.
+    /// </summary>
+    internal static IEnumerable<string> Contrasting(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) =>
+        Differing(experiments).Where(key => experiments.Select(one => one.GetValueOrDefault(key)).OfType<string>().Distinct().Count() > 1);
+
+    /// <summary>Whether two experiments differ in a key, or in any key of a section.</summary>
+    internal static bool Differ(string name, IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
+        one.Keys.Concat(other.Keys).Any(key => IsIn(key, name) && !IsIdle(key) && ValueOf(key, one) != ValueOf(key, other));
+
+    /// <summary>The value of a key, or <see cref="Unset"/>.</summary>
+    internal static string ValueOf(string key, IReadOnlyDictionary<string, string> experiment) => experiment.GetValueOrDefault(key, Unset);
+
+    /// <summary>Whether a key is a section, or is inside it.</summary>
+    internal static bool IsIn(string key, string section) =>
+        key.StartsWith(section, StringComparison.Ordinal) && (key.Length == section.Length || key[section.Length] == '.');
 
     /// <summary>Whether a key makes no other experiment, but a repetition of the same one.</summary>
     internal static bool IsIdle(string key) =>

@@ -119,6 +119,26 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         return ledger.Compare(setup, manifest, ModelFiles.Hash(loop.Rounds.Models));
     }
 
+    /// <summary>Repeats a run that is recorded as diverged. It agrees if it diverges after the same rounds.</summary>
+    internal static VerificationResult VerifyDiverged(string directory, Catalogue? catalogue, CancellationToken cancellation)
+    {
+        var folder = new RunFolder(Path.GetFullPath(directory));
+        RunProgram.Require(folder, "verify", catalogue);
+        var (manifest, setup) = (Manifest.Read(folder.Manifest), Load(ExperimentOf(folder, catalogue)));
+        var ledger = new VerificationLedger(MetricsCsv.Read(folder.Metrics));
+        try
+        {
+            new RoundLoop(setup).Run(ledger, _ => { }, cancellation);
+            return ledger.Compare(setup, manifest, finalHash: "") with { Agrees = false, FirstDifference = null };
+        }
+        catch (DivergedException)
+        {
+            // Other kernels round differently, and a diverging run amplifies that beyond any tolerance.
+            var result = ledger.Compare(setup, manifest, finalHash: "");
+            return result with { Agrees = !result.SameKernels || result.FirstDifference is null };
+        }
+    }
+
     /// <summary>Prepares an experiment to run in this process, without writing any files.</summary>
     /// <param name="experiment">The experiment.</param>
     /// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>

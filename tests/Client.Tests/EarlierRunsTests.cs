@@ -35,6 +35,18 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.True(code == ExitCode.Done, output + error);
     }
 
+    // Its arms are one experiment evaluated in two ways, one whose loss explodes and one that diverges.
+    [Fact]
+    public async Task AStudyWithMisleadingRows_IsVerified_WithANoteOnEach()
+    {
+        var (code, output, error) = await Captured.RunAsync("verify", SourceTree.Path("tests/stored/4ece789c/study.zip"));
+
+        Assert.True(code == ExitCode.Done, output + error);
+        Assert.StartsWith("identical: every round of 12 runs is bit-identical, the 3 that diverged did so again", output, StringComparison.Ordinal);
+        Assert.Contains("The stored row of =last_μ is misleading, because its verdict is same.", error);
+        Assert.Contains("The stored row of exploding is misleading, because the loss exploded in 3 of its runs.", error);
+    }
+
     [Fact]
     public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne()
     {

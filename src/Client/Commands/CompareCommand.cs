@@ -7,7 +7,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
 {
     private readonly Argument<string[]> _directories = new("run-dir")
     {
-        Description = "Run directories, or a study directory written by `run --seeds`.",
+        Description = "Run directories, or study directories written by `run --seeds`.",
         Arity = ArgumentArity.OneOrMore,
     };
     private readonly Option<string?> _baseline = new("--baseline")
@@ -57,26 +57,34 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             At = Enum.Parse<Budget>(parsed.GetValue(_at)!, ignoreCase: true),
             Result = Enum.Parse<RunResultKind>(parsed.GetValue(_result)!, ignoreCase: true),
             Target = parsed.GetValue(_target),
-            Level = study?.Level ?? 0.05,
         };
-        if (study is not null)
-        {
-            var table = await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation);
-            if (parsed.GetValue(_json))
-                JsonLines.Write(terminal, table.Comparison.Rows.Select(row => StudyCommand.Json(row, table.Comparison)));
-            else
-                await terminal.Out.WriteAsync($"{table}");
-            if (parsed.GetResult(_output) is { Implicit: false })
-            {
-                var place = Directory.CreateDirectory(parsed.GetValue(_output)!).FullName;
-                Study.Write(table, place);
-                string[] studied = [.. table.Comparison.Arms.SelectMany(arm => arm.Runs).Select(run => run.Folder)];
-                LoadRuns(studied, null)?.WriteHtml(Path.Combine(place, "comparison.html"), ComparedArms.Of(table));
-            }
+        if (study is null)
+            await CompareRunsAsync(parsed, [.. directories.SelectMany(RunsIn)], options, cancellation);
+        else
+            await ShowStudyAsync(parsed, await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation));
+    }
 
+    // Among several directories, a study stands for its runs.
+    private static IEnumerable<string> RunsIn(string directory) =>
+        StudyFile.Read(directory)?.ReadArms(Path.GetFullPath(directory)).SelectMany(arm => arm.Runs).Select(run => run.Folder)
+        ?? [directory];
+
+    private async Task ShowStudyAsync(ParseResult parsed, StudyTable table)
+    {
+        if (parsed.GetValue(_json))
+            JsonLines.Write(terminal, StudyCommand.Json(table));
+        else
+            await terminal.Out.WriteAsync($"{table}");
+        if (parsed.GetResult(_output) is not { Implicit: false })
             return;
-        }
+        var place = Directory.CreateDirectory(parsed.GetValue(_output)!).FullName;
+        Study.Write(table, place);
+        LoadRuns([.. table.Comparison.Arms.SelectMany(arm => arm.Runs).Select(run => run.Folder)], null)
+            ?.WriteHtml(Path.Combine(place, "comparison.html"), ComparedArms.Of(table));
+    }
 
+    private async Task CompareRunsAsync(ParseResult parsed, string[] directories, ComparisonOptions options, CancellationToken cancellation)
+    {
         // Page and terminal show the same; what cannot be compared is said on the terminal.
         var compared = new Lazy<(ArmComparison Arms, IReadOnlyList<string> Notes)?>(() => CompareArms(directories, options));
         var runs = await Task.Run(() => LoadRuns(directories, options.Target), cancellation);
@@ -95,8 +103,8 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         await terminal.Out.WriteAsync(await Task.Run(() => TextOf(compared.Value), cancellation));
         if (runs is null)
         {
-            await terminal.Out.WriteLineAsync(
-                "\nTo plot curves, pass the plug-in that these runs used: starling compare PLUGIN.cs run-dir...");
+            if (directories.Any(Arm.NeedsProgram))
+                await terminal.Out.WriteLineAsync("\nTo plot curves, pass their plug-in: starling compare PLUGIN.cs run-dir...");
             return;
         }
 
@@ -106,12 +114,13 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         await terminal.Out.WriteLineAsync($"curves: {Path.GetFullPath(Path.Combine(parsed.GetValue(_output)!, "comparison.html"))}");
     }
 
-    // Null where a run names what only its program has: the table of arms needs no more than names and values.
+    // Null if a run needs its plug-in, or if all diverged before a round ended. The table of arms needs neither.
     private RunComparison? LoadRuns(string[] directories, double? target)
     {
+        string[] drawn = [.. directories.Where(directory => !Arm.DivergedAtOnce(directory))];
         try
         {
-            return RunComparison.Load(directories, target, catalogue);
+            return drawn.Length == 0 ? null : RunComparison.Load(drawn, target, catalogue);
         }
         catch (InputException) when (catalogue.Program is null && directories.All(Arm.HasRun) && directories.Any(Arm.NeedsProgram))
         {

@@ -55,9 +55,8 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
 
         if (parsed.GetValue(_tune) is ["-"])
         {
-            await new SearchCommand(terminal, catalogue, StudyCommand.ServedBy(terminal, server)).ExecuteAsync(
+            return await new SearchCommand(terminal, catalogue, StudyCommand.ServedBy(terminal, server)).ExecuteAsync(
                 names[0], sets, Path.Combine(StudyFolder(parsed), Study.TrialFolder), cancellation);
-            return ExitCode.Done;
         }
 
         if (parsed.GetValue(_seeds) is { } seeds)

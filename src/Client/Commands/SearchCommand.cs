@@ -8,41 +8,84 @@ namespace Starling.Client.Commands;
 /// </summary>
 internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, RunOne? elsewhere)
 {
+    private readonly RecentSource _recent = new();
+    private readonly HashSet<string> _warned = [];
+
     /// <summary>Answers each line, such as <c>{ "local.learning_rate": 0.07 }</c>, until there are no more.</summary>
     /// <param name="path">The experiment file.</param>
     /// <param name="sets">Assignments, the same for all lines.</param>
     /// <param name="folder">Keeps the runs, so that nothing runs twice.</param>
-    /// <exception cref="InputException">A line is something else, or the experiment cannot have its values.</exception>
-    public async Task ExecuteAsync(string path, string[] sets, string folder, CancellationToken cancellation)
+    /// <returns>The exit code: <see cref="ExitCode.BadInput"/> if a line was rejected. Such a line is answered with an error.</returns>
+    /// <exception cref="InputException">The file cannot be read.</exception>
+    public async Task<int> ExecuteAsync(string path, string[] sets, string folder, CancellationToken cancellation)
     {
-        var (recent, runs) = (new RecentSource(), new KnownRuns(folder));
+        _ = ExperimentFile.LoadSearch(path);
+        var (runs, code) = (new KnownRuns(folder), ExitCode.Done);
         for (var number = 1; await terminal.In.ReadLineAsync(cancellation) is { } line; number++)
         {
             if (string.IsNullOrWhiteSpace(line))
                 continue;
-            var file = CheckedFile.Load("run", [path], [.. sets, SearchedKey.Ignored, .. Read(line, number)], catalogue, recent).Single();
-            var trial = new PlannedRun(file.Experiment.Name, Search.Trial(file.Experiment, file.Experiment.Seed));
-            var run = StudyRun.Read((await new StudyRunner(folder, [trial], elsewhere, runs).RunAsync(_ => { }, cancellation)).Single());
-            runs.Add(run.Folder);
-            JsonLines.Write(terminal, AnswerOf(run, runs.Count));
+            var place = $"--tune -, line {number}";
+            try
+            {
+                var experiment = Load(path, sets, Read(line, place), place);
+                var trial = new PlannedRun(experiment.Name, Search.Trial(experiment, experiment.Seed));
+                var runner = new StudyRunner(folder, [trial], elsewhere, runs);
+                var run = StudyRun.Read((await runner.RunAsync(_ => { }, cancellation)).Single());
+                runs.Add(run.Folder);
+                JsonLines.Write(terminal, AnswerOf(run, runs.Count));
+            }
+            catch (InputException e)
+            {
+                foreach (var fault in e.Faults)
+                    terminal.Error.WriteLine($"error: {fault}");
+                JsonLines.Write(terminal, new { Error = string.Join('\n', e.Faults), Tried = runs.Count });
+                code = ExitCode.BadInput;
+            }
+        }
+
+        return code;
+    }
+
+    private Experiment Load(string path, string[] sets, JsonObject values, string place)
+    {
+        foreach (var warning in values.Select(value => Search.WarningOf(value.Key)).OfType<string>().Where(_warned.Add))
+            terminal.Error.WriteLine($"warning: {warning}");
+        string[] tuned = [.. values.Select(value => $"{value.Key}={YamlOf(value.Value)}")];
+        try
+        {
+            return CheckedFile.Load("run", [path], [.. sets, SearchedKey.Ignored, .. tuned], catalogue, _recent).Single().Experiment;
+        }
+        catch (InputException e)
+        {
+            throw new InputException([.. e.Faults.Select(fault =>
+                tuned.Aggregate(fault, (text, value) => text.Replace($"--set {value}: ", $"{place}: ", StringComparison.Ordinal)))]);
         }
     }
 
-    // JSON is YAML, so that a value is set as it stands.
-    private static IEnumerable<string> Read(string line, int number)
+    private static JsonObject Read(string line, string place)
     {
         try
         {
-            if (JsonNode.Parse(line) is JsonObject { Count: > 0 } values)
-                return [.. values.Select(value => $"{value.Key}={value.Value?.ToJsonString() ?? "null"}")];
+            if (JsonNode.Parse(line.TrimStart('\uFEFF')) is JsonObject { Count: > 0 } values)
+                return values;
         }
         catch (Exception e) when (e is JsonException or ArgumentException)
         {
         }
 
-        throw new InputException(
-            $"--tune -, line {number}: expected a JSON object of values to try, such as {{ \"local.learning_rate\": 0.07 }}.");
+        throw new InputException($"{place}: expected a JSON object of values to try, such as {{ \"local.learning_rate\": 0.07 }}.");
     }
+
+    // JSON is YAML. Tuners often hold integers as floats, and Python writes those as 8.0.
+    private static string YamlOf(JsonNode? node) => node switch
+    {
+        JsonArray items => $"[{string.Join(", ", items.Select(YamlOf))}]",
+        JsonObject keys => $"{{ {string.Join(", ", keys.Select(key => $"{JsonSerializer.Serialize(key.Key)}: {YamlOf(key.Value)}"))} }}",
+        JsonValue value when value.TryGetValue(out double number) && double.IsInteger(number) && Math.Abs(number) < 1e15 =>
+            number.ToString("F0", CultureInfo.InvariantCulture),
+        _ => node?.ToJsonString() ?? "null",
+    };
 
     private static object AnswerOf(StudyRun run, int tried) => Search.ResultsOf([run]) switch
     {

@@ -16,6 +16,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     {
         SearchedKey[] keys = [.. search.Select(SearchedKey.Parse)];
         var study = await Task.Run(() => new Study(folder, LoadArms(paths, sets, keys), seeds, ServedBy(terminal, server)), cancellation);
+        foreach (var warning in study.Warnings)
+            terminal.Error.WriteLine($"warning: {warning}");
         var isSilent = displays.IsQuiet(parsed) || displays.IsJson(parsed);
         StudyTable table;
         using (var display = new StudyDisplay(terminal, study))
@@ -44,7 +46,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         if (displays.IsQuiet(parsed))
             terminal.Out.WriteLine(folder);
         else if (displays.IsJson(parsed))
-            JsonLines.Write(terminal, table.Comparison.Rows.Select(row => Json(row, table.Comparison)));
+            JsonLines.Write(terminal, Json(table));
         else
             terminal.Out.WriteLine($"\n{table}\ntable and figure: {folder}");
     }
@@ -53,8 +55,11 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     public static RunOne? ServedBy(Terminal terminal, ServerConnection? server) =>
         server is null ? null : new RemoteRuns(terminal, server).Run;
 
-    /// <summary>An arm as a line of <c>--json</c>.</summary>
-    public static object Json(ArmRow row, ArmComparison comparison) => new
+    /// <summary>The lines of <c>--json</c>, one for each arm.</summary>
+    public static IEnumerable<object> Json(StudyTable table) => table.Comparison.Rows.Select((row, i) => Json(
+        row, table.Comparison, [.. table.Differences.Where(key => key.Values[i] != key.Values[0]).Select(key => key.Name)]));
+
+    private static object Json(ArmRow row, ArmComparison comparison, string[] differsIn) => new
     {
         Event = "compared",
         Arm = row.Name,
@@ -71,6 +76,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         RoundsToTarget = double.IsFinite(row.RoundsToTarget) ? row.RoundsToTarget : (double?)null,
         row.Bytes,
         row.Gradients,
+        Reason = row.Obstacle?.Explanation,
+        DiffersIn = differsIn,
     };
 
     private PlannedArm[] LoadArms(string[] paths, string[] sets, SearchedKey[] search)
@@ -82,7 +89,10 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             {
                 var values = SearchedKey.Combinations([.. ExperimentFile.LoadSearch(path), .. search]);
                 var candidates = values.Select((one, i) => Load(path, sets, one, recent, loadsData: i == 0));
-                arms.Add(new(NameOf(path, paths), Path.GetFileName(path), [.. candidates]));
+                arms.Add(new(NameOf(path, paths), Path.GetFileName(path), [.. candidates])
+                {
+                    Untuned = Untuned(path, sets, values[0].Keys),
+                });
             }
             catch (InputException e)
             {
@@ -96,9 +106,24 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     // The data of the first candidate are checked now, so that no fault of the last file appears hours later.
     private Candidate Load(string path, string[] sets, IReadOnlyDictionary<string, string> values, RecentSource recent, bool loadsData)
     {
-        string[] assignments = [.. sets, SearchedKey.Ignored, .. values.Select(value => $"{value.Key}={value.Value}")];
+        // A tuned seed would move the seeds that the study reports.
+        var tuned = values.Where(value => value.Key != "seed").Select(value => $"{value.Key}={value.Value}");
+        string[] assignments = [.. sets, SearchedKey.Ignored, .. tuned];
         var file = CheckedFile.Load("run", [path], assignments, catalogue, loadsData ? recent : null).Single();
         return new(values, file.Experiment with { Recent = recent });
+    }
+
+    // Null if no key is tuned, or if the file is valid only with the tuned values.
+    private Experiment? Untuned(string path, string[] sets, IEnumerable<string> tuned)
+    {
+        try
+        {
+            return tuned.Any() ? ExperimentFile.Load(path, [.. sets, SearchedKey.Ignored], catalogue) : null;
+        }
+        catch (InputException)
+        {
+            return null;
+        }
     }
 
     // Files of the same name get their folders before it.

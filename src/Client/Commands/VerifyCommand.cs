@@ -34,12 +34,15 @@ internal static class VerifyCommand
 
     private static int Verify(StudyVerification study, Terminal terminal)
     {
+        foreach (var note in study.Notes)
+            terminal.Error.WriteLine(note);
         foreach (var fault in study.Differing)
             terminal.Out.WriteLine($"differs: {fault}");
         var runs = study.Runs == 1 ? "1 run" : $"{study.Runs} runs";
         var how = study.SameKernels ? "is bit-identical" : "agrees within 0.1 % of the training loss (other kernels computed them)";
+        var diverged = study.Diverged == 0 ? "" : $", the {study.Diverged} that diverged did so again";
         if (study.Differing.Count == 0)
-            terminal.Out.WriteLine($"identical: every round of {runs} {how}, and the tables match the runs.");
+            terminal.Out.WriteLine($"identical: every round of {runs} {how}{diverged}, and the tables match the runs.");
         return study.Differing.Count == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 

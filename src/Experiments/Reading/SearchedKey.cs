@@ -15,12 +15,14 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
 
     private const int MostCombinations = 10_000;
 
-    /// <summary>Reads <c>KEY=A,B,…</c> of the command line.</summary>
+    /// <summary>Reads <c>KEY=A,B,…</c> or <c>KEY=[A,B,…]</c> of the command line. A value may be a list or a mapping.</summary>
     /// <exception cref="InputException">It is something else.</exception>
     public static SearchedKey Parse(string text)
     {
         var equals = text.IndexOf('=', StringComparison.Ordinal);
-        string[] values = equals < 1 ? [] : text[(equals + 1)..].Split(',', StringSplitOptions.TrimEntries);
+        var values = equals < 1 ? [] : Split(text[(equals + 1)..]);
+        if (values is [['[', .. var inner, ']']])
+            values = Split(inner);
         return values.Length > 0 && !values.Contains("") ? new(text[..equals].Trim(), values) : throw new InputException(
             $"--tune {text}: give a key and the values to try, such as local.learning_rate=0.02,0.05,0.1.");
     }
@@ -53,8 +55,8 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
         var keys = new List<SearchedKey>();
         foreach (var entry in map.Entries)
         {
-            if (entry.Value is ListNode { Items.Count: > 0 } list && list.Items.All(item => item is ScalarNode { IsNull: false }))
-                keys.Add(new(entry.Key, [.. list.Items.Cast<ScalarNode>().Select(TextOf)]));
+            if (entry.Value is ListNode { Items.Count: > 0 } list)
+                keys.Add(new(entry.Key, [.. list.Items.Select(TextOf)]));
             else
                 faults.Add(entry.Place, $"{Section}.{entry.Key}", "give a list of the values to try, such as [0.01, 0.1]");
         }
@@ -62,7 +64,32 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
         return faults.IsEmpty ? keys : throw new InputException(faults.Messages);
     }
 
-    private static string TextOf(ScalarNode value) => value.Plain ? value.Text : JsonSerializer.Serialize(value.Text);
+    private static string TextOf(Node node) => node switch
+    {
+        ListNode list => $"[{string.Join(", ", list.Items.Select(TextOf))}]",
+        MapNode map => $"{{ {string.Join(", ", map.Entries.Select(entry => $"{entry.Key}: {TextOf(entry.Value)}"))} }}",
+        ScalarNode { IsNull: true } => "null",
+        ScalarNode { Plain: true } value => value.Text,
+        _ => JsonSerializer.Serialize(((ScalarNode)node).Text),
+    };
+
+    // At the commas outside brackets and double quotes.
+    private static string[] Split(string text)
+    {
+        var (values, start, depth, isQuoted) = (new List<string>(), 0, 0, false);
+        foreach (var (i, letter) in text.Index())
+        {
+            isQuoted ^= letter == '"';
+            depth += isQuoted ? 0 : letter is '[' or '{' ? 1 : letter is ']' or '}' ? -1 : 0;
+            if (letter == ',' && depth == 0 && !isQuoted)
+            {
+                values.Add(text[start..i].Trim());
+                start = i + 1;
+            }
+        }
+
+        return [.. values, text[start..].Trim()];
+    }
 
     /// <summary>All combinations of values, the last key changing first; one without values where nothing is searched.</summary>
     /// <exception cref="InputException">There are more than 10,000.</exception>

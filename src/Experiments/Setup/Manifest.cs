@@ -51,6 +51,10 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestNormalisation? Normalisation { get; init; }
 
+    /// <summary>Whether clients keep a part of the model, which the global model has untrained. It is written only if true.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPersonalPart { get; init; }
+
     /// <summary>The differential privacy guarantee, or null if the run does not use differential privacy.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestPrivacy? Privacy { get; init; }
@@ -129,7 +133,12 @@ public sealed record Manifest
 /// <param name="Partition">The assignment of samples to clients.</param>
 /// <param name="Initial">Initial parameters.</param>
 /// <param name="Final">Final parameters (the final hash), or null if the run has not finished.</param>
-public sealed record ManifestHashes(string Experiment, string Data, string Partition, string Initial, string? Final);
+public sealed record ManifestHashes(string Experiment, string Data, string Partition, string Initial, string? Final)
+{
+    /// <summary>The test samples alone. Null if there are none, or if an earlier version wrote the manifest.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Test { get; init; }
+}
 
 /// <summary>
 /// The statistics for standardising features as (x − mean) / deviation. There is one value per channel for images, and one per column

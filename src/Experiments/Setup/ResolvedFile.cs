@@ -78,12 +78,17 @@ public sealed partial class ResolvedFile
 
     private ResolvedInput? Find(string path) => _inputs.Find(input => input.Path == path);
 
-    // A name that every file system and every server takes.
-    private string NameFor(string path)
+    /// <summary>The name under which a file or directory is stored, unless another input has it. Every file system accepts it.</summary>
+    internal static string StoredName(string path)
     {
         path = Directory.Exists(path) ? path + ".zip" : path;
         var stem = Unusual().Replace(Path.GetFileNameWithoutExtension(path), "-").Trim('.', '-', '_');
-        var plain = (stem.Length is 0 or > 100 ? "file" : stem) + Unusual().Replace(Path.GetExtension(path), "-");
+        return (stem.Length is 0 or > 100 ? "file" : stem) + Unusual().Replace(Path.GetExtension(path), "-");
+    }
+
+    private string NameFor(string path)
+    {
+        var plain = StoredName(path);
         var name = plain;
         for (var number = 2; _inputs.Exists(input => input.Name == name); number++)
             name = $"{number}-{plain}";

@@ -230,7 +230,7 @@ internal static class RunLabels
             Configuration.Of(File.ReadAllText(new RunFolder(run.Directory).Experiment)).ToDictionary(key => key.Name, key => key.Value));
         string[] keys =
         [
-            .. Configuration.Differing(files).Except(["algorithm.name", "seed", "parallelism", "data.sha256"])
+            .. Configuration.Contrasting(files).Except(["algorithm.name", "seed", "parallelism", "data.sha256"])
                 .Where(key => !key.StartsWith("output.", StringComparison.Ordinal)),
         ];
         var (algorithms, seeds) = (Differ(run => run.Experiment.Algorithm.Name), Differ(run => run.Experiment.Seed));

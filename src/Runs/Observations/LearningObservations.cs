@@ -19,6 +19,16 @@ internal static class LearningObservations
     private const double Jump = 0.05;
     private const int EnoughSamples = 200;
 
+    /// <summary>The run is diverging, although its loss is still finite.</summary>
+    public static Observation Exploded { get; } = new("exploded", run =>
+    {
+        Func<RoundRecord, double?> loss = run.Records.Any(r => r.TrainLoss is not null) ? r => r.TrainLoss : r => r.TestLoss;
+        var (first, last) = (run.Records.FirstOrDefault(r => loss(r) is not null), run.Records.LastOrDefault(r => loss(r) is not null));
+        return first is null || last is null || !Explosion.Between(loss(first), loss(last)) ? null
+            : $"The loss has exploded {(first == last ? "" : $"from {Number(loss(first))} after round {first.Round} ")}to "
+                + $"{Number(loss(last))}, so the run is diverging. Try a smaller local.learning_rate, or set local.clip_norm.";
+    });
+
     /// <summary>The final model is no better than a constant answer.</summary>
     public static Observation NoBetterThanOneClass { get; } = new("no_better_than_one_class", run =>
         run is { IsComplete: true, LargestClass: { } share } && run.Records is [.., { TestAccuracy: { } accuracy }] && accuracy <= share

@@ -8,7 +8,9 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
     /// <summary>All observations, what matters most first: a terminal shows the first few that hold.</summary>
     public static IReadOnlyList<Observation> All { get; } =
     [
+        LearningObservations.Exploded,
         SecureObservations.Cut,
+        SecureObservations.Coarse,
         SecureObservations.Void,
         LearningObservations.NoBetterThanOneClass,
         LearningObservations.Overfits,

@@ -25,6 +25,9 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     /// <summary>What it promises of differential privacy; null where it hides nobody.</summary>
     public PrivacyAccount? Privacy { get; init; }
 
+    /// <summary>How coarse secure aggregation was; null without it, and before the run is complete.</summary>
+    public Resolution? Resolution { get; init; }
+
     /// <summary>Whether it runs at the moment.</summary>
     public bool GoesOn { get; init; }
 

@@ -1,6 +1,11 @@
 namespace Starling.Reports.Observations;
 
-/// <summary>What secure sums did to a run.</summary>
+/// <summary>The quantization of secure aggregation next to the updates, both per element of the model.</summary>
+/// <param name="Step">The change of the model by one quantization step of the sum.</param>
+/// <param name="Update">The root mean square change of the model in a round, estimated from its total change.</param>
+internal sealed record Resolution(double Step, double Update);
+
+/// <summary>The effects of secure aggregation on a run.</summary>
 internal static class SecureObservations
 {
     private const double Harmless = 0.001;
@@ -16,13 +21,44 @@ internal static class SecureObservations
             + $"Raise secure_aggregation.range above {run.Experiment.SecureAggregation?.Range}.";
     });
 
-    /// <summary>So many clients fell silent that rounds were void.</summary>
+    /// <summary>The quantization step is larger than the updates.</summary>
+    public static Observation Coarse { get; } = new("coarse", run => run.Resolution is var (step, update) && step > update
+        ? $"Rounding errors dominate the updates: secure aggregation changes the model in steps of {SignificantDigits.Of(step, 2)}, and "
+            + $"an update is about {SignificantDigits.Of(update, 2)}. Lower secure_aggregation.range"
+            + (run.Experiment.SecureAggregation!.MaxSamples is null ? "" : " or max_samples")
+            + (run.Experiment.SecureAggregation.Bits < 32 ? ", or set bits: 32." : ".")
+        : null);
+
+    /// <summary>So many clients dropped out that rounds were discarded.</summary>
     public static Observation Void { get; } = new("void", run =>
         run.Records.Count(IsVoid) is > 0 and var rounds
             ? $"{rounds} of {run.Records.Count} rounds were discarded because too many clients dropped out to unmask the sum. "
-                + "More clients per round make this less likely."
+                + DropOutAdvice(run.Experiment.SecureAggregation?.DropOut ?? 0)
             : null);
 
     /// <summary>Whether a round has no participants because too many fell silent.</summary>
     public static bool IsVoid(RoundRecord record) => record.Participants == 0 && record.ExtraOf(ExtraColumns.Silent.Name) > 0;
+
+    /// <summary>Measures the quantization of a complete run; null without secure aggregation, or if every round was discarded.</summary>
+    public static Resolution? ResolutionOf(RunSoFar run)
+    {
+        var (setup, rounds) = (run.Setup, run.Records.Count(record => record.Participants > 0));
+        if (setup.Runtime is not SecureRuntime { Grid: var grid } || rounds == 0)
+            return null;
+
+        // The server does not know how many samples external clients have. The limit raises no false alarm.
+        double weight = grid.MaxSamples is not { } most ? 1
+            : setup.HasExternalClients ? most
+            : (double)setup.Data.Partition.TotalSamples / setup.Clients;
+        var change = run.Models.Model.ToArray().Zip(setup.Start.ToArray(), (last, first) => (double)last - first).Sum(d => d * d);
+        var participants = (double)run.Records.Sum(record => (long)record.Participants) / rounds;
+        return new(grid.Step / (weight * participants), Math.Sqrt(change / setup.Problem.X0.Length / rounds));
+    }
+
+    // Two thirds of a round's clients must complete the protocol, so more clients help only if each is more likely than that to do so.
+    private static string DropOutAdvice(double dropOut) =>
+        dropOut == 0 ? "More clients per round help only if more than two thirds of them complete the protocol."
+        : SecurePlan.Completing(dropOut) is > 2.0 / 3 ? "More clients per round make this less likely."
+        : $"Only {SignificantDigits.Percent(SecurePlan.Completing(dropOut), 0)} of the clients complete the protocol, and two thirds must. "
+            + "Lower secure_aggregation.drop_out below 0.126; larger rounds would be discarded more often.";
 }

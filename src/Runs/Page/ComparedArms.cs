@@ -40,7 +40,7 @@ internal sealed record ComparedArms(
 /// <summary>A row of the comparison.</summary>
 /// <param name="Group">What its runs have as their group.</param>
 /// <param name="Cells">Its texts, one for each column.</param>
-/// <param name="Verdict">baseline, same, better, worse or open; empty where nothing can be said.</param>
+/// <param name="Verdict">baseline, incomparable, same, better, worse or open; empty where nothing can be said.</param>
 /// <param name="Difference">How much more it reached than the baseline, or null.</param>
 /// <param name="Low">Lower end of the interval of the difference, or null.</param>
 /// <param name="High">Its upper end.</param>
@@ -49,5 +49,5 @@ internal sealed record ComparedArm(
 {
     /// <summary>The row of an arm.</summary>
     public static ComparedArm Of(ArmRow row, Arm arm, IReadOnlyList<string> cells) =>
-        new(Arm.GroupOf(arm.Runs[0]), cells, row.Verdict, row.Difference?.Mean, row.Difference?.Low, row.Difference?.High);
+        new(Arm.GroupOf(arm.Runs[0]), cells, row.Verdict, row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High);
 }

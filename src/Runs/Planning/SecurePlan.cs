@@ -17,11 +17,20 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
         var course = Complete(rounds.Begin(1, [.. Enumerable.Range(0, clients)]));
         var holders = Math.Min(clients, SecureCourse.MostNeighbours + 1);
         var stay = $"{SecureCourse.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must not drop out";
+        if (rounds.DropOut > 0)
+        {
+            var share = SignificantDigits.Percent(Discarded(holders, Completing(rounds.DropOut)), 0);
+            stay += $", so {(holders < clients ? "at least" : "about")} {share} of the rounds will be discarded";
+        }
+
         var isFixed = setup.Experiment.Participation.Kind is "full" or "uniform" && setup.Time is not { TakesAll: false };
         return $"{(isFixed ? "" : "up to ")}{clients} clients, {stay}; quantization step {grid.Step:G2}; "
             + $"{TerminalNumbers.Bytes(course.Up(0) - rounds.Integers)} up and {TerminalNumbers.Bytes(course.Down(0))} down "
             + "of overhead per participant";
     }
+
+    /// <summary>The probability that a client completes all three phases, given that of dropping out in one.</summary>
+    public static double Completing(double dropOut) => (1 - dropOut) * (1 - dropOut) * (1 - dropOut);
 
     /// <summary>Bytes of all clients in all exchanges of a sum, beside the model.</summary>
     public static Messages BytesOf(SecureCourse course)
@@ -43,6 +52,15 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
         foreach (var client in setup.HasExternalClients ? asked : course.Summed)
             _lastRounds[client] = _lastRound = round;
         return new(up, down);
+    }
+
+    // The binomial probability that fewer clients than the threshold complete the protocol.
+    private static double Discarded(int clients, double completing)
+    {
+        var (ways, sum) = (1.0, 0.0);
+        for (var k = 0; k < SecureCourse.Threshold(clients); ways *= (double)(clients - k) / ++k)
+            sum += ways * PortableMath.Pow(completing, k) * PortableMath.Pow(1 - completing, clients - k);
+        return Math.Min(1, sum);
     }
 
     private static SecureCourse Complete(SecureCourse course)

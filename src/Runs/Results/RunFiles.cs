@@ -59,7 +59,11 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         ParticipationFile.Write(folder.In("participation.npz"), run);
         ClientsCsv.Write(folder.In("clients.csv"), run);
         var hash = ModelFiles.Hash(run.Models);
-        var observed = ObservedRun.Of(folder, setup, records, run.Totals) with { Times = run.Schedule?.Times };
+        var observed = ObservedRun.Of(folder, setup, records, run.Totals) with
+        {
+            Times = run.Schedule?.Times,
+            Resolution = SecureObservations.ResolutionOf(run),
+        };
         var manifest = ManifestOf("complete", records, hash) with { Observations = Observation.Of(observed) };
         var timeline = Timeline.Of(setup, records.Count);
         if (timeline is not null)
@@ -124,7 +128,11 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         MixedKernels = setup.MixedKernels,
         Hashes = new(
             setup.File.Hash, ExperimentSetup.DataHash(setup.Data), setup.Data.Partition.Sha256,
-            ModelFiles.Hash(setup.Start), finalHash),
+            ModelFiles.Hash(setup.Start), finalHash)
+        {
+            Test = setup.Data.Test?.Sha256,
+        },
+        HasPersonalPart = setup.HasPersonalPart,
         Packages = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
             [".NET"] = RuntimeInformation.FrameworkDescription,

@@ -1,5 +1,10 @@
 namespace Starling.Reports.Studies;
 
+/// <summary>What a study records about one of its arms and its runs do not show.</summary>
+/// <param name="Level">The probability of any false claim that the study's table allows.</param>
+/// <param name="TunedKeys">The keys whose values a search chose.</param>
+internal sealed record ArmOrigin(double Level, IReadOnlyList<string> TunedKeys);
+
 /// <summary>Runs that differ by their seed alone.</summary>
 /// <param name="Name">Its name in tables and figures.</param>
 /// <param name="Runs">Its runs, of which no two have the same seed, by ascending seed.</param>
@@ -11,6 +16,9 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>The keys of the experiment, but for the seed.</summary>
     public IReadOnlyDictionary<string, string> Keys => Runs[0].Keys;
 
+    /// <summary>What the study that made the runs knows about them; null if no study did.</summary>
+    public ArmOrigin? Origin { get; init; }
+
     /// <summary>Reads runs, and groups them by all keys that change a result, but for the seed.</summary>
     /// <param name="directories">Run directories, in the order in which arms are wanted.</param>
     /// <param name="notes">Sentences on the runs that are left out.</param>
@@ -21,8 +29,13 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>Groups runs in the same way.</summary>
     public static IReadOnlyList<Arm> Of(IReadOnlyList<StudyRun> runs, out IReadOnlyList<string> notes)
     {
-        var groups = runs.Where(run => run.IsOver).GroupBy(GroupOf, (_, group) => group.ToArray()).ToArray();
-        Arm[] arms = [.. NamesOf([.. groups.Select(group => group[0].Keys)]).Zip(groups, Of)];
+        var groups = runs.Where(run => run.IsOver)
+            .GroupBy(run => (GroupOf(run), run.Manifest.Program?.Sha256), (_, group) => group.ToArray()).ToArray();
+        Arm[] arms =
+        [
+            .. NamesOf([.. groups.Select(group => group[0].Keys)])
+                .Zip(groups, (name, group) => Of(name, group) with { Origin = StudyFile.OriginOf(group[0].Folder) }),
+        ];
         var (open, repeated) = (runs.Count(run => !run.IsOver), groups.Sum(group => group.Length) - arms.Sum(arm => arm.Runs.Count));
         string?[] found =
         [
@@ -43,6 +56,10 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     public static bool NeedsProgram(string directory) =>
         HasRun(directory) && Manifest.Read(new RunFolder(Path.GetFullPath(directory)).Manifest).Program is not null;
 
+    /// <summary>Whether a directory holds a run that diverged in its first round.</summary>
+    public static bool DivergedAtOnce(string directory) =>
+        HasRun(directory) && Manifest.Read(new RunFolder(Path.GetFullPath(directory)).Manifest) is { Status: "diverged", Rounds: 0 };
+
     /// <summary>An arm with the first run of each seed.</summary>
     public static Arm Of(string name, IReadOnlyList<StudyRun> runs) =>
         new(name, [.. runs.DistinctBy(run => run.Seed).OrderBy(run => run.Seed)]);
@@ -51,7 +68,11 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <param name="experiments">The keys of each.</param>
     internal static string[] NamesOf(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments)
     {
-        string[][] forms = [Texts("name"), Texts("algorithm.name"), Texts("name", "algorithm.name"), Differences(experiments)];
+        string[][] forms =
+        [
+            Texts("name"), Texts("algorithm.name"), Texts("name", "algorithm.name"),
+            Labels(experiments, Configuration.Contrasting(experiments)), Labels(experiments, Configuration.Differing(experiments)),
+        ];
         return forms.FirstOrDefault(names => names.Distinct().Count() == names.Length && !names.Contains(""))
             ?? [.. Texts("name").Select((name, i) => $"{name} {i + 1}")];
 
@@ -60,9 +81,9 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     }
 
     // The algorithm, and the keys whose values differ, as in "fedprox mu 0.1".
-    private static string[] Differences(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments)
+    private static string[] Labels(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments, IEnumerable<string> differing)
     {
-        var keys = DifferingKeys(experiments).ToArray();
+        var keys = differing.Where(key => key is not ("name" or "algorithm.name") && !Configuration.IsIdle(key)).ToArray();
         return keys.Length > MostKeys ? [""] :
         [
             .. experiments.Select(experiment => string.Join(' ',
@@ -72,8 +93,4 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
             ])),
         ];
     }
-
-    /// <summary>The keys whose values differ and change what is computed, in their order; name and algorithm.name are left out.</summary>
-    internal static IEnumerable<string> DifferingKeys(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) =>
-        Configuration.Differing(experiments).Where(key => key is not ("name" or "algorithm.name") && !Configuration.IsIdle(key));
 }

@@ -6,28 +6,32 @@ internal sealed record ComparisonOptions
     /// <summary>Name of the arm that the others are compared with; null: the first one.</summary>
     public string? Baseline { get; init; }
 
-    /// <summary>What all arms may spend alike. The default is rounds.</summary>
+    /// <summary>The budget that is held equal. The default is rounds.</summary>
     public Budget At { get; init; }
 
-    /// <summary>What stands for a whole run. The default is the mean of the last quarter.</summary>
+    /// <summary>How a run is scored. The default is the mean of the last quarter.</summary>
     public RunResultKind Result { get; init; }
 
-    /// <summary>The accuracy, or loss, that rounds are counted to; null: what the baseline ends with.</summary>
+    /// <summary>The accuracy or loss to which rounds are counted; null: the result of the baseline.</summary>
     public double? Target { get; init; }
 
-    /// <summary>Probability of any false claim: 0.05, or less where seeds were added after a look at the table.</summary>
-    public double Level { get; init; } = 0.05;
+    /// <summary>
+    /// Whether to compute what studies of format 1 stored, in order to verify them. They did not check <see cref="Comparability"/>, scored
+    /// each run on its own evaluations, and averaged exploded losses.
+    /// </summary>
+    public bool AsFormat1 { get; init; }
 }
 
-/// <summary>Several arms beside a baseline: what each reached, what it took, and whether the difference would stand.</summary>
+/// <summary>Compares arms with a baseline: the result and cost of each, and whether its difference is significant.</summary>
 internal sealed class ArmComparison
 {
     private readonly Arm _cheapest;
+    private readonly ILookup<ulong, StudyRun> _bySeed;
 
     /// <summary>Compares arms.</summary>
-    /// <param name="arms">At least one, whose runs are all over.</param>
+    /// <param name="arms">At least one, whose runs have all ended.</param>
     /// <param name="options">How to compare them.</param>
-    /// <exception cref="InputException">Nothing that all have says how good they are, or an option does not fit them.</exception>
+    /// <exception cref="InputException">They have no metric in common, or an option does not fit them.</exception>
     public ArmComparison(IReadOnlyList<Arm> arms, ComparisonOptions options)
     {
         Options = options;
@@ -36,7 +40,8 @@ internal sealed class ArmComparison
                 $"--baseline: unknown arm {options.Baseline}; the arms are {string.Join(", ", arms.Select(arm => arm.Name))}.");
         Arms = [baseline, .. arms.Where(arm => arm != baseline)];
         Seeds = [.. Arms.Select(arm => arm.Runs.Select(run => run.Seed)).Aggregate((some, others) => some.Intersect(others)).Order()];
-        Measure = Measure.All.FirstOrDefault(measure => Runs.All(run => run.IsDiverged || run.Has(measure)))
+        StudyRun[] runs = [.. Arms.SelectMany(RunsOf)];
+        Measure = (options.AsFormat1 && runs.All(run => run.IsDiverged) ? Measure.All[0] : Measure.Of(runs))
             ?? throw new InputException("These runs have no evaluation metric in common; evaluate them on test samples.");
         if (options.Target is { } wanted && !(wanted > 0 && (wanted <= 1 || !Measure.IsShare)))
         {
@@ -44,6 +49,7 @@ internal sealed class ArmComparison
             throw new InputException($"--target: {wanted} is not a valid {Measure.Title}; use a number > 0{most}.");
         }
 
+        _bySeed = runs.Where(run => !HasDiverged(run) && !options.AsFormat1).ToLookup(run => run.Seed);
         _cheapest = CheapestAt(options.At);
         Most = Spent(_cheapest, options.At) ?? 0;
         Target = options.Target ?? DefaultTarget();
@@ -57,28 +63,35 @@ internal sealed class ArmComparison
     /// <summary>The arms, the baseline first.</summary>
     public IReadOnlyList<Arm> Arms { get; }
 
-    /// <summary>The seeds that all arms have; where there are none, each arm stands for itself.</summary>
+    /// <summary>The seeds that all arms have. If there are none, the arms are not compared.</summary>
     public IReadOnlyList<ulong> Seeds { get; }
 
-    /// <summary>What says how good a run is.</summary>
+    /// <summary>The metric that is compared.</summary>
     public Measure Measure { get; }
 
-    /// <summary>The budget: what the arm with the least spent, as the mean over seeds.</summary>
+    /// <summary>The probability of any false claim: 0.05, or less if seeds were added to a study after a table.</summary>
+    public double Level => Arms.Min(arm => arm.Origin?.Level ?? StudyFile.FirstLevel);
+
+    /// <summary>The <see cref="Level"/> of a table with more seeds.</summary>
+    public double NextLevel => Arms.Any(arm => arm.Origin is not null) ? StudyFile.LaterLevel : Level;
+
+    /// <summary>The budget: what the cheapest arm spent, averaged over the seeds.</summary>
     public double Most { get; }
 
-    /// <summary>What rounds are counted to; null where nothing was measured.</summary>
+    /// <summary>The result to which rounds are counted; null if the baseline has none.</summary>
     public double? Target { get; }
 
     /// <summary>A row for each arm, the baseline first.</summary>
     public IReadOnlyList<ArmRow> Rows { get; }
 
-    private IEnumerable<StudyRun> Runs => Arms.SelectMany(RunsOf);
-
     /// <summary>The runs of an arm that count.</summary>
     public IReadOnlyList<StudyRun> RunsOf(Arm arm) =>
         Seeds.Count == 0 ? arm.Runs : [.. arm.Runs.Where(run => Seeds.Contains(run.Seed))];
 
-    /// <summary>What an arm spent, the mean over its runs; null where nobody knows.</summary>
+    /// <summary>Whether a run has no result: a value was not finite, or losses are compared and its loss exploded.</summary>
+    public bool HasDiverged(StudyRun run) => run.IsDiverged || (run.HasExploded && !Measure.IsShare && !Options.AsFormat1);
+
+    /// <summary>What an arm spent, averaged over its runs; null if unknown.</summary>
     public double? Spent(Arm arm, Budget budget)
     {
         var totals = RunsOf(arm).Where(run => !run.IsDiverged).Select(run => run.Total(budget)).ToArray();
@@ -87,35 +100,49 @@ internal sealed class ArmComparison
 
     /// <summary>Compares each arm with the baseline within the budget of an arm.</summary>
     /// <param name="budget">What is spent.</param>
-    /// <param name="whose">The arm that spent it: of each seed, its run with that seed.</param>
-    /// <returns>Of each arm behind the baseline; null where a run diverged or was not evaluated in the part that counts.</returns>
+    /// <param name="whose">The arm whose spending is the budget, seed by seed.</param>
+    /// <returns>One for each arm after the baseline; null if a result is missing or not comparable.</returns>
     public PairedDifference?[] Differences(Budget budget, Arm whose)
     {
         var results = Arms.Select(arm => Results(arm, budget, whose)).ToArray();
         var isPaired = Seeds.Count > 0 && results[0] is not null;
-        var compared = Enumerable.Range(1, Arms.Count - 1).Where(i => isPaired && results[i] is not null).ToArray();
+        var compared = Enumerable.Range(1, Arms.Count - 1)
+            .Where(i => isPaired && results[i] is not null && ObstacleOf(Arms[i], budget, whose) is null).ToArray();
         var found = PairedDifference.Of(
-            [.. compared.Select(i => results[i]!.Zip(results[0]!, (arm, baseline) => arm - baseline).ToArray())],
-            Arms.Count - 1,
-            Options.Level);
+            [.. compared.Select(i => results[i]!.Zip(results[0]!, (arm, baseline) => arm - baseline).ToArray())], Arms.Count - 1, Level);
         return [.. Enumerable.Range(1, Arms.Count - 1).Select(i => Array.IndexOf(compared, i) is >= 0 and var place ? found[place] : null)];
     }
 
-    /// <summary>What a run reached within the common budget, by any definition; null where it was not evaluated there.</summary>
-    public double? ResultOf(StudyRun run, RunResultKind kind) =>
-        run.Result(Measure, kind, Options.At, Limit(Options.At, _cheapest, run.Seed));
+    /// <summary>The result of a run within the common budget, by any definition; null if it was not evaluated there.</summary>
+    public double? ResultOf(StudyRun run, RunResultKind kind) => ScoreOf(run, kind, Options.At, _cheapest)?.Value;
 
-    // By ascending seed; null where one is missing.
+    private RunScore? ScoreOf(StudyRun run, RunResultKind kind, Budget budget, Arm whose) =>
+        new Scoring(Measure, kind, budget, Limit(budget, whose, run.Seed)).Of(run, _bySeed[run.Seed]);
+
+    // By ascending seed; null if one is missing.
     private double[]? Results(Arm arm, Budget budget, Arm whose)
     {
-        var results = RunsOf(arm).Select(run => run.IsDiverged ? null
-            : run.Result(Measure, Options.Result, budget, Limit(budget, whose, run.Seed))).ToArray();
+        var results = RunsOf(arm).Select(run => HasDiverged(run) ? null : ScoreOf(run, Options.Result, budget, whose)?.Value).ToArray();
         return results.Contains(null) ? null : [.. results.OfType<double>()];
     }
 
-    private double Limit(Budget budget, Arm whose, ulong seed) =>
-        (Seeds.Count > 0 ? whose.Runs.FirstOrDefault(run => run.Seed == seed && !run.IsDiverged)?.Total(budget) : null)
-        ?? Spent(whose, budget) ?? 0;
+    // With early stopping, the arm that is shortest on average need not be the shortest with every seed.
+    private double Limit(Budget budget, Arm whose, ulong seed) => Seeds.Count == 0 ? Spent(whose, budget) ?? 0
+        : (budget == Budget.Rounds ? _bySeed[seed].Min(run => run.Total(budget)) : null)
+        ?? whose.Runs.FirstOrDefault(run => run.Seed == seed && !run.IsDiverged)?.Total(budget) ?? Spent(whose, budget) ?? 0;
+
+    private Obstacle? ObstacleOf(Arm arm, Budget budget, Arm whose)
+    {
+        if (arm == Arms[0] || Seeds.Count == 0 || Options.AsFormat1)
+            return null;
+        string[] tuned = [.. arm.Origin?.TunedKeys ?? [], .. Arms[0].Origin?.TunedKeys ?? []];
+        return RunsOf(arm).Zip(RunsOf(Arms[0]), (run, baseline) => Comparability.Between(Measure, run, baseline, tuned)
+            ?? (Scored(run) is { } one && Scored(baseline) is { } other
+                ? Comparability.Between(one, other, Limit(budget, whose, run.Seed))
+                : null)).FirstOrDefault(obstacle => obstacle is not null);
+
+        RunScore? Scored(StudyRun run) => HasDiverged(run) ? null : ScoreOf(run, Options.Result, budget, whose);
+    }
 
     private Arm CheapestAt(Budget budget)
     {
@@ -133,7 +160,7 @@ internal sealed class ArmComparison
             : $"--at {budget.ToString().ToLowerInvariant()}: the metrics.csv of {arm.Name} does not record this quantity.";
     }
 
-    // The whole per cent that the baseline ends with; of a loss, two digits.
+    // The baseline's accuracy rounded down to a whole percentage, or its loss rounded up to two digits.
     private double? DefaultTarget()
     {
         if (Results(Arms[0], Options.At, _cheapest) is not { } results)
@@ -142,22 +169,35 @@ internal sealed class ArmComparison
         if (Measure.IsShare)
             return Math.Floor((100 * mean) + 1e-9) / 100;
         var unit = mean > 0 ? PortableMath.Pow(10, Math.Floor(PortableMath.Log10(mean)) - 1) : 1;
-        return Math.Round(Math.Ceiling((mean / unit) - 1e-9) * unit, 12);
+        var target = Math.Ceiling((mean / unit) - 1e-9) * unit;
+        return unit < 1e-12 && !Options.AsFormat1 ? target : Math.Round(target, 12);
     }
 
-    // Clients' own models may differ where the common one is the same.
-    private bool IsSameAsBaseline(IReadOnlyList<StudyRun> runs) => runs.Zip(RunsOf(Arms[0])).All(pair =>
-        pair.First.Manifest.Hashes.Final is { } hash && hash == pair.Second.Manifest.Hashes.Final
-        && pair.First.Curve(Measure, Budget.Rounds).SequenceEqual(pair.Second.Curve(Measure, Budget.Rounds)));
+    // Personal models may differ although the global model is the same.
+    private bool IsSame(StudyRun run, StudyRun baseline) => run.Manifest.Hashes.Final is { } hash && hash == baseline.Manifest.Hashes.Final
+        && CommonCurve(run).SequenceEqual(CommonCurve(baseline));
+
+    // The evaluations that no other run with this seed skipped, and the last one.
+    private IEnumerable<Evaluation> CommonCurve(StudyRun run)
+    {
+        StudyRun[] others = [.. _bySeed[run.Seed].Where(other => !run.HasScheduleOf(other))];
+        return run.Curve(Measure, Budget.Rounds)
+            .Where(point => point.Round == run.Rounds || !others.Any(other => other.Skips(point, Measure, Budget.Rounds)));
+    }
+
+    private double RoundsToTarget(StudyRun run) => CommonCurve(run)
+        .Where(point => Target is { } target && Measure.Reaches(point.Value, target))
+        .Select(point => (double)point.Round).FirstOrDefault(double.PositiveInfinity);
 
     private ArmRow RowOf(Arm arm, PairedDifference? difference)
     {
         var runs = RunsOf(arm);
-        var reached = runs.Select(run => Target is { } target ? run.RoundsTo(Measure, target) : double.PositiveInfinity).Order().ToArray();
-        return new(arm.Name, runs.Count, runs.Count(run => run.IsDiverged), Results(arm, Options.At, _cheapest), difference)
+        var reached = runs.Select(RoundsToTarget).Order().ToArray();
+        return new(arm.Name, runs.Count, runs.Count(HasDiverged), Results(arm, Options.At, _cheapest), difference)
         {
             IsBaseline = arm == Arms[0],
-            IsSame = arm != Arms[0] && Seeds.Count > 0 && IsSameAsBaseline(runs),
+            IsSame = arm != Arms[0] && Seeds.Count > 0 && runs.Zip(RunsOf(Arms[0]), IsSame).All(isSame => isSame),
+            Obstacle = ObstacleOf(arm, Options.At, _cheapest),
             IsLoss = !Measure.IsShare,
             Reached = reached.Count(double.IsFinite),
             RoundsToTarget = (reached[(reached.Length - 1) / 2] + reached[reached.Length / 2]) / 2,
@@ -165,52 +205,4 @@ internal sealed class ArmComparison
             Gradients = Spent(arm, Budget.Gradients),
         };
     }
-}
-
-/// <summary>What an arm reached, and what it took.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Seeds">Its runs.</param>
-/// <param name="Diverged">How many of them diverged.</param>
-/// <param name="Results">The result of each run, by ascending seed; null where one is missing.</param>
-/// <param name="Difference">How much more it reached than the baseline; null for the baseline, or where nobody can say.</param>
-internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Results, PairedDifference? Difference)
-{
-    /// <summary>Whether the others are compared with it.</summary>
-    public required bool IsBaseline { get; init; }
-
-    /// <summary>Whether it ended in the same bits as the baseline with every seed.</summary>
-    public required bool IsSame { get; init; }
-
-    /// <summary>Whether less is better.</summary>
-    public required bool IsLoss { get; init; }
-
-    /// <summary>How many runs reached the target.</summary>
-    public required int Reached { get; init; }
-
-    /// <summary>Median of the first evaluated round that reached it, a miss being infinite.</summary>
-    public required double RoundsToTarget { get; init; }
-
-    /// <summary>Encoded bytes of a run, the mean over seeds; null where nobody knows.</summary>
-    public required double? Bytes { get; init; }
-
-    /// <summary>Gradients of single samples, the mean over seeds; null where nobody knows.</summary>
-    public required double? Gradients { get; init; }
-
-    /// <summary>Mean result over the seeds.</summary>
-    public double? Mean => Results?.Average();
-
-    /// <summary>Standard deviation over the seeds.</summary>
-    public double Deviation => Results is null ? 0 : PairedDifference.DeviationOf(Results);
-
-    /// <summary>baseline, same, better, worse or open; empty where one seed, or equal differences, say nothing.</summary>
-    public string Verdict => IsBaseline ? "baseline" : IsSame ? "same" : VerdictOn(Difference);
-
-    /// <summary>What a difference says.</summary>
-    public string VerdictOn(PairedDifference? difference) => difference switch
-    {
-        null or { HalfWidth: null } => "",
-        { Low: > 0 } => IsLoss ? "worse" : "better",
-        { High: < 0 } => IsLoss ? "better" : "worse",
-        _ => "open",
-    };
 }

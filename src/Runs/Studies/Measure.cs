@@ -6,14 +6,20 @@ namespace Starling.Reports.Studies;
 /// <param name="IsShare">Whether it is an accuracy, of which more is better, and not a loss.</param>
 internal sealed record Measure(string Column, string Title, bool IsShare)
 {
-    /// <summary>All of them; the first one that every run has measured is taken.</summary>
+    /// <summary>The accuracy of the personalised models, each on its client's test samples.</summary>
+    public static Measure PersonalAccuracy { get; } = new("personal_accuracy", "personal accuracy", IsShare: true);
+
+    /// <summary>The training loss.</summary>
+    public static Measure TrainLoss { get; } = new("train_loss", "training loss", IsShare: false);
+
+    /// <summary>All measures, in order of preference.</summary>
     public static IReadOnlyList<Measure> All { get; } =
-    [
-        new("personal_accuracy", "personal accuracy", IsShare: true),
-        new("test_accuracy", "accuracy", IsShare: true),
-        new("test_loss", "test loss", IsShare: false),
-        new("train_loss", "training loss", IsShare: false),
-    ];
+        [PersonalAccuracy, new("test_accuracy", "accuracy", IsShare: true), new("test_loss", "test loss", IsShare: false), TrainLoss];
+
+    /// <summary>The first measure that all runs have, or null. A run that diverged before its first evaluation does not count.</summary>
+    public static Measure? Of(IReadOnlyList<StudyRun> runs) => runs.Any(run => All.Any(run.Has)) || !runs.All(run => run.IsDiverged)
+        ? All.FirstOrDefault(measure => runs.Any(run => run.Has(measure)) && runs.All(run => run.IsDiverged || run.Has(measure)))
+        : TrainLoss;
 
     /// <summary>Whether it judges runs on a source of data: language models are compared by their loss.</summary>
     public bool Judges(string? source) => !IsShare || source != Training.Data.Sources.TextSource.Name;

@@ -8,18 +8,11 @@ namespace Starling.Reports.Studies;
 /// <param name="HalfWidth">Half the width of the interval; null where there is none.</param>
 internal sealed record PairedDifference(double Mean, double Deviation, double? P, double Alpha, double? HalfWidth)
 {
-    // (z(0.975) + z(0.8))²: the power of 80 % at the level of 5 %.
-    private const double Effort = 7.85;
-
     /// <summary>Lower end of the interval.</summary>
     public double? Low => Mean - HalfWidth;
 
     /// <summary>Upper end of the interval.</summary>
     public double? High => Mean + HalfWidth;
-
-    /// <summary>About how many seeds would show a difference of this size, more than there are.</summary>
-    /// <param name="seeds">How many there are.</param>
-    public double SeedsToShow(int seeds) => Math.Max(seeds + 1, Math.Ceiling((Effort * Deviation * Deviation / (Mean * Mean)) + 2));
 
     /// <summary>
     /// Compares several arms with one baseline by Holm's steps, so that all claims hold together: an interval leaves out 0 exactly where

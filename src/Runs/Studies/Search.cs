@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Starling.Experiments.Writing;
+
 namespace Starling.Reports.Studies;
 
 /// <summary>An experiment with some of the values that a search tries.</summary>
@@ -5,82 +8,122 @@ namespace Starling.Reports.Studies;
 /// <param name="Experiment">The experiment that has them.</param>
 internal sealed record Candidate(IReadOnlyDictionary<string, string> Values, Experiment Experiment);
 
-/// <summary>What came of values that were tried.</summary>
+/// <summary>The outcome of a trial.</summary>
 /// <param name="Values">The values by their keys.</param>
-/// <param name="Result">Its result on validation samples; null: it diverged.</param>
+/// <param name="Result">Its result on validation samples; null if it diverged.</param>
 internal sealed record Tried(IReadOnlyDictionary<string, string> Values, double? Result);
 
 /// <summary>What a search found for an arm.</summary>
 /// <param name="Chosen">The best values.</param>
-/// <param name="Tried">All that were tried, in their order.</param>
-internal sealed record Found(IReadOnlyDictionary<string, string> Chosen, IReadOnlyList<Tried> Tried);
+/// <param name="Tried">All trials, in order.</param>
+internal sealed record Found(IReadOnlyDictionary<string, string> Chosen, IReadOnlyList<Tried> Tried)
+{
+    /// <summary>A key whose values could not be ranked because they change the unit of the loss, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Unranked { get; init; }
+}
 
 /// <summary>
-/// Chooses hyperparameters by runs with a seed of their own, on training samples that these runs leave out. Results on the seeds that are
-/// reported would be too good by about a point, even on validation samples.
+/// Chooses hyperparameters by runs with a separate seed, scored on training samples that these runs hold out. Choosing on the reported
+/// seeds would inflate the accuracy by about a point, even on validation samples.
 /// </summary>
 internal static class Search
 {
     private const ulong SeedOffset = 1_000_000;
 
-    /// <summary>The experiment that tries a candidate.</summary>
+    /// <summary>
+    /// The experiment that tries a candidate. It runs all rounds: a stop at one accuracy would give all trials that result.
+    /// </summary>
     /// <param name="seed">The first seed that is reported.</param>
     public static Experiment Trial(Experiment experiment, ulong seed) => experiment with
     {
         Seed = seed + SeedOffset,
-        Evaluation = experiment.Evaluation with { Split = EvaluationSection.Validation },
+        Evaluation = experiment.Evaluation with { Split = EvaluationSection.Validation, StopAtAccuracy = null },
     };
 
-    /// <summary>Chooses the candidate with the best result, the earlier one in a tie. What diverged is out.</summary>
-    /// <param name="arm">The arm's name, for messages.</param>
-    /// <param name="candidates">What was tried.</param>
-    /// <param name="runs">The run of each.</param>
+    /// <summary>The candidates without those that repeat an earlier one, such as 0.1 and 1e-1.</summary>
+    public static IReadOnlyList<Candidate> Distinct(IReadOnlyList<Candidate> candidates) =>
+    [
+        .. candidates.DistinctBy(one =>
+            Configuration.GroupOf(KeysOf(one.Experiment with { Name = "arm" }).Select(key => (key.Key, key.Value)))),
+    ];
+
+    /// <summary>The warning for a key that should not be tuned, or null.</summary>
+    public static string? WarningOf(string key) =>
+        key == "seed" ? "seed is not a hyperparameter, and a lucky seed is no result. Use --seeds to run several."
+        : Comparability.DefinesProblem(key)
+            ? $"{key} changes the problem, so tuning selects the easiest one. Run a separate study for each value instead."
+        : null;
+
+    /// <summary>Chooses the candidate with the best result, the earlier one in a tie. Diverged trials are excluded.</summary>
+    /// <param name="arm">The arm.</param>
+    /// <param name="runs">The trial of each of its distinct candidates.</param>
     /// <exception cref="InputException">All of them diverged.</exception>
-    public static (Candidate Best, Found Found) Choose(string arm, IReadOnlyList<Candidate> candidates, IReadOnlyList<StudyRun> runs)
+    public static (Candidate Best, Found Found) Choose(PlannedArm arm, IReadOnlyList<StudyRun> runs)
     {
-        var (measure, results) = ResultsOf(runs);
-        if (results.OfType<double>().ToArray() is not { Length: > 0 } known)
-            throw new InputException($"{arm}: every tuning run diverged; try smaller learning rates.");
-        var best = Array.IndexOf(results, measure!.Best(known));
-        var tried = candidates.Zip(results, (one, result) => new Tried(one.Values, result));
-        return (candidates[best], new(candidates[best].Values, [.. tried]));
+        var (candidates, (measure, results)) = (arm.Distinct, ResultsOf(runs));
+        int[] finished = [.. Enumerable.Range(0, runs.Count).Where(i => results[i] is not null)];
+        if (finished.Length == 0)
+            throw new InputException($"{arm.Name}: every tuning run diverged; try smaller learning rates.");
+
+        // Losses in different units cannot be ranked, so only those in the unit of the file compete, or else those in that of the first.
+        IReadOnlyDictionary<string, string> own = arm.Untuned is null ? runs[finished[0]].Keys : KeysOf(arm.Untuned);
+        var unit = runs[finished.FirstOrDefault(i => Comparability.OtherUnit(measure!, runs[i].Keys, own) is null, finished[0])].Keys;
+        var ranked = finished.ToLookup(i => Comparability.OtherUnit(measure!, runs[i].Keys, unit));
+        var result = measure!.Best(ranked[null].Select(i => results[i]!.Value));
+        var best = candidates[ranked[null].First(i => results[i] == result)];
+        return (best, new(best.Values, [.. candidates.Zip(results, (one, value) => new Tried(one.Values, value))])
+        {
+            Unranked = ranked.Select(group => group.Key).FirstOrDefault(key => key is not null),
+        });
     }
 
-    /// <summary>The results of runs by the first measure that all of them have; null where one diverged.</summary>
+    /// <summary>The results of runs by the first measure that all of them have; null for one that diverged.</summary>
     public static (Measure? Measure, double?[] Results) ResultsOf(IReadOnlyList<StudyRun> runs)
     {
-        var measure = Measure.All.FirstOrDefault(measure => runs.All(run => run.IsDiverged || run.Has(measure)));
-        return (measure, [.. runs.Select(run => run.IsDiverged || measure is null ? null
-            : run.Result(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds))]);
+        var measure = Measure.Of(runs);
+        return (measure, [.. runs.Select(run => measure is null || run.IsDiverged || (run.HasExploded && !measure.IsShare) ? null
+            : new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Of(run, runs.Where(IsPeerOf(run)))?.Value)]);
+
+        static Func<StudyRun, bool> IsPeerOf(StudyRun run) => other => !other.IsDiverged && other.Rounds == run.Rounds;
     }
 
-    /// <summary>What to say below a table of arms that were tuned.</summary>
+    /// <summary>The notes below a table of tuned arms.</summary>
     public static IEnumerable<string> Notes(IReadOnlyList<(string Arm, Found Found, bool IsPrivate)> arms)
     {
         foreach (var same in arms.GroupBy(arm => (arm.Found.Tried.Count, Keys: string.Join(' ', arm.Found.Chosen.Keys))))
         {
             var chosen = same.First().Found.Chosen.Keys.Select(key =>
                 $"{key} {string.Join(", ", same.Select(arm => $"{arm.Found.Chosen[key]} for {arm.Arm}"))}");
-            yield return $"Best of {same.Key.Count} tuning candidates: {string.Join("; ", chosen)}.";
+            yield return $"Chosen among {same.Key.Count} tuning candidates: {string.Join("; ", chosen)}.";
         }
 
-        foreach (var (arm, found, isPrivate) in arms)
-        {
-            foreach (var (key, value) in found.Chosen)
-            {
-                if (EndOf(found, key) is var (end, further))
-                    yield return $"{arm}: the best {key}, {value}, is the {end} value tried; try {further} values.";
-            }
-
-            if (isPrivate)
-                yield return $"{arm}: ε covers a single run and does not include the hyperparameter search.";
-        }
-
+        foreach (var warning in arms.SelectMany(arm => arm.Found.Chosen.Keys).Distinct().Select(WarningOf).OfType<string>())
+            yield return warning;
+        foreach (var note in arms.SelectMany(arm => NotesOn(arm.Found, arm.IsPrivate).Select(note => $"{arm.Arm}: {note}")))
+            yield return note;
         var (fewest, most) = (arms.Min(arm => arm.Found.Tried.Count), arms.Max(arm => arm.Found.Tried.Count));
         var others = arms.Where(arm => arm.Found.Tried.Count < most).Select(arm => arm.Arm);
         if (fewest < most)
             yield return $"Fewer values were tried for {string.Join(", ", others)} than for the others.";
     }
+
+    private static IEnumerable<string> NotesOn(Found found, bool isPrivate)
+    {
+        if (found.Unranked is { } unit)
+            yield return $"{unit} changes what the loss measures, so its values cannot be ranked; the file's value was kept.";
+        foreach (var (key, value) in found.Chosen.Where(chosen => WarningOf(chosen.Key) is null))
+        {
+            if (EndOf(found, key) is var (end, further))
+                yield return $"the best {key}, {value}, is the {end} value tried; try {further} values.";
+        }
+
+        if (isPrivate)
+            yield return "ε covers a single run and does not include the hyperparameter search.";
+    }
+
+    private static Dictionary<string, string> KeysOf(Experiment experiment) =>
+        Configuration.Of(ResolvedExperimentWriter.Write(experiment, path => path)).DistinctBy(key => key.Name).ToDictionary();
 
     private static (string End, string Further)? EndOf(Found found, string key)
     {

@@ -3,31 +3,26 @@ using System.Text.RegularExpressions;
 namespace Starling.Reports.Studies;
 
 /// <summary>
-/// Checks the numbers and verdicts in the stored tables of a study against its runs. Headings, notes, captions and figures are not
-/// compared, so that a study still verifies after their wording or layout has changed.
+/// Checks the numbers and verdicts in the stored tables of a study against its runs. Headings, notes, captions, figures and the number of
+/// decimals are not compared, so that a study still verifies after the wording or layout has changed.
 /// </summary>
 internal static partial class StoredResults
 {
-    // The name, the result and the difference from the baseline. A table may omit later columns.
-    private const int RequiredCells = 3;
-
     /// <summary>Returns one sentence for each missing file and each mismatch.</summary>
     /// <param name="folder">The study directory.</param>
-    /// <param name="table">The table computed from the recorded rounds.</param>
-    public static IEnumerable<string> FaultsIn(string folder, StudyTable table) =>
-        StudyPackage.Results.SelectMany(name => FaultsOf(name, Path.Combine(folder, name), table));
+    /// <param name="comparison">The results computed from the recorded rounds.</param>
+    public static IEnumerable<string> FaultsIn(string folder, ArmComparison comparison) =>
+        StudyPackage.Results.SelectMany(name => FaultsOf(name, Path.Combine(folder, name), comparison));
 
-    private static IEnumerable<string> FaultsOf(string name, string path, StudyTable table)
+    private static IEnumerable<string> FaultsOf(string name, string path, ArmComparison comparison)
     {
         if (!File.Exists(path))
             return [$"{name}: the file is missing."];
         return name switch
         {
-            "table.csv" => CsvFaults(name, File.ReadAllText(path), table.Csv()),
-            "runs.csv" => CsvFaults(name, File.ReadAllText(path), table.RunsCsv()),
-            "table.txt" => RowFaults(name, File.ReadAllText(path), table, arm => arm),
-            "table.md" => RowFaults(name, File.ReadAllText(path), table, StudyTable.Escaped),
-            "table.tex" => RowFaults(name, File.ReadAllText(path), table, StudyTable.Tex),
+            "table.csv" => CsvFaults(name, File.ReadAllText(path), new StudyCsv(comparison).Arms()),
+            "runs.csv" => CsvFaults(name, File.ReadAllText(path), new StudyCsv(comparison).Runs()),
+            "table.txt" or "table.md" or "table.tex" => RowFaults(name, File.ReadAllLines(path), comparison),
             _ => [],
         };
     }
@@ -38,38 +33,74 @@ internal static partial class StoredResults
             yield return $"{name}: its values do not match the runs.";
     }
 
-    private static IEnumerable<string> RowFaults(string name, string stored, StudyTable table, Func<string, string> escape)
+    private static IEnumerable<string> RowFaults(string name, string[] stored, ArmComparison comparison)
     {
-        foreach (var row in table.Comparison.Rows)
+        var lines = stored.SkipWhile(line => !RuleBelowHeadings().IsMatch(line)).Skip(1).ToArray();
+        foreach (var (i, row) in comparison.Rows.Index())
         {
-            // An arm's row starts with its name, followed by a column separator: two spaces, | or &.
-            var line = Regex.Match(stored, $@"^\|? ?{Regex.Escape(escape(row.Name))}(?:  | *[|&])(.*)$", RegexOptions.Multiline);
-            if (!line.Success)
+            if (CellsAfterName(lines.ElementAtOrDefault(i) ?? "", row.Name) is not { } cells)
                 yield return $"{name}: the row of {row.Name} is missing.";
-            else if (!HasNumbers(line.Groups[1].Value, [.. table.Cells(row)]))
+            else if (!HasNumbers(cells, row, comparison))
                 yield return $"{name}: the numbers of {row.Name} do not match the runs.";
-            else if (!HasVerdict(line.Groups[1].Value, row.Verdict))
+            else if (!VerdictWord().Matches(cells).All(word => (word.Value == "not significant" ? "open" : word.Value) == row.Verdict))
                 yield return $"{name}: the verdict on {row.Name} does not match the runs.";
         }
     }
 
-    private static bool HasNumbers(string line, string[] cells)
+    // Versions escape names differently, so anything but ASCII letters and digits matches any text.
+    private static string? CellsAfterName(string line, string name)
     {
-        var stored = NumbersIn(line);
-        return stored.Length >= cells.Take(RequiredCells).Skip(1).SelectMany(NumbersIn).Count()
-            && stored.SequenceEqual(cells.Skip(1).SelectMany(NumbersIn).Take(stored.Length));
+        var pattern = string.Concat(Names.Composed(name).Select(letter => char.IsAsciiLetterOrDigit(letter) ? $"{letter}" : ".*?"));
+        var separator = line.StartsWith('|') ? @" \| " : line.EndsWith('\\') ? " & " : "  ";
+        var match = Regex.Match(line, $@"^(?:\| )?{pattern}{separator}(.*)$", RegexOptions.NonBacktracking);
+        return match.Success ? match.Groups[1].Value : null;
     }
 
-    // Earlier versions printed the stored value, open. table.tex has no verdicts.
-    private static bool HasVerdict(string line, string verdict) =>
-        VerdictWord().Matches(line).All(word => word.Value == verdict || word.Value == StudyTable.Wording(verdict));
+    // A row may omit what is not required, but each of its numbers must be the next one, to the digits that it shows.
+    private static bool HasNumbers(string cells, ArmRow row, ArmComparison comparison)
+    {
+        var text = cells.Replace("$-$", "-", StringComparison.Ordinal).Replace('−', '-');
+        var shown = new Queue<Match>(Number().Matches(text));
+        foreach (var (value, isRequired) in NumbersOf(row, comparison))
+        {
+            if (value is not null && shown.TryPeek(out var number) && Rounds(value.Value, number))
+                shown.Dequeue();
+            else if (value is not null && isRequired)
+                return false;
+        }
 
-    private static string[] NumbersIn(string text) =>
-        [.. Number().Matches(text.Replace("$-$", "-", StringComparison.Ordinal).Replace('−', '-')).Select(number => number.Value)];
+        return shown.Count == 0;
+    }
 
-    [GeneratedRegex(@"-?[0-9]+(?:\.[0-9]+)?")]
+    private static (double? Value, bool IsRequired)[] NumbersOf(ArmRow row, ArmComparison comparison)
+    {
+        var (unit, baseline, difference) = (comparison.Measure.IsShare ? 100 : 1, comparison.Rows[0], row.Difference);
+        var (isOfSeeds, hasInterval) = (row.Mean is not null && row.Seeds > 1, !row.HasTooFewSeeds(difference));
+        return
+        [
+            (unit * row.Mean, true), (isOfSeeds ? unit * row.Deviation : null, true),
+            (row.Diverged > 0 ? row.Diverged : null, false), (row.Diverged > 0 ? row.Seeds : null, false),
+            (unit * difference?.Mean, !row.IsSame), (unit * difference?.Low, hasInterval), (unit * difference?.High, hasInterval),
+            (row.RoundsToTarget, false), (row.Reached, false), (row.Seeds, false),
+            (row.Bytes / baseline.Bytes, false), (row.Gradients / baseline.Gradients, false),
+        ];
+    }
+
+    private static bool Rounds(double value, Match number)
+    {
+        var shown = double.Parse(number.Value, NumberStyles.Float | NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
+        var exponent = number.Groups["exponent"] is { Success: true } digits ? double.Parse(digits.Value, CultureInfo.InvariantCulture) : 0;
+        var step = PortableMath.Pow(10, exponent - number.Groups["decimals"].Length);
+        return double.IsFinite(value) && Math.Abs(shown - value) <= (step / 2) + (1e-12 * Math.Abs(value));
+    }
+
+    [GeneratedRegex(@"^(?:─|\|-|\\midrule)")]
+    private static partial Regex RuleBelowHeadings();
+
+    [GeneratedRegex(@"-?[0-9]+(?:,[0-9]{3})*(?:\.(?<decimals>[0-9]+))?(?:e(?<exponent>-?[0-9]{1,3}))?")]
     private static partial Regex Number();
 
+    // Earlier versions printed the stored value, open. table.tex has no verdicts.
     [GeneratedRegex(@"\b(?:baseline|same|better|worse|open|(?:not )?significant)\b")]
     private static partial Regex VerdictWord();
 }

@@ -8,6 +8,12 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
 {
     /// <summary>The experiment of the first candidate.</summary>
     public Experiment Experiment => Candidates[0].Experiment;
+
+    /// <summary>The candidates that are different experiments.</summary>
+    public IReadOnlyList<Candidate> Distinct { get; } = Search.Distinct(Candidates);
+
+    /// <summary>The experiment as its file has it, without any tuned value; null if nothing is tuned, or if that is not valid.</summary>
+    public Experiment? Untuned { get; init; }
 }
 
 /// <summary>Reports that a run of a study has ended.</summary>
@@ -38,7 +44,7 @@ internal sealed class Study
     /// <param name="arms">Its arms, the baseline first.</param>
     /// <param name="seeds">The number of consecutive seeds, starting at the seed of the first arm.</param>
     /// <param name="elsewhere">Executes a run on a server; null runs everything in this process.</param>
-    /// <exception cref="InputException">The arms are not comparable, or the directory holds a different study.</exception>
+    /// <exception cref="InputException">Two arms are the same, or the directory holds a different study.</exception>
     public Study(string folder, IReadOnlyList<PlannedArm> arms, int seeds, RunOne? elsewhere = null)
     {
         (Folder, _arms, _elsewhere) = (folder, arms, elsewhere);
@@ -46,9 +52,11 @@ internal sealed class Study
         string[] faults = [.. StudyRules.FaultsOf(arms), .. former is null ? [] : StudyRules.FaultsOf(arms, former, folder)];
         if (faults.Length > 0)
             throw new InputException(faults);
+        Warnings = [.. StudyRules.WarningsOf(arms).Distinct()];
         var first = arms[0].Experiment.Seed;
         _file = new()
         {
+            Format = former?.Format ?? StudyFile.NewestFormat,
             Baseline = arms[0].Name,
             Seeds = [.. Enumerable.Range(0, seeds).Select(i => first + (ulong)i)],
             Looks = former?.Looks ?? [],
@@ -64,8 +72,8 @@ internal sealed class Study
         _trials =
         [
             .. from arm in arms
-               where arm.Candidates.Count > 1
-               from one in arm.Candidates
+               where arm.Distinct.Count > 1
+               from one in arm.Distinct
                select new PlannedRun(arm.Name, Search.Trial(one.Experiment, first)),
         ];
         _runner = RunnerOf([.. arms.Select(arm => arm.Experiment)]);
@@ -74,6 +82,9 @@ internal sealed class Study
 
     /// <summary>Full path of the study directory.</summary>
     public string Folder { get; }
+
+    /// <summary>What will limit the conclusions, as far as it is known before the first run; one sentence each.</summary>
+    public IReadOnlyList<string> Warnings { get; }
 
     /// <summary>The number of runs, including tuning runs.</summary>
     public int Runs => _trials.Length + (_arms.Count * _file.Seeds.Count);
@@ -107,6 +118,7 @@ internal sealed class Study
         var folders = await _runner.RunAsync(run => ended(new(run, ++_done, IsTrial: false)), cancellation);
         var file = _file with
         {
+            Format = StudyFile.NewestFormat,
             Arms =
             [
                 .. _file.Arms.Select((arm, i) => arm with
@@ -116,7 +128,7 @@ internal sealed class Study
                 }),
             ],
         };
-        var table = file.Compare(Folder, new() { Level = file.Level });
+        var table = file.Compare(Folder, new());
         Write(table, Folder);
         file = file with { Looks = [.. file.Looks.Append(file.Seeds.Count).Distinct()] };
         file.Write(Folder);
@@ -131,8 +143,8 @@ internal sealed class Study
         AtomicFile.Write(Path.Combine(folder, "table.txt"), table.ToString());
         AtomicFile.Write(Path.Combine(folder, "table.md"), table.Markdown());
         AtomicFile.Write(Path.Combine(folder, "table.tex"), table.Latex());
-        AtomicFile.Write(Path.Combine(folder, "table.csv"), table.Csv());
-        AtomicFile.Write(Path.Combine(folder, "runs.csv"), table.RunsCsv());
+        AtomicFile.Write(Path.Combine(folder, "table.csv"), new StudyCsv(table.Comparison).Arms());
+        AtomicFile.Write(Path.Combine(folder, "runs.csv"), new StudyCsv(table.Comparison).Runs());
         AtomicFile.Write(Path.Combine(folder, "figure.svg"), SvgDrawing.Write(figure));
         AtomicFile.Write(Path.Combine(folder, "figure.pdf"), PdfDrawing.Write(figure));
     }
@@ -157,69 +169,11 @@ internal sealed class Study
         var runs = new Queue<StudyRun>(folders.Select(StudyRun.Read));
         return
         [
-            .. _arms.Select(arm => arm.Candidates.Count == 1
+            .. _arms.Select(arm => arm.Distinct.Count == 1
                 ? (arm.Candidates[0], (Found?)null)
-                : Search.Choose(arm.Name, arm.Candidates, [.. arm.Candidates.Select(_ => runs.Dequeue())])),
+                : Search.Choose(arm, [.. arm.Distinct.Select(_ => runs.Dequeue())])),
         ];
     }
 
     private static string Count(int number, string what) => $"{number} {what}{(number == 1 ? "" : "s")}";
-}
-
-/// <summary>What must hold between the arms of a study.</summary>
-internal static class StudyRules
-{
-    /// <summary>All faults; none where the arms can be compared.</summary>
-    public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms) => [.. Repeated(arms), .. OtherTests(arms)];
-
-    /// <summary>What keeps arms from going on with a study that their folder has; none where nothing does.</summary>
-    /// <param name="arms">The arms.</param>
-    /// <param name="former">The study.</param>
-    /// <param name="folder">Its folder.</param>
-    public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms, StudyFile former, string folder)
-    {
-        var remedy = $"choose another directory with --out, or delete {Path.Combine(folder, StudyFile.Name)} to start over (runs are kept)";
-        if (former.Baseline != arms[0].Name)
-        {
-            yield return $"{folder}: the baseline of this study is {former.Baseline}, not {arms[0].Name}; list {former.Baseline} first, or "
-                + $"{remedy}.";
-        }
-
-        var missing = former.Arms.Select(arm => arm.Name).Except(arms.Select(arm => arm.Name)).ToArray();
-        if (missing.Length > 0)
-            yield return $"{folder}: this study also has {string.Join(", ", missing)}, and arms cannot be removed; list all "
-                + $"arms, or {remedy}.";
-        foreach (var (arm, before) in arms.Join(former.Arms, arm => arm.Name, before => before.Name, (arm, before) => (arm, before)))
-        {
-            if (before.Experiment is { } hash && hash != HashOf(arm))
-                yield return $"{arm.File}: the study already has an arm of this name with different settings or tuning values; {remedy}.";
-        }
-
-        foreach (var fault in former.ChangesIn(folder))
-            yield return fault;
-    }
-
-    /// <summary>SHA-256 of all that an arm may run, but for the seed, lower-case hexadecimal.</summary>
-    public static string HashOf(PlannedArm arm) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
-        string.Join('\n', arm.Candidates.Select(one => TextOf(one.Experiment))))));
-
-    // But for its name, and what changes no bit of it.
-    private static IEnumerable<string> Repeated(IReadOnlyList<PlannedArm> arms) =>
-        from alike in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => TextOf(arm.Experiment))
-        where alike.Count() > 1
-        from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
-        where same.Count() > 1
-        select $"{string.Join(", ", same.Select(arm => arm.File))}: these files describe the same experiment; remove "
-            + $"{(same.Count() == 2 ? "one" : "all but one")}.";
-
-    private static string TextOf(Experiment experiment) =>
-        new ResolvedFile(experiment with { Name = "arm", Seed = 1, Parallelism = 1, MaxMemory = null }).Text;
-
-    private static IEnumerable<string> OtherTests(IReadOnlyList<PlannedArm> arms)
-    {
-        var seed = arms[0].Experiment.Seed;
-        var tests = arms.Select(arm => ExperimentSetup.LoadData(arm.Experiment with { Seed = seed }).Test?.Sha256).ToArray();
-        return arms.Zip(tests).Where(arm => arm.Second != tests[0])
-            .Select(arm => $"{arm.First.File}: data: the test set differs from that of {arms[0].File}; use the same one in both.");
-    }
 }

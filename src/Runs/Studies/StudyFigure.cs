@@ -90,12 +90,12 @@ internal sealed class StudyFigure
     // Over the rounds that were evaluated with every seed.
     private (double X, double Mean, double Deviation)[] CurveOf(Arm arm)
     {
-        var runs = _comparison.RunsOf(arm).Where(run => !run.IsDiverged)
-            .Select(run => run.Curve(_comparison.Measure, Budget.Rounds).Zip(run.Curve(_comparison.Measure, _comparison.Options.At))
-                .ToDictionary(point => point.First.Spent, point => (point.Second.Spent, Value: _unit * point.Second.Value))).ToArray();
+        var runs = _comparison.RunsOf(arm).Where(run => !_comparison.HasDiverged(run))
+            .Select(run => run.Curve(_comparison.Measure, _comparison.Options.At)
+                .ToDictionary(point => point.Round, point => (point.Spent, Value: _unit * point.Value))).ToArray();
         if (runs.Length == 0)
             return [];
-        double[] rounds = [.. runs[0].Keys.Where(round => runs.All(run => run.ContainsKey(round))).Order()];
+        int[] rounds = [.. runs[0].Keys.Where(round => runs.All(run => run.ContainsKey(round))).Order()];
         var step = (rounds.Length + MostPoints - 1) / MostPoints;
         return
         [
@@ -110,10 +110,10 @@ internal sealed class StudyFigure
     private void DrawDifferences()
     {
         var rows = _comparison.Rows;
-        var names = rows.Select(row => Shortened(row.Name)).ToArray();
-        var left = Split + 24 + names.Max(PdfDrawing.WidthOf) + 12;
-        double[] ends =
-            [0, .. rows.SelectMany(row => new[] { row.Difference?.Mean, row.Difference?.Low, row.Difference?.High }).OfType<double>()];
+        var names = rows.Select(row => Shortened(Names.Composed(Escapes.OneLine(row.Name)))).ToArray();
+        var left = Split + 24 + names.Max(FigureFont.WidthOf) + 12;
+        var ends = rows.SelectMany(row => new[] { row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High })
+            .OfType<double>().Prepend(0).ToArray();
         var isCompared = ends.Length > 1;
         var ticks = isCompared ? Ticks.Linear(_unit * ends.Min(), _unit * ends.Max(), whole: false) : [];
         if (isCompared)
@@ -129,8 +129,9 @@ internal sealed class StudyFigure
                     Say(x.At(tick), _bottom + 11, (tick > 0 ? "+" : "") + Ticks.Text(tick), Anchor.Middle);
             }
 
-            var (seeds, level) = (rows.Max(row => row.Seeds), SignificantDigits.Of(100 * (1 - _comparison.Options.Level)));
-            var mean = seeds == 1 ? "one seed" : $"mean of {seeds} seeds, {level} % interval";
+            var (seeds, level) = (rows.Max(row => row.Seeds), SignificantDigits.Of(100 * (1 - _comparison.Level)));
+            var interval = rows.Any(row => row.ShownInterval is not null) ? $", {level} % interval" : "";
+            var mean = seeds == 1 ? "one seed" : $"mean of {seeds} seeds{interval}";
             Say(Width - 4, _bottom + 22, mean, Anchor.End);
         }
 
@@ -139,14 +140,16 @@ internal sealed class StudyFigure
             var y = Top + ((i + 0.5) * (_bottom - Top) / rows.Count);
             _shapes.Add(new Line([new(Split + 4, y), new(Split + Sample, y)], ChartStyle.Colour(i), 1.6, DashesOf(i)));
             Say(Split + 24, y + 2.8, names[i]);
-            if (row.Difference is { } difference)
-                DrawInterval(difference, new(ticks, left, Width - 10), y, ChartStyle.Colour(i));
+            if (row.Difference is not null)
+                DrawInterval(row, new(ticks, left, Width - 10), y, ChartStyle.Colour(i));
+            else if ((row.Diverged > 0 ? "diverged" : row.Obstacle?.Reason) is { } reason)
+                Say(Width - 4, y + 2.8, reason, Anchor.End, Faint);
         }
     }
 
-    private void DrawInterval(PairedDifference difference, Scale x, double y, string colour)
+    private void DrawInterval(ArmRow row, Scale x, double y, string colour)
     {
-        if (difference is { Low: { } low, High: { } high })
+        if (row.ShownInterval is var (low, high))
         {
             var (from, to) = (x.At(_unit * low), x.At(_unit * high));
             Rule(new(from, y), new(to, y), colour, 1.2);
@@ -154,15 +157,20 @@ internal sealed class StudyFigure
             Rule(new(to, y - 3), new(to, y + 3), colour, 1.2);
         }
 
-        _shapes.Add(new Dot(new(x.At(_unit * difference.Mean), y), 2.6, colour));
+        _shapes.Add(new Dot(new(x.At(_unit * row.Difference!.Mean), y), 2.6, colour));
     }
 
     private static string Shortened(string name)
     {
         var length = name.Length;
-        while (length > 1 && PdfDrawing.WidthOf(name[..length]) > MostOfName)
+        while (length > 1 && FigureFont.WidthOf(name[..length]) > MostOfName)
             length--;
-        return length == name.Length ? name : $"{name[..(length - 1)].TrimEnd()}.";
+        if (length == name.Length)
+            return name;
+
+        // Names often differ only at their end, so the middle is cut.
+        var (head, tail) = (name[..((length - 1) / 2)], name[^((length - 1) / 2)..]);
+        return string.Concat($"{head}…{tail}".EnumerateRunes().Where(letter => letter != Rune.ReplacementChar));
     }
 
     private void Say(double x, double y, string text, Anchor anchor = Anchor.Start, string colour = Ink, bool isBold = false) =>

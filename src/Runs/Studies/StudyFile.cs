@@ -10,11 +10,21 @@ internal sealed record StudyFile
     /// <summary>Its name.</summary>
     public const string Name = "study.json";
 
+    /// <summary>The probability of any false claim in a study's first table.</summary>
+    public const double FirstLevel = 0.05;
+
+    /// <summary>The same after seeds were added. It is low enough that all tables together stay near <see cref="FirstLevel"/>.</summary>
+    public const double LaterLevel = 0.01;
+
+    /// <summary>The version that is written. See <see cref="ComparisonOptions.AsFormat1"/> for the one before.</summary>
+    public const int NewestFormat = 2;
+
     private static readonly JsonSerializerOptions _options = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
         WriteIndented = true,
         NewLine = "\n",
     };
@@ -38,12 +48,9 @@ internal sealed record StudyFile
     /// <summary>The arms, in the order of the command.</summary>
     public required IReadOnlyList<StudyArm> Arms { get; init; }
 
-    /// <summary>
-    /// Probability of any false claim in the next table: 0.05, and 0.01 where seeds were added after a look, so that all looks together
-    /// make no more than 5 in 100.
-    /// </summary>
+    /// <summary>The probability of any false claim in the table.</summary>
     [JsonIgnore]
-    public double Level => Looks.Any(look => look < Seeds.Count) ? 0.01 : 0.05;
+    public double Level => Looks.Any(look => look < Seeds.Count) ? LaterLevel : FirstLevel;
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>
@@ -53,15 +60,42 @@ internal sealed record StudyFile
         if (!File.Exists(path))
             return null;
         var content = File.ReadAllBytes(path);
-        if (DocumentVersion.IsNewer(content))
+        if (DocumentVersion.IsNewer(content, NewestFormat))
             throw new InputException($"{path}: a newer version of Starling wrote this study; upgrade Starling to read it.");
+        string cause;
         try
         {
-            return JsonSerializer.Deserialize<StudyFile>(content, _options) ?? throw new JsonException("It is null.");
+            var study = JsonSerializer.Deserialize<StudyFile>(content, _options);
+            if (study is { Seeds.Count: > 0, Arms.Count: > 0 } && study.Arms.All(arm => arm?.Runs.All(run => run is not null) == true))
+                return study;
+            cause = "it lists no seeds, or its arms are incomplete";
         }
         catch (JsonException e)
         {
-            throw new InputException($"{path}: not a valid study file: {e.Message} Delete it to start over; the runs are kept.");
+            cause = $"line {e.LineNumber + 1} is not valid JSON, or a field is missing or has the wrong type";
+        }
+
+        throw new InputException(
+            $"{path}: not a valid study file: {cause}. Restore it from a copy, or delete it from the study directory and rerun the study.");
+    }
+
+    /// <summary>
+    /// What the study above a run directory, STUDY/NAME/ID, knows about the run; null if there is none, or it does not list it.
+    /// </summary>
+    public static ArmOrigin? OriginOf(string directory)
+    {
+        if (!Path.IsPathRooted(directory) || Path.GetDirectoryName(Path.GetDirectoryName(directory)) is not { } folder)
+            return null;
+        var name = Path.GetRelativePath(folder, directory).Replace('\\', '/');
+        try
+        {
+            var study = Read(folder);
+            return study?.Arms.FirstOrDefault(arm => arm.Runs.Any(run => run.Folder == name)) is { } arm ? study.OriginOf(arm) : null;
+        }
+        catch (InputException)
+        {
+            // The runs were asked for, not the study.
+            return null;
         }
     }
 
@@ -78,12 +112,7 @@ internal sealed record StudyFile
         var arms = ReadArms(folder);
         var tuned = Arms.Zip(arms).Where(arm => arm.First.Search is not null)
             .Select(arm => (arm.First.Name, arm.First.Search!, arm.Second.Runs.Any(run => run.Manifest.Privacy is not null))).ToArray();
-        string[] remarks =
-        [
-            .. tuned.Length == 0 ? [] : Search.Notes(tuned),
-            .. Level < 0.05 ? ["Seeds were added after an earlier table, so a stricter significance level applies."] : (string[])[],
-        ];
-        return new(new(arms, options), remarks);
+        return new(new(arms, options), tuned.Length == 0 ? [] : [.. Search.Notes(tuned)]);
     }
 
     /// <summary>Says which rounds are no longer those of the study; a run that is gone is not among them.</summary>
@@ -94,7 +123,9 @@ internal sealed record StudyFile
         where File.Exists(metrics) && StudiedRun.HashOf(metrics) != run.MetricsSha256
         select $"{metrics}: this file was changed after the study; delete its run directory and rerun the study command.";
 
-    private IReadOnlyList<Arm> ReadArms(string folder)
+    /// <summary>Reads the runs of every arm.</summary>
+    /// <exception cref="InputException">A run is missing, or its metrics.csv was changed; all faults.</exception>
+    public IReadOnlyList<Arm> ReadArms(string folder)
     {
         var faults = ChangesIn(folder).ToList();
         faults.AddRange(
@@ -106,9 +137,16 @@ internal sealed record StudyFile
         var missing = Arms.Where(arm => arm.Runs.Count < Seeds.Count).Select(arm => arm.Name).ToArray();
         if (missing.Length > 0)
             faults.Add($"{folder}: runs of {string.Join(", ", missing)} are missing; rerun the study command to complete them.");
-        return faults.Count > 0 ? throw new InputException(faults)
-            : [.. Arms.Select(arm => Arm.Of(arm.Name, [.. arm.Runs.Select(run => StudyRun.Read(Path.Combine(folder, run.Folder)))]))];
+        return faults.Count > 0 ? throw new InputException(faults) :
+        [
+            .. Arms.Select(arm => Arm.Of(arm.Name, [.. arm.Runs.Select(run => StudyRun.Read(Path.Combine(folder, run.Folder)))]) with
+            {
+                Origin = OriginOf(arm),
+            }),
+        ];
     }
+
+    private ArmOrigin OriginOf(StudyArm arm) => new(Level, [.. arm.Search?.Chosen.Keys ?? []]);
 }
 
 /// <summary>An arm in study.json.</summary>

@@ -7,24 +7,27 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 {
     // An arm that took so much more or less than the baseline is compared again with equal budgets.
     private const double Slack = 0.05;
-    private const int MostKeys = 6, MostSeeds = 1000;
+    private const int MostSeeds = 1000;
 
     private Arm Baseline => comparison.Arms[0];
 
     /// <summary>All lines.</summary>
-    public IEnumerable<string> All() => [.. EqualBudgets(), .. Differences(), .. Doubts()];
+    public IEnumerable<string> All() => [.. Obstacles(), .. EqualBudgets(), .. Doubts(), .. Advice()];
 
     /// <summary>What the numbers of the table are.</summary>
     public string Caption()
     {
         var (measure, seeds) = (comparison.Measure, comparison.Rows.Max(row => row.Seeds));
+        if (comparison.Rows.All(row => row.Diverged == row.Seeds))
+            return "Every run diverged, so there is no result. A smaller local.learning_rate or local.clip_norm usually helps.";
         var first = $"{RunCharts.TitleOf(measure.Column)}{(measure.IsShare ? " in %" : "")}: {What()} {Most()}";
         if (seeds == 1)
             return $"{first}, from a single seed. Another seed may change the ranking; add --seeds 5.";
         var paired = comparison.Arms.Count == 1 ? "" : " Differences are paired by seed. Their confidence intervals "
             + "and verdicts hold jointly for all arms "
-            + $"at {SignificantDigits.Of(100 * (1 - comparison.Options.Level))} %.";
-        return $"{first}, ± standard deviation over {seeds} seeds.{paired} \"to {numbers.Target}\": median rounds to reach it.";
+            + $"at {SignificantDigits.Of(100 * (1 - comparison.Level))} %.";
+        var target = comparison.Target is null ? "" : $" \"to {numbers.Target}\": median rounds to reach it.";
+        return $"{first}, ± standard deviation over {seeds} seeds.{paired}{target}";
     }
 
     private string What() => comparison.Options.Result switch
@@ -52,12 +55,14 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             foreach (var (arm, i) in comparison.Arms.Skip(1).Select((arm, i) => (arm, i)))
             {
                 var ratio = comparison.Spent(arm, budget) / most;
-                if (ratio is null || (ratio <= 1 + Slack && ratio >= 1 - Slack))
+                var row = comparison.Rows[i + 1];
+                if (ratio is null || (ratio <= 1 + Slack && ratio >= 1 - Slack) || row.Obstacle is not null || row.Diverged > 0)
                     continue;
                 var whose = ratio > 1 ? Baseline : arm;
                 var difference = comparison.Differences(budget, whose)[i];
-                var verdict = StudyTable.Wording(comparison.Rows[i + 1].VerdictOn(difference));
-                var result = difference is null ? "has no evaluation to score" : numbers.Signed(difference);
+                var verdict = row.WordingOf(difference);
+                var result = difference is null ? "has no comparable evaluation"
+                    : numbers.Signed(difference, !row.HasTooFewSeeds(difference));
                 yield return $"Within the {NameOf(budget)} used by {whose.Name}: {arm.Name} {result}"
                     + (verdict == "" ? "." : $", {verdict}.");
             }
@@ -66,26 +71,38 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 
     private static string NameOf(Budget budget) => budget == Budget.Seconds ? "simulated time" : budget.ToString().ToLowerInvariant();
 
-    // What else may explain a difference.
-    private IEnumerable<string> Differences()
+    private IEnumerable<string> Obstacles()
     {
-        var keys = Arm.DifferingKeys([.. comparison.Arms.Select(arm => arm.Keys)]).ToArray();
-        foreach (var key in keys.Take(MostKeys))
+        foreach (var names in comparison.Rows.Where(row => row.Obstacle is not null).GroupBy(row => row.Obstacle!, row => row.Name))
+            yield return $"{string.Join(", ", names)} cannot be compared with {Baseline.Name}: {names.Key.Explanation}.";
+        Arm[] untrained = [.. comparison.Arms.Where(arm => Comparability.IsUntrained(comparison.Measure, arm.Runs[0]))];
+        if (untrained.Length > 0)
         {
-            var values = comparison.Arms.Where(arm => arm.Keys.ContainsKey(key)).Select(arm => $"{arm.Keys[key]} in {arm.Name}");
-            yield return $"{key} differs between arms: {string.Join(", ", values)}.";
+            yield return $"The result of {Names(untrained)} is not that of the clients' models. To score those, set "
+                + "evaluation: { personalised: true, client_test_fraction: 0.2 } in all arms.";
+        }
+        else if (comparison.Measure != Measure.PersonalAccuracy && comparison.Arms.Any(arm => arm.Runs[0].Has(Measure.PersonalAccuracy)))
+        {
+            yield return "The table scores the global models. To score personalised models, set evaluation.personalised in all arms.";
         }
 
-        if (keys.Length > MostKeys)
-            yield return $"{keys.Length - MostKeys} more keys differ: {string.Join(", ", keys.Skip(MostKeys))}.";
-        var others = comparison.Arms.Skip(1).Where(arm => comparison.RunsOf(arm).Zip(comparison.RunsOf(Baseline))
-            .Any(pair => comparison.Seeds.Count > 0 && pair.First.Manifest.Hashes.Data != pair.Second.Manifest.Hashes.Data)).ToArray();
+        if (comparison.Arms.Any(arm => Configuration.Differ("evaluation.every", arm.Keys, Baseline.Keys)))
+            yield return "Rounds that one arm did not evaluate are not scored in the others.";
+        var others = comparison.Arms.Where((_, i) => i > 0 && comparison.Seeds.Count > 0 && comparison.Rows[i].Obstacle is null)
+            .Where(arm => comparison.RunsOf(arm).Zip(comparison.RunsOf(Baseline))
+                .Any(pair => pair.First.Manifest.Hashes.Data != pair.Second.Manifest.Hashes.Data)).ToArray();
         if (others.Length > 0)
             yield return $"The data of {Names(others)} differs from that of {Baseline.Name}, so this is not a fair test of the algorithms.";
     }
 
     private IEnumerable<string> Doubts()
     {
+        foreach (var arm in comparison.Arms)
+        {
+            if (comparison.RunsOf(arm).Count(run => run is { HasExploded: true, IsDiverged: false }) is > 0 and var runs)
+                yield return $"{arm.Name}: the loss exploded in {runs} {(runs == 1 ? "run" : "runs")}; try a smaller local.learning_rate.";
+        }
+
         foreach (var row in comparison.Rows)
         {
             if (row.IsSame)
@@ -94,20 +111,30 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
                 yield return $"{row.Name}: no evaluation in the scored part of the run; evaluate more often, or use --result last.";
         }
 
-        var open = comparison.Rows.Where(row => row.Verdict == "open" && row.Difference is { Mean: not 0 }).ToArray();
-        if (open.Length > 0)
-        {
-            var prices = open.Select(row => row.Difference!.SeedsToShow(row.Seeds) is <= MostSeeds and var seeds
-                ? $"about {seeds} for {row.Name}"
-                : $"more than {MostSeeds:N0} for {row.Name}");
-            yield return $"Number of seeds needed for a significant difference: {string.Join(", ", prices)}.";
-        }
-
+        if (comparison.Level < StudyFile.FirstLevel)
+            yield return "Seeds were added after an earlier table, so a stricter significance level applies.";
         if (comparison.Seeds.Count == 0 && comparison.Arms.Count > 1)
             yield return "The arms have no seed in common, so no differences are reported.";
         var left = comparison.Seeds.Count == 0 ? 0 : comparison.Arms.Sum(arm => arm.Runs.Count - comparison.RunsOf(arm).Count);
         if (left > 0)
             yield return $"Excluded: {left} {(left == 1 ? "run" : "runs")} with seeds that not all arms have.";
+    }
+
+    // Two seeds say too little about the deviation to estimate anything from it.
+    private IEnumerable<string> Advice()
+    {
+        ArmRow[] rows = [.. comparison.Rows.Skip(1)];
+        if (rows.FirstOrDefault(row => row.HasTooFewSeeds(row.Difference)) is { Seeds: var few })
+            yield return $"{few} seeds are too few to say how large a difference is; use --seeds {Math.Max(5, 2 * few)} or more.";
+        string[] estimates =
+        [
+            .. from row in rows.Index()
+               where row.Item is { Verdict: "open", Difference.Mean: not 0, ShownInterval: not null }
+               let seeds = SeedAdvice.For(row.Index, Array.ConvertAll(rows, one => one.Difference), comparison.NextLevel, row.Item.Seeds)
+               select $"{(seeds <= MostSeeds ? $"about {seeds}" : $"more than {MostSeeds:N0}")} for {row.Item.Name}",
+        ];
+        if (estimates.Length > 0)
+            yield return $"Seeds needed for an 80 % chance of a significant difference: {string.Join(", ", estimates)}.";
     }
 
     private static string Names(IEnumerable<Arm> arms) => string.Join(", ", arms.Select(arm => arm.Name));

@@ -1,9 +1,17 @@
 namespace Starling.Reports.Studies;
 
-/// <summary>Results as tables show them: accuracies in per cent with one decimal, losses with digits as they scatter.</summary>
+/// <summary>
+/// Formats results: accuracies in per cent with one decimal, and losses with as many decimals as their deviations justify.
+/// </summary>
 internal sealed class StudyNumbers
 {
     private const int MostDecimals = 6;
+
+    // From this size on, a number has an exponent.
+    private const double Large = 1e7;
+
+    // An arm whose loss is this many times the best one does not decide how many decimals the others have.
+    private const double Outlier = 10;
 
     private readonly double _unit;
     private readonly int _decimals;
@@ -17,32 +25,37 @@ internal sealed class StudyNumbers
             : SignificantDigits.Of(target, 12);
     }
 
-    /// <summary>What rounds are counted to.</summary>
+    /// <summary>The result to which rounds are counted.</summary>
     public string Target { get; }
 
-    /// <summary>A result.</summary>
-    public string Text(double value) => (_unit * value).ToString($"F{_decimals}", CultureInfo.InvariantCulture).Replace('-', '−');
+    /// <summary>A result. A loss that is very large, or that would read as 0, has an exponent.</summary>
+    public string Text(double value) =>
+        Format(_unit * value, _decimals, isTiny: _unit == 1 && Math.Round(value, _decimals) == 0).Replace('-', '−');
 
-    /// <summary>A difference with its sign. One that is not 0 is never shown as 0.</summary>
-    public string Signed(double value)
-    {
-        var scaled = _unit * value;
-        var decimals = _decimals;
-        while (scaled != 0 && decimals < MostDecimals + 2 && Math.Round(scaled, decimals) == 0)
-            decimals++;
-        return (scaled < 0 ? "−" : scaled > 0 ? "+" : "") + Math.Abs(scaled).ToString($"F{decimals}", CultureInfo.InvariantCulture);
-    }
-
-    /// <summary>A difference with its interval, where there is one.</summary>
-    public string Signed(PairedDifference difference) => difference is { Low: { } low, High: { } high }
+    /// <summary>A difference, with its interval if it has one and that is wanted.</summary>
+    public string Signed(PairedDifference difference, bool withInterval) => withInterval && difference is { Low: { } low, High: { } high }
         ? $"{Signed(difference.Mean)} ({Signed(low)} to {Signed(high)})"
         : Signed(difference.Mean);
 
-    // Two digits of the widest scatter; where there is none, four of the value.
+    // A difference that is not 0 is never shown as 0.
+    private string Signed(double value)
+    {
+        var (size, decimals) = (Math.Abs(_unit * value), _decimals);
+        while (size != 0 && decimals < MostDecimals + 2 && Math.Round(size, decimals) == 0)
+            decimals++;
+        return (value < 0 ? "−" : value > 0 ? "+" : "") + Format(size, decimals, isTiny: Math.Round(size, decimals) == 0);
+    }
+
+    private static string Format(double value, int decimals, bool isTiny) =>
+        value.ToString(value != 0 && (isTiny || Math.Abs(value) >= Large) ? "0.0e0" : $"F{decimals}", CultureInfo.InvariantCulture);
+
+    // Two digits of the largest deviation, or four of the value if nothing deviates.
     private static int DecimalsOf(IReadOnlyList<ArmRow> rows)
     {
-        var (scatter, value) = (rows.Max(row => row.Deviation), rows.Max(row => Math.Abs(row.Mean ?? 0)));
-        var (size, digits) = scatter > 0 ? (scatter, 2) : (value, 4);
+        var least = rows.Min(row => row.Mean is { } mean and not 0 ? Math.Abs(mean) : (double?)null) ?? 0;
+        ArmRow[] usual = [.. rows.Where(row => Math.Abs(row.Mean ?? 0) <= Outlier * least)];
+        var (deviation, value) = (usual.Max(row => row.Deviation), usual.Max(row => Math.Abs(row.Mean ?? 0)));
+        var (size, digits) = deviation > 0 ? (deviation, 2) : (value, 4);
         return size > 0 ? Math.Clamp(digits - 1 - (int)Math.Floor(PortableMath.Log10(size)), 0, MostDecimals) : 1;
     }
 }

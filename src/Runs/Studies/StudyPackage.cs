@@ -38,8 +38,9 @@ internal static class StudyPackage
                 foreach (var path in new[] { from.Experiment, from.Manifest, from.Metrics })
                     Add(zip, $"{run.Folder}/{Path.GetFileName(path)}", path);
                 inputs[run.Folder] = new(StringComparer.Ordinal);
-                foreach (var input in Directory.Exists(from.Inputs) ? Directory.EnumerateFiles(from.Inputs) : [])
-                    inputs[run.Folder][Path.GetFileName(input)] = AddInput(zip, input, inputs.Values);
+                string[] files = Directory.Exists(from.Inputs) ? Directory.GetFiles(from.Inputs, "*", SearchOption.AllDirectories) : [];
+                foreach (var input in files.Order(StringComparer.Ordinal))
+                    inputs[run.Folder][Path.GetRelativePath(from.Inputs, input).Replace('\\', '/')] = AddInput(zip, input, inputs.Values);
             }
 
             using var list = EntryOf(zip, InputList).Open();
@@ -50,7 +51,7 @@ internal static class StudyPackage
     }
 
     /// <summary>Unpacks a study, so that it can be repeated.</summary>
-    /// <param name="path">The archive. What it lacks is looked for beside it.</param>
+    /// <param name="path">The archive. The files and directories that were too large for it are looked for next to it.</param>
     /// <param name="folder">Full path of an empty folder.</param>
     /// <exception cref="InputException">It is no package of a study, or a file is missing; all faults.</exception>
     public static void Unpack(string path, string folder)
@@ -60,33 +61,56 @@ internal static class StudyPackage
             Write(Within(folder, name, path), package.ReadBytes(name));
         if (!package.Files.Contains(InputList) || !package.Files.Contains(StudyFile.Name))
             throw new InputException($"{path}: not a study package; pass the {Name} that `starling run --seeds` writes.");
-        var (faults, beside) = (new List<string>(), Path.GetDirectoryName(Path.GetFullPath(path))!);
-        foreach (var (run, inputs) in InputsOf(package.ReadBytes(InputList), path))
+        var inputs = from run in InputsOf(package.ReadBytes(InputList), path)
+                     from input in run.Value
+                     group $"{run.Key}/inputs/{input.Key}" by (Name: input.Key, Hash: input.Value);
+        string[] faults = [.. inputs.Select(input => Restore(input.Key.Name, input.Key.Hash, input, folder, path)).OfType<string>()];
+        if (faults.Length > 0)
+            throw new InputException(faults);
+    }
+
+    // Copies one input to all runs that read it. Returns the fault if it is neither in the package nor next to it.
+    private static string? Restore(string name, string hash, IEnumerable<string> targets, string folder, string path)
+    {
+        var packed = Within(folder, $"{InputFiles}/{hash}", path);
+        string[] candidates = File.Exists(packed) ? [packed] :
+        [
+            .. Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(Path.GetFullPath(path))!).Order(StringComparer.Ordinal)
+                .Where(entry => ResolvedFile.StoredName(entry) is var stored && (name == stored || name.Split('-', 2)[^1] == stored)),
+        ];
+        if (candidates.Select(entry => new ResolvedInput(name, entry)).FirstOrDefault(input => input.Hash() == hash) is not { } found)
         {
-            foreach (var (name, hash) in inputs)
-            {
-                string[] places = [Within(folder, $"{InputFiles}/{hash}", path), Path.Combine(beside, name)];
-                if (places.FirstOrDefault(place => File.Exists(place) && StudiedRun.HashOf(place) == hash) is { } found)
-                    Write(Within(folder, $"{run}/inputs/{name}", path), File.ReadAllBytes(found));
-                else
-                    faults.Add($"{path}: {name} was too large to include; put that file (SHA-256 {hash}) next to the package.");
-            }
+            var original = name.EndsWith(".zip", StringComparison.Ordinal) ? $"the directory {name[..^4]}, or the archive {name}," : name;
+            return candidates.Length > 0
+                ? $"{path}: {Path.GetFileName(candidates[0])} is not what the study read (SHA-256 {hash}); use the original."
+                : $"{path}: {name} was too large to include; put {original} next to the package (SHA-256 {hash}).";
         }
 
-        if (faults.Count > 0)
-            throw new InputException([.. faults.Distinct()]);
+        using var content = found.Open();
+        foreach (var target in targets.Select(target => Within(folder, target, path)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            using var copy = File.Create(target);
+            content.Position = 0;
+            content.CopyTo(copy);
+        }
+
+        return null;
     }
 
     private static Dictionary<string, Dictionary<string, string>> InputsOf(byte[] json, string path)
     {
         try
         {
-            return JsonSerializer.Deserialize<Dictionary<string, Dictionary<string, string>>>(json) ?? [];
+            var runs = JsonSerializer.Deserialize<Dictionary<string, Dictionary<string, string>>>(json);
+            if (runs?.Values.All(inputs => inputs?.Values.All(hash => hash is not null) == true) == true)
+                return runs;
         }
-        catch (JsonException e)
+        catch (JsonException)
         {
-            throw new InputException($"{path}: {InputList} is corrupt: {e.Message}");
         }
+
+        throw new InputException($"{path}: {InputList} is corrupt; get a new copy of the package.");
     }
 
     // Once, however many runs read it.

@@ -1,13 +1,16 @@
 namespace Starling.Reports.Studies;
 
+/// <summary>The value of a measure after a round.</summary>
+/// <param name="Round">The round, 1-based.</param>
+/// <param name="Spent">The budget that was spent until then.</param>
+/// <param name="Value">The value.</param>
+internal readonly record struct Evaluation(int Round, double Spent, double Value);
+
 /// <summary>A run as a study sees it: its keys as names and values, and its rounds as columns of numbers.</summary>
 internal sealed class StudyRun
 {
     /// <summary>Share of the budget whose evaluations make the result of a run.</summary>
     public const double Late = 0.25;
-
-    // Sums of what rounds took end beside the budget by rounding.
-    private const double Tolerance = 1e-9;
 
     private static readonly string[] _columns =
         ["round", "bytes_up", "bytes_down", "gradients", "simulated_seconds", .. Measure.All.Select(measure => measure.Column)];
@@ -49,6 +52,15 @@ internal sealed class StudyRun
     /// <summary>Whether a loss or parameter became infinite.</summary>
     public bool IsDiverged => Manifest.Status == "diverged";
 
+    /// <summary>Whether the training or test loss is finite but has exploded.</summary>
+    public bool HasExploded => Exploded("train_loss") || Exploded("test_loss");
+
+    /// <summary>Whether the run may end early, at a target accuracy.</summary>
+    public bool Stops => Configuration.ValueOf("evaluation.stop_at_accuracy", Keys) != Configuration.Unset;
+
+    /// <summary>Whether clients keep a part of the model to themselves. The manifests of earlier versions do not say.</summary>
+    public bool HasPersonalPart => Manifest.HasPersonalPart || Keys.ContainsKey("model.parts.personal");
+
     /// <summary>Whether the run has come to its end, good or bad.</summary>
     public bool IsOver => IsDiverged || Manifest.Hashes.Final is not null;
 
@@ -87,31 +99,21 @@ internal sealed class StudyRun
     public double? Total(Budget budget) => _spent[budget].LastOrDefault();
 
     /// <summary>The evaluations, and what was spent until each; none where nobody knows that.</summary>
-    public IEnumerable<(double Spent, double Value)> Curve(Measure measure, Budget budget) =>
-        from point in _spent[budget].Zip(_values[measure.Column])
-        where point.First is not null && point.Second is not null
-        select (point.First!.Value, point.Second!.Value);
+    public IEnumerable<Evaluation> Curve(Measure measure, Budget budget) =>
+        from point in _spent[budget].Zip(_values[measure.Column]).Index()
+        where point.Item is (not null, not null)
+        select new Evaluation(point.Index + 1, point.Item.First!.Value, point.Item.Second!.Value);
 
-    /// <summary>The result of the run within a budget; null where it was not evaluated in the part that counts.</summary>
-    public double? Result(Measure measure, RunResultKind kind, Budget budget, double most)
-    {
-        double[] values =
-        [
-            .. Curve(measure, budget)
-                .Where(point => point.Spent <= most * (1 + Tolerance)
-                    && (kind != RunResultKind.Quarter || point.Spent > (1 - Late) * most * (1 + Tolerance)))
-                .Select(point => point.Value),
-        ];
-        return values.Length == 0 ? null
-            : kind == RunResultKind.Quarter ? values.Average()
-            : kind == RunResultKind.Last ? values[^1]
-            : measure.Best(values);
-    }
+    /// <summary>Whether this run had the round of another run's evaluation at the same cost, but did not evaluate it.</summary>
+    public bool Skips(Evaluation other, Measure measure, Budget budget) =>
+        other.Round <= Rounds && _spent[budget][other.Round - 1] == other.Spent && _values[measure.Column][other.Round - 1] is null;
 
-    /// <summary>The first evaluated round that was as good as a target; infinite where none was.</summary>
-    public double RoundsTo(Measure measure, double target) =>
-        Curve(measure, Budget.Rounds).Where(point => measure.Reaches(point.Value, target)).Select(point => point.Spent)
-            .DefaultIfEmpty(double.PositiveInfinity).First();
+    /// <summary>Whether two runs are evaluated after the same rounds.</summary>
+    public bool HasScheduleOf(StudyRun other) =>
+        Rounds == other.Rounds && Configuration.ValueOf("evaluation.every", Keys) == Configuration.ValueOf("evaluation.every", other.Keys);
+
+    private bool Exploded(string column) =>
+        Explosion.Between(Array.Find(_values[column], loss => loss is not null), Array.FindLast(_values[column], loss => loss is not null));
 
     // Once a round is unknown, so is every sum behind it.
     private static double?[] Sums(double?[] values)

@@ -6,6 +6,12 @@ namespace Starling.Reports.Studies;
 /// <param name="SameKernels">Whether every run could be compared bit for bit.</param>
 internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differing, bool SameKernels)
 {
+    /// <summary>How many of the repeated runs are recorded as diverged.</summary>
+    public required int Diverged { get; init; }
+
+    /// <summary>What is wrong with a study of an earlier version although it can be reproduced, and the notes of its runs.</summary>
+    public required IReadOnlyList<string> Notes { get; init; }
+
     /// <summary>Re-runs a study in memory, compares every round, and checks the numbers and verdicts of its stored tables.</summary>
     /// <param name="path">The study directory, or its package study.zip.</param>
     /// <param name="most">The number of runs to repeat, spread evenly over the study; null repeats all.</param>
@@ -14,6 +20,8 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
     /// <exception cref="InputException">The path is not a study, or the study is incomplete.</exception>
     public static StudyVerification Run(string path, int? most, Catalogue? catalogue, CancellationToken cancellation)
     {
+        if (most < 1)
+            throw new InputException($"--runs: expected an integer >= 1, got {most}.");
         if (Directory.Exists(path))
             return VerifyFolder(Path.GetFullPath(path), most, catalogue, cancellation);
         var folder = Directory.CreateTempSubdirectory("starling-study-");
@@ -21,6 +29,12 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         {
             StudyPackage.Unpack(path, folder.FullName);
             return VerifyFolder(folder.FullName, most, catalogue, cancellation);
+        }
+        catch (InputException e)
+        {
+            throw new InputException([.. e.Faults.Select(fault => fault
+                .Replace(folder.FullName + Path.DirectorySeparatorChar, $"{path}, ", StringComparison.Ordinal)
+                .Replace(folder.FullName, path, StringComparison.Ordinal))]);
         }
         finally
         {
@@ -32,16 +46,72 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
     {
         var study = StudyFile.Read(folder)
             ?? throw new InputException($"{folder}: {StudyFile.Name} not found; pass a study directory.");
-        var table = study.Compare(folder, new() { Level = study.Level });
-        var runs = (from arm in study.Arms from run in arm.Runs select (Arm: arm.Name, run.Seed, Folder: Path.Combine(folder, run.Folder)))
-            .Where(run => Manifest.Read(new RunFolder(run.Folder).Manifest).Hashes.Final is not null).ToArray();
-        var count = Math.Min(most ?? runs.Length, runs.Length);
-        runs = [.. Enumerable.Range(0, count).Select(i => runs[(int)((long)i * runs.Length / count)])];
-        var results = new VerificationResult[count];
-        Parallel.For(0, count, new() { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellation }, i =>
-            results[i] = Simulator.Verify(runs[i].Folder, cancellation, catalogue: catalogue));
-        var differing = runs.Zip(results).Where(run => !run.Second.Agrees).Select(run => $"{run.First.Arm}, seed {run.First.Seed}: "
-            + (run.Second.FirstDifference is { } round ? $"round {round} is the first that differs." : "the final parameters differ."));
-        return new(count, [.. differing, .. StoredResults.FaultsIn(folder, table)], results.All(result => result.SameKernels));
+        var arms = study.ReadArms(folder);
+        var stored = new ArmComparison(arms, new() { AsFormat1 = study.Format == 1 });
+        var all = (from arm in arms from run in arm.Runs select (Arm: arm.Name, Run: run)).ToArray();
+        var count = Math.Min(most ?? all.Length, all.Length);
+        var runs = Enumerable.Range(0, count).Select(i => all[(int)((long)i * all.Length / count)]).ToArray();
+        var results = Repeat([.. runs.Select(run => run.Run)], catalogue, cancellation);
+        var differing = runs.Zip(results).Where(run => !run.Second.Agrees).Select(run => $"{run.First.Arm}, seed {run.First.Run.Seed}: "
+            + (run.Second.FirstDifference is { } round ? $"round {round} is the first that differs."
+                : run.First.Run.IsDiverged ? "it is recorded as diverged, but it does not diverge."
+                : "the final parameters differ."));
+        return new(count, [.. differing, .. StoredResults.FaultsIn(folder, stored)], results.All(result => result.SameKernels))
+        {
+            Diverged = runs.Count(run => run.Run.IsDiverged),
+            Notes =
+            [
+                .. Corrections(stored, new(arms, new())),
+                .. runs.Zip(results).DistinctBy(run => run.First.Arm).SelectMany(run => run.Second.Notes.Select(note =>
+                    note.Replace(run.First.Run.Folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))).Distinct(),
+            ],
+        };
+    }
+
+    private static VerificationResult[] Repeat(StudyRun[] runs, Catalogue? catalogue, CancellationToken cancellation)
+    {
+        var results = new VerificationResult[runs.Length];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellation };
+        try
+        {
+            Parallel.For(0, runs.Length, options, i => results[i] = runs[i].IsDiverged
+                ? Simulator.VerifyDiverged(runs[i].Folder, catalogue, cancellation)
+                : Simulator.Verify(runs[i].Folder, cancellation, catalogue: catalogue));
+        }
+        catch (AggregateException e) when (e.InnerExceptions.All(inner => inner is InputException))
+        {
+            throw new InputException([.. e.InnerExceptions.Cast<InputException>().SelectMany(inner => inner.Faults).Distinct()]);
+        }
+
+        return results;
+    }
+
+    private static IEnumerable<string> Corrections(ArmComparison stored, ArmComparison today)
+    {
+        if (!stored.Options.AsFormat1)
+            yield break;
+        const string remedy = "`starling compare` on the study directory prints the corrected table.";
+        var numbers = new StudyNumbers(today);
+        foreach (var (then, now) in stored.Rows.Zip(today.Rows))
+        {
+            var cause = now.Obstacle is { } obstacle ? $"it is not comparable with {today.Rows[0].Name}: {obstacle.Explanation}"
+                : now.Diverged != then.Diverged ? $"the loss exploded in {now.Diverged - then.Diverged} of its runs"
+                : now.Mean != then.Mean && now.Mean is { } mean ? $"the rounds that all arms evaluated give {numbers.Text(mean)}"
+                : now.Verdict != then.Verdict && now.Wording != "" ? $"its verdict is {now.Wording}"
+                : null;
+            if (cause is not null)
+                yield return $"The stored row of {now.Name} is misleading, because {cause}. {remedy}";
+        }
+
+        foreach (var arm in today.Arms.Where(arm => arm.Origin!.TunedKeys.Count > 0))
+        {
+            foreach (var warning in arm.Origin!.TunedKeys.Select(Search.WarningOf).OfType<string>())
+                yield return $"{arm.Name}: {warning}";
+            if (arm.Runs[0].Stops)
+                yield return $"{arm.Name}: its tuning runs stopped early, which favours slow learners. Rerun the study to tune it again.";
+        }
+
+        foreach (var difference in ArmDifferences.Of(today.Arms).Where(key => key.Values.Contains(Configuration.Unset)))
+            yield return $"The stored table may not mention that {difference.Name} differs between the arms. {remedy}";
     }
 }

@@ -91,8 +91,8 @@ public sealed class StudyCommandTests : IDisposable
         Assert.Contains("fedprox.yaml:8: tune: hyperparameter search runs only in a study", refused);
         Assert.True(code == ExitCode.Done, error);
         Assert.Contains("6 tuning runs, then 2 arms, 2 seeds: 4 runs", text);
-        Assert.Contains("Best of 2 tuning candidates: local.learning_rate", text);
-        Assert.Contains("Best of 4 tuning candidates: algorithm.mu", text);
+        Assert.Contains("Chosen among 2 tuning candidates: local.learning_rate", text);
+        Assert.Contains("Chosen among 4 tuning candidates: algorithm.mu", text);
     }
 
     [Fact]
@@ -120,6 +120,52 @@ public sealed class StudyCommandTests : IDisposable
         Assert.Contains("--tune -, line 1: expected a JSON object of values to try", unread);
 
         static double AccuracyOf(string line) => JsonNode.Parse(line)!["accuracy"]!.GetValue<double>();
+    }
+
+    [Fact]
+    public async Task ASearch_AnswersEveryLine()
+    {
+        const string Lines = """
+            {"local.steps": 2.0, "model.hidden": [8.0]}
+            {"local.steps": 2.5}
+            {"rounds": 2}
+            """;
+
+        var (code, answers, error) = await SearchAsync(Lines, ["run", File("fedavg"), "--tune", "-", "--out", _folder["study"]]);
+
+        Assert.Equal(["accuracy", "error", "accuracy"], answers.Trim().Split('\n').Select(line => line.Split('"')[1]));
+        Assert.Equal(ExitCode.BadInput, code);
+        Assert.Contains("error: --tune -, line 2: local.steps: ", error);
+        Assert.Contains("warning: rounds changes the problem", error);
+    }
+
+    [Theory]
+    [InlineData("2 tuning runs", "", "model.hidden=[8],[8,8]")]
+    [InlineData("2 tuning runs", "", "local.learning_rate=[0.1, 0.2]")]
+    [InlineData("2 tuning runs", "", "local.optimizer={ kind: adam, beta1: 0.5 },{ kind: sgd }")]
+    [InlineData("4 tuning runs", "tune: { model.hidden: [[8], [8, 8]] }", "local.clip_norm=null,1")]
+    [InlineData("1 arm", "", "local.learning_rate=0.1,0.10,1e-1")]
+    [InlineData("1 arm", "", "seed=1,2,3")]
+    public async Task ListsAndMappings_CanBeTuned_AndRepeatedValuesCountOnce(string plan, string section, string tune)
+    {
+        var (code, text, error) = await Captured.RunAsync(
+            "run", File("fedavg", "", section), "--set", "rounds=2", "--seeds", "1", "--tune", tune, "--out", _folder["study"]);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.StartsWith(plan, text);
+        Assert.Contains("\nfedavg,0,complete,", System.IO.File.ReadAllText(_folder["study/runs.csv"]));
+    }
+
+    [Fact]
+    public async Task SeveralStudies_AreComparedAsTheirRuns()
+    {
+        foreach (var algorithm in new[] { "fedavg", "scaffold" })
+            await Captured.RunAsync("run", File(algorithm), "--set", "rounds=2", "--seeds", "2", "--out", _folder[algorithm]);
+
+        var (code, text, error) = await Captured.RunAsync("compare", _folder["fedavg"], _folder["scaffold"], "--out", _folder["figures"]);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Matches(@"vs fedavg.*\n.*\nfedavg .* ± .* baseline.*\nscaffold .* ± ", text);
     }
 
     [Theory]

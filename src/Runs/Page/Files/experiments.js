@@ -28,8 +28,8 @@ function armNames(runs) {
     run => run.name,
     run => run.algorithm,
     run => `${run.name} ${run.algorithm}`,
-    ...both.length > MOST_KEYS ? [] : [run => [run.algorithm, ...both.filter(key => keyOf(run, key) !== undefined)
-      .map(key => `${key.split(".").at(-1)} ${keyOf(run, key)}`)].join(" ")],
+    ...[both, differing(runs)].filter(keys => keys.length <= MOST_KEYS).map(keys => run => [run.algorithm,
+      ...keys.filter(key => keyOf(run, key) !== undefined).map(key => `${key.split(".").at(-1)} ${keyOf(run, key)}`)].join(" ")),
   ];
   const form = forms.find(form => new Set(runs.map(form)).size === runs.length) ?? ((run, i) => `${run.name} ${i + 1}`);
   return runs.map(form);

@@ -16,13 +16,23 @@ public sealed class ObservationTests
 
     private static readonly Dictionary<string, (ObservedRun Holds, string Sentence, ObservedRun JustNot)> _cases = new()
     {
+        ["exploded"] = (
+            Run(t => _round with { TrainLoss = t < 100 ? 2 : 2001 }),
+            "The loss has exploded from 2 after round 1 to 2001, so the run is diverging. Try a smaller local.learning_rate, or set "
+                + "local.clip_norm.",
+            Run(t => _round with { TrainLoss = t < 100 ? 2 : 2000 })),
+        ["coarse"] = (
+            Run(_ => _round, sets: "secure_aggregation={ bits: 16, max_samples: 9000 }") with { Resolution = new(0.36, 0.04) },
+            "Rounding errors dominate the updates: secure aggregation changes the model in steps of 0.36, and an update is about 0.04. "
+                + "Lower secure_aggregation.range or max_samples, or set bits: 32.",
+            Run(_ => _round, sets: "secure_aggregation={}") with { Resolution = new(0.04, 0.04) }),
         ["cut"] = (
             Run(t => With("cut", t <= 2 ? 0.02 * t : 0), sets: "secure_aggregation={}"),
             "In 2 of 100 rounds, more than 0.1 % of the update elements were clipped, up to 4.0 % in round 2, which biases the sum. Raise "
                 + "secure_aggregation.range above 8.",
             Run(_ => With("cut", 0.001), sets: "secure_aggregation={}")),
         ["void"] = (
-            Run(t => With("silent", 2) with { Participants = t <= 3 ? 0 : 6 }),
+            Run(t => With("silent", 2) with { Participants = t <= 3 ? 0 : 6 }, sets: "secure_aggregation={ drop_out: 0.126 }"),
             "3 of 100 rounds were discarded because too many clients dropped out to unmask the sum. "
                 + "More clients per round make this less likely.",
             Run(_ => With("silent", 0) with { Participants = 0 })),

@@ -10,14 +10,16 @@ internal sealed class StudyFolder : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>A complete run that was evaluated after every round.</summary>
-    public StudyRun Run(string algorithm, ulong seed, double[] accuracies, long bytes = 100, string status = "complete", string keys = "")
+    /// <summary>A run with one accuracy per round, NaN if it was not evaluated. Its training loss is 1 − accuracy.</summary>
+    public StudyRun Run(
+        string algorithm, ulong seed, double[] accuracies, long bytes = 100, string status = "complete", string keys = "",
+        Func<Manifest, Manifest>? change = null)
     {
         var folder = new RunFolder(System.IO.Path.Combine(Path, $"run-{_runs++}"));
         Directory.CreateDirectory(folder.Path);
         File.WriteAllText(folder.Experiment, $"name: study\nseed: {seed}\nalgorithm:\n  name: {algorithm}\n{keys}");
         var hash = string.Join(' ', accuracies);
-        new Manifest
+        var manifest = new Manifest
         {
             Name = "study",
             Seed = seed,
@@ -28,8 +30,9 @@ internal sealed class StudyFolder : IDisposable
             Packages = new Dictionary<string, string>(),
             Rounds = accuracies.Length,
             WallSeconds = 1,
-        }.Write(folder.Manifest);
-        new MetricsCsv(folder.Metrics, [.. accuracies.Select((accuracy, i) => new RoundRecord
+        };
+        (change?.Invoke(manifest) ?? manifest).Write(folder.Manifest);
+        new MetricsCsv(folder.Metrics, [.. accuracies.Select(value => double.IsNaN(value) ? (double?)null : value).Select((accuracy, i) => new RoundRecord
         {
             Round = i + 1, TestAccuracy = accuracy, TrainLoss = 1 - accuracy, BytesUp = bytes, BytesDown = 0, StateHash = "hash",
             Gradients = 50,

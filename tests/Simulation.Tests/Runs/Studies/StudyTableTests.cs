@@ -28,7 +28,7 @@ public sealed class StudyTableTests : IDisposable
             scaffold  76.5 ± 0.6  +2.1 (−0.4 to +4.6)  not significant        4   ×2.0   ×1.0
             fedspeed  78.3 ± 0.8  +3.8 (+0.8 to +6.9)  better                 4   ×1.0   ×1.0
             """, string.Join('\n', table.Split('\n')[..6]));
-        Assert.Contains("Number of seeds needed for a significant difference: about 53 for fedprox,\n  about 7 for scaffold.", table);
+        Assert.Contains("Seeds needed for an 80 % chance of a significant difference: about 53 for\n  fedprox, about 9 for scaffold.", table);
         Assert.All(table.Split('\n')[6..], line => Assert.InRange(line.Length, 0, 80));
     }
 
@@ -38,11 +38,11 @@ public sealed class StudyTableTests : IDisposable
         var run = _folder.Run("fedavg", 1, [0, 0, 0, 0, 0, 0.9, 0.5, 0.7]);
         var accuracy = Measure.All[1];
 
-        Assert.Equal(0.6, run.Result(accuracy, RunResultKind.Quarter, Budget.Rounds, 8));
-        Assert.Equal(0.7, run.Result(accuracy, RunResultKind.Last, Budget.Rounds, 8));
-        Assert.Equal(0.9, run.Result(accuracy, RunResultKind.Best, Budget.Rounds, 8));
-        Assert.Equal(0.45, run.Result(accuracy, RunResultKind.Quarter, Budget.Bytes, 600));
-        Assert.Null(run.Result(accuracy, RunResultKind.Quarter, Budget.Seconds, 600));
+        Assert.Equal(0.6, new Scoring(accuracy, RunResultKind.Quarter, Budget.Rounds, 8).Of(run)?.Value);
+        Assert.Equal(0.7, new Scoring(accuracy, RunResultKind.Last, Budget.Rounds, 8).Of(run)?.Value);
+        Assert.Equal(0.9, new Scoring(accuracy, RunResultKind.Best, Budget.Rounds, 8).Of(run)?.Value);
+        Assert.Equal(0.45, new Scoring(accuracy, RunResultKind.Quarter, Budget.Bytes, 600).Of(run)?.Value);
+        Assert.Null(new Scoring(accuracy, RunResultKind.Quarter, Budget.Seconds, 600).Of(run)?.Value);
     }
 
     [Fact]
@@ -71,6 +71,43 @@ public sealed class StudyTableTests : IDisposable
     }
 
     [Fact]
+    public void TwoSeeds_GiveNoIntervalThatIncludesZero_AndNoEstimate()
+    {
+        var table = new StudyTable(new([_folder.Arm("fedavg", [0.5, 0.6]), _folder.Arm("fedprox", [0.7, 0.62], bytes: 3)], new()));
+
+        Assert.Equal(["fedprox", "66.0 ± 5.7", "+11.0", "too few seeds", "4", "×0.03", "×1.0"], table.Cells(table.Comparison.Rows[1]));
+        Assert.Equal("open", table.Comparison.Rows[1].Verdict);
+        Assert.DoesNotContain("about", table.ToString());
+    }
+
+    // With text, the loss is compared. It is 1 − accuracy here.
+    [Theory]
+    [InlineData(2e46, 2e46, "–", "1 of 3 diverged")]
+    [InlineData(6e11, 6e11, "2.0e11 ± 3.5e11", "+2.0e11")]
+    [InlineData(1, 5e3, "–", "1 of 3 diverged")]
+    public void AHugeLoss_DoesNotSpoilTheOtherRows(double first, double last, string result, string difference)
+    {
+        Arm Losses(string name, params (double First, double Last)[] losses) => new(name, [.. losses.Select((loss, i) =>
+            _folder.Run(name, (ulong)i, [1 - loss.First, 1 - loss.First, 1 - loss.First, 1 - loss.Last], keys: "data:\n  source: text\n"))]);
+
+        var table = new StudyTable(new([Losses("steady", (9, 1.35), (9, 1.68), (9, 2.01)), Losses("bold", (9, 1), (9, 2), (first, last))], new()));
+
+        Assert.Equal("1.68 ± 0.33", table.Cells(table.Comparison.Rows[0]).ElementAt(1));
+        Assert.Equal([result, difference], table.Cells(table.Comparison.Rows[1]).Skip(1).Take(2));
+        Assert.DoesNotContain("Seeds needed", table.ToString());
+    }
+
+    [Fact]
+    public void AStudyInWhichAllDiverge_SaysSo()
+    {
+        var table = new StudyTable(new([new("wild", [_folder.Run("wild", 1, [], status: "diverged"), _folder.Run("wild", 2, [], status: "diverged")])], new()));
+
+        Assert.Equal(["", "training loss"], table.Headings);
+        Assert.Equal(["wild", "2 of 2 diverged"], table.Cells(table.Comparison.Rows[0]));
+        Assert.StartsWith("Every run diverged", table.Caption);
+    }
+
+    [Fact]
     public void OneSeed_SaysThatItIsOne()
     {
         var table = new StudyTable(new([_folder.Arm("fedavg", [0.5]), _folder.Arm("fedprox", [0.6])], new())).ToString().ReplaceLineEndings(" ");
@@ -87,8 +124,8 @@ public sealed class StudyTableTests : IDisposable
         var table = new StudyTable(new(arms, new()));
 
         Assert.Contains("| a_b\\|c,\"d\" |", table.Markdown());
-        Assert.Contains("a\\_b|c,\"d\" & ", table.Latex());
-        Assert.Contains("\n\"a_b|c,\"\"d\"\"\",2,0,test_accuracy,0.8,", table.Csv());
+        Assert.Contains("a\\_b\\textbar{}c,\\texttt{\"}d\\texttt{\"} & ", table.Latex());
+        Assert.Contains("\n\"a_b|c,\"\"d\"\"\",2,0,test_accuracy,0.8,", new StudyCsv(table.Comparison).Arms());
     }
 
     [Fact]

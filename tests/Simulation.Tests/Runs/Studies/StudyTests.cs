@@ -44,7 +44,8 @@ public sealed class StudyTests : IDisposable
 
         var comparison = await RunAsync(folder, 3, int.MaxValue, "fedavg", "scaffold", "fedprox");
         Assert.Equal(9, Hashes(folder).Count);
-        Assert.Equal(0.01, comparison!.Options.Level);
+        Assert.Equal(0.01, comparison!.Level);
+        Assert.Equal(0.01, new ArmComparison(Starling.Reports.Studies.Arm.Read(Directory.GetDirectories(Path.Combine(folder, "study")), out _), new()).Level);
         Assert.Equal([2, 3], StudyFile.Read(folder)!.Looks);
     }
 
@@ -94,14 +95,70 @@ public sealed class StudyTests : IDisposable
     }
 
     [Fact]
-    public void ArmsThatCannotBeCompared_AreRefused()
+    public void TwoFilesWithTheSameExperiment_AreRejected()
     {
-        var fault = Assert.Throws<InputException>(() => new Study(
-            In("study"), [Arm("fedavg"), Arm("fedavg") with { File = "copy.yaml" }, Arm("scaffold", "data.test_fraction=0.1")], 2));
+        var fault = Assert.Throws<InputException>(() => new Study(In("study"), [Arm("fedavg"), Arm("fedavg") with { File = "copy.yaml" }], 2));
 
-        Assert.Equal(2, fault.Faults.Count);
-        Assert.Contains("fedavg.yaml, copy.yaml: these files describe the same experiment", fault.Faults[0]);
-        Assert.Contains("scaffold.yaml: data: the test set differs", fault.Faults[1]);
+        Assert.Contains("fedavg.yaml, copy.yaml: these files describe the same experiment", Assert.Single(fault.Faults));
+    }
+
+    [Fact]
+    public async Task ArmsWithOtherTestSets_AreRunAndShown_ButNotCompared()
+    {
+        var study = new Study(In("study"), [Arm("fedavg"), Arm("scaffold", "data.test_fraction=0.1")], 2);
+
+        var row = (await study.RunAsync(_ => { }, CancellationToken.None)).Comparison.Rows[1];
+
+        Assert.Contains("scaffold.yaml: data: the test set differs", Assert.Single(study.Warnings));
+        Assert.Equal(("different test data", 2), (row.Wording, row.Results!.Length));
+    }
+
+    [Fact]
+    public async Task TuningRuns_IgnoreTheStop_AndEqualCandidatesCountOnce()
+    {
+        string[] rates = ["0.05", "0.5", "5e-1"];
+        Candidate[] candidates =
+        [
+            .. rates.Select(rate => One("fedavg", "rounds=20", "evaluation.stop_at_accuracy=0.3", $"local.learning_rate={rate}")),
+        ];
+        var study = new Study(In("study"), [new("fedavg", "fedavg.yaml", candidates)], 1);
+
+        await study.RunAsync(_ => { }, CancellationToken.None);
+
+        Assert.Contains(study.Warnings, warning => warning.EndsWith("so the choice is among 2.", StringComparison.Ordinal));
+        Assert.Equal("0.5", StudyFile.Read(study.Folder)!.Arms[0].Search!.Chosen["local.learning_rate"]);
+        Assert.Equal([20, 20], Directory.GetFiles(In("study/tuning"), "manifest.json", SearchOption.AllDirectories).Select(path => Manifest.Read(path).Rounds));
+    }
+
+    [Fact]
+    public void LossesInOtherUnits_AreNotRanked()
+    {
+        using var folder = new StudyFolder();
+        StudyRun Trial(string loss, double value) => folder.Run("fedavg", 1, [1 - value], keys: $"data:\n  source: text\nmodel:\n  loss: {loss}\n");
+        var arm = new PlannedArm("a", "a.yaml", [One("fedavg", "model.loss=logistic"), One("fedavg", "model.loss=cross_entropy")])
+        {
+            Untuned = One("fedavg").Experiment,
+        };
+
+        var (best, found) = Search.Choose(arm, [Trial("logistic", 1.4), Trial("cross_entropy", 3.6)]);
+
+        Assert.Equal(("cross_entropy", "model.loss"), (best.Values["model.loss"], found.Unranked));
+    }
+
+    [Fact]
+    public async Task Verification_RepeatsTheRunsThatDiverged()
+    {
+        string[] regression = ["data={ source: synthetic, clients: 2, synthetic: { kind: least-squares, samples: 60, features: 3 } }", "model.loss=half_squared_error"];
+        var wild = Arm("scaffold", [.. regression, "local.steps=20", "local.learning_rate=30"]);
+        await new Study(In("study"), [Arm("fedavg", [.. regression, "local.learning_rate=0.01"]), wild], 2).RunAsync(_ => { }, CancellationToken.None);
+
+        var honest = StudyVerification.Run(In("study/study.zip"), most: null, catalogue: null, CancellationToken.None);
+        var file = Path.Combine(In("study"), StudyFile.Read(In("study"))!.Arms[1].Runs[0].Folder, "experiment.yaml");
+        File.WriteAllText(file, File.ReadAllText(file).Replace("learning_rate: 30", "learning_rate: 0.01"));
+        var edited = StudyVerification.Run(In("study"), most: null, catalogue: null, CancellationToken.None);
+
+        Assert.Equal((4, 2, 0), (honest.Runs, honest.Diverged, honest.Differing.Count));
+        Assert.Equal("scaffold, seed 3: it is recorded as diverged, but it does not diverge.", Assert.Single(edited.Differing));
     }
 
     private static PlannedArm Arm(string algorithm, params string[] sets) => new(algorithm, $"{algorithm}.yaml", [One(algorithm, sets)]);

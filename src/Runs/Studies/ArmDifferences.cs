@@ -1,0 +1,76 @@
+namespace Starling.Reports.Studies;
+
+/// <summary>A key, section or file in which arms differ.</summary>
+/// <param name="Name">Its dotted name, or the name of the file.</param>
+/// <param name="Values">Its value in each arm.</param>
+internal sealed record ArmDifference(string Name, IReadOnlyList<string> Values);
+
+/// <summary>Finds every difference between arms that can affect a result.</summary>
+internal static class ArmDifferences
+{
+    // The dashboard compares again and again, so larger files are compared by their length. The manifest has the hash of a dataset.
+    private const long MaxHashed = 16 << 20;
+
+    // The keys that select the type of a section, and with it the other keys that the section has.
+    private static readonly string[] _selectors = ["kind", "name", "source"];
+
+    /// <summary>The differences, in the order of the experiment file. An algorithm that is just the name of its arm is left out.</summary>
+    public static IReadOnlyList<ArmDifference> Of(IReadOnlyList<Arm> arms)
+    {
+        IReadOnlyDictionary<string, string>[] experiments = [.. arms.Select(arm => arm.Keys)];
+        return
+        [
+            .. Configuration.Differing(experiments).Where(key => key != "name" && !Configuration.IsIdle(key))
+                .GroupBy(key => SectionOf(key, experiments))
+                .Select(keys => new ArmDifference(keys.Key, [.. experiments.Select(experiment => ValueOf(keys.Key, keys, experiment))]))
+                .Where(difference => difference.Name != "algorithm" || !difference.Values.SequenceEqual(arms.Select(arm => arm.Name))),
+            .. Files(arms),
+        ];
+    }
+
+    // The outermost section that an arm lacks or has with another type is one difference. Otherwise the key itself is.
+    private static string SectionOf(string key, IReadOnlyDictionary<string, string>[] experiments)
+    {
+        var parts = key.Split('.');
+        return Enumerable.Range(1, parts.Length - 1).Select(count => string.Join('.', parts[..count])).FirstOrDefault(
+            section => experiments.Select(experiment => TypeOf(section, experiment)).Distinct().Count() > 1, key);
+    }
+
+    // Empty for a section without types, and null if there is no such section.
+    private static string? TypeOf(string section, IReadOnlyDictionary<string, string> experiment) =>
+        _selectors.Select(selector => experiment.GetValueOrDefault($"{section}.{selector}")).FirstOrDefault(type => type is not null)
+        ?? (experiment.Keys.Any(key => key.StartsWith($"{section}.", StringComparison.Ordinal)) ? "" : null);
+
+    // For example "0.1", "null", "fedprox (mu 0.01)" or "(flip true, crop 1)".
+    private static string ValueOf(string name, IEnumerable<string> keys, IReadOnlyDictionary<string, string> experiment)
+    {
+        if (TypeOf(name, experiment) is not { } type)
+            return Configuration.ValueOf(name, experiment);
+        string[] options =
+        [
+            .. from key in keys
+               where key != name && Configuration.ValueOf(key, experiment) != Configuration.Unset
+               let option = key[(name.Length + 1)..]
+               where !_selectors.Contains(option)
+               select $"{option} {experiment[key]}",
+        ];
+        return options.Length == 0 ? type : $"{type} ({string.Join(", ", options)})".TrimStart();
+    }
+
+    // Files of the same name with different contents, such as two versions of a plug-in, do not show in the keys.
+    private static IEnumerable<ArmDifference> Files(IReadOnlyList<Arm> arms)
+    {
+        string[] folders = [.. arms.Select(arm => new RunFolder(arm.Runs[0].Folder).Inputs)];
+        var names = folders.Where(Directory.Exists).SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/')));
+        return
+            from name in names.GroupBy(name => name).Where(same => same.Count() > 1).Select(same => same.Key).Order(StringComparer.Ordinal)
+            let versions = Array.ConvertAll(folders, folder => VersionOf(new(Path.Combine(folder, name))))
+            where versions.Where(version => version != Configuration.Unset).Distinct().Count() > 1
+            select new ArmDifference(name, versions);
+    }
+
+    private static string VersionOf(FileInfo file) => !file.Exists ? Configuration.Unset
+        : file.Length > MaxHashed ? $"{file.Length} bytes"
+        : $"SHA-256 {StudiedRun.HashOf(file.FullName)[..8]}";
+}

@@ -1,0 +1,102 @@
+namespace Starling.Reports.Studies;
+
+/// <summary>Why two results cannot be compared.</summary>
+/// <param name="Reason">A few words, which take the place of the verdict.</param>
+/// <param name="Explanation">The cause and the remedy, without a full stop.</param>
+internal sealed record Obstacle(string Reason, string Explanation);
+
+/// <summary>
+/// The one rule for studies, tuning, <c>compare</c> and the dashboard: two results are comparable if they measure the same quantity, on the
+/// same samples, for a trained model, at the same point of training, and if tuning did not give them different problems.
+/// </summary>
+internal static class Comparability
+{
+    // The largest distance between the points at which two runs are scored, as a fraction of the budget.
+    private const double MaxOffset = 0.05;
+
+    private static readonly string[] _lossKeys = ["model.loss", "data.tokens"];
+    private static readonly string[] _trainingLossKeys = ["model.regulariser", "evaluation.objective", "evaluation.clients"];
+
+    // The keys that change only how the training samples are used.
+    private static readonly string[] _trainingDataKeys =
+    [
+        "data.clients", "data.partition", "data.train_samples", "data.normalise", "data.augment", "data.stride", "data.loss_samples",
+        "data.external_clients", "data.sha256",
+    ];
+
+    private static readonly string[] _problemKeys =
+    [
+        "seed", "rounds", "data", "model.loss", "participation", "topology", "devices", "network", "availability", "attack", "evaluation",
+    ];
+
+    // Preprocessing, and the options of the participation types walk and difficulty, belong to a method.
+    private static readonly string[] _methodKeys =
+    [
+        "data.normalise", "data.augment", "participation.repulsion", "participation.decay", "participation.target", "participation.start",
+        "participation.order", "participation.pacing", "participation.then",
+    ];
+
+    /// <summary>Whether a key defines the problem and not the method, so that tuning it selects the easiest problem.</summary>
+    public static bool DefinesProblem(string key) =>
+        key.Split('.')[^1] is "noise_multiplier" or "target_epsilon"
+        || (_problemKeys.Any(section => Configuration.IsIn(key, section)) && !_methodKeys.Any(section => Configuration.IsIn(key, section)));
+
+    /// <summary>The key that gives a measure different units in two experiments, or null.</summary>
+    public static string? OtherUnit(Measure measure, IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
+        (measure.IsShare ? [] : measure == Measure.TrainLoss ? [.. _lossKeys, .. _trainingLossKeys] : _lossKeys)
+        .FirstOrDefault(key => Configuration.Differ(key, one, other));
+
+    /// <summary>What prevents a comparison of two runs with the same seed, or null.</summary>
+    /// <param name="measure">What is compared.</param>
+    /// <param name="run">A run.</param>
+    /// <param name="baseline">The run of the baseline.</param>
+    /// <param name="tuned">The keys that were tuned for either.</param>
+    public static Obstacle? Between(Measure measure, StudyRun run, StudyRun baseline, IEnumerable<string> tuned)
+    {
+        if (tuned.FirstOrDefault(key => DefinesProblem(key) && Configuration.Differ(key, run.Keys, baseline.Keys)) is { } problem)
+            return new("different problem", $"tuning gave them different values of {problem}; set it to one value in all arms");
+        if (OtherUnit(measure, run.Keys, baseline.Keys) is { } unit)
+            return new("different loss", $"{unit} changes what the loss measures; set it to one value in all arms");
+        if (OtherSamples(measure, run, baseline) is { } samples)
+            return samples;
+        return IsUntrained(measure, run) || IsUntrained(measure, baseline)
+            ? new("untrained model", "the table scores a global model whose personal part is untrained; set evaluation.personalised")
+            : null;
+    }
+
+    /// <summary>What prevents a comparison of two scores, or null.</summary>
+    /// <param name="budget">The budget within which both were scored, in the unit of <see cref="RunScore.Position"/>.</param>
+    public static Obstacle? Between(RunScore score, RunScore baseline, double budget) =>
+        Math.Abs(score.Position - baseline.Position) > MaxOffset * budget
+        && (Configuration.Differ("evaluation.every", score.Run.Keys, baseline.Run.Keys) || score.Run.Stops || baseline.Run.Stops)
+            ? new(
+                "different rounds",
+                "they were evaluated at different points of training; use the same evaluation.every, and no evaluation.stop_at_accuracy")
+            : null;
+
+    /// <summary>Whether a measure scores a global model of which a part was never trained, because the clients keep it.</summary>
+    public static bool IsUntrained(Measure measure, StudyRun run) => measure != Measure.PersonalAccuracy && run.HasPersonalPart;
+
+    private static Obstacle? OtherSamples(Measure measure, StudyRun run, StudyRun baseline)
+    {
+        var (one, other) = (run.Manifest.Hashes, baseline.Manifest.Hashes);
+        var isSamePartition = one.Partition == other.Partition;
+        if (measure == Measure.TrainLoss)
+        {
+            return one.Data == other.Data && isSamePartition ? null : new(
+                "different data", "the training loss is measured on different data or partitions; give all arms one test set");
+        }
+
+        if (!HaveSameTestSet(run, baseline))
+            return new("different test data", "their test sets differ; use the same one in all arms");
+        return measure != Measure.PersonalAccuracy || (isSamePartition && one.Data == other.Data) ? null : new(
+            "different test data", "their clients have different test samples; use the same data, partition and client_test_fraction");
+    }
+
+    // Runs of earlier versions have only one hash for training and test samples together, so their keys decide.
+    private static bool HaveSameTestSet(StudyRun run, StudyRun baseline) =>
+        run.Manifest.Hashes.Test is { } one && baseline.Manifest.Hashes.Test is { } other ? one == other
+        : run.Manifest.Hashes.Data == baseline.Manifest.Hashes.Data || !Configuration.Differing([run.Keys, baseline.Keys]).Any(key =>
+            key == "evaluation.split"
+            || (Configuration.IsIn(key, "data") && !_trainingDataKeys.Any(section => Configuration.IsIn(key, section))));
+}
