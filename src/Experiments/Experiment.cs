@@ -61,6 +61,9 @@ public sealed record Experiment(
     /// <summary>Decides whether validation rules that were added later apply to this experiment.</summary>
     internal LaterRules LaterRules { get; init; } = LaterRules.OfNew;
 
+    /// <summary>Whether a server received the experiment. It must then run the text as it is, because it stores only that text.</summary>
+    internal bool IsSubmitted { get; init; }
+
     /// <summary>The data that the previous experiment loaded, if one process runs several; otherwise null.</summary>
     internal RecentSource? Recent { get; init; }
 

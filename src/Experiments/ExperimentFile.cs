@@ -90,7 +90,10 @@ public static class ExperimentFile
     private static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue, LaterRules laterRules)
     {
         var faults = new FaultList(laterRules);
-        return Parse(text, "experiment.yaml", new(folder, faults) { TakesInputsOnly = true }, faults, [], catalogue);
+        return Parse(text, "experiment.yaml", new(folder, faults) { TakesInputsOnly = true }, faults, [], catalogue) with
+        {
+            IsSubmitted = true,
+        };
     }
 
     private static Experiment Parse(string text, string path, LaterRules laterRules, IReadOnlyList<string> overrides, Catalogue catalogue)

@@ -9,12 +9,12 @@ internal sealed record CsvHeader(CsvStart Start, int Label, int Clients)
     private const int Shown = 20;
 
     /// <summary>The columns with features.</summary>
-    public int[] Features { get; } =
+    public int[] Features { get; private init; } =
         [.. Enumerable.Range(0, Start.Columns.Length).Where(column => column != Label && column != Clients && !Start.IsUnnamed(column))];
 
     /// <summary>Reads up to the line that names the columns, and finds those of the label and of clients.</summary>
     /// <exception cref="InputException">A column is missing or stands there twice; all faults at once.</exception>
-    public static CsvHeader Read(string path, TextReader text, string label, string? clients)
+    public static CsvHeader Read(string path, TextReader text, string label, string? clients, IReadOnlyList<string>? columns)
     {
         var start = CsvStart.Find(text, [label])
             ?? throw new InputException($"{path}: the file is empty; its first line must name the columns.");
@@ -24,11 +24,21 @@ internal sealed record CsvHeader(CsvStart Start, int Label, int Clients)
         if (labelAt >= 0 && labelAt == clientsAt)
             faults.Add($"{path}: column '{label}' cannot be both label and client; change data.label or data.partition.column.");
         var header = new CsvHeader(start, labelAt, clientsAt);
+        if (columns is not null && faults.Count == 0)
+            header = header.Selecting(path, columns, faults);
         if (faults.Count == 0 && header.Features.Length == 0)
             faults.Add(
                 $"{path}: the file has no columns other than '{label}'{(clients is null ? "" : $" and '{clients}'")}; add at least one "
                 + "feature column.");
-        return faults.Count == 0 ? header : throw new InputException(faults);
+        return faults.Count == 0 ? header : throw new InputException([.. faults.Take(Shown)]);
+    }
+
+    private CsvHeader Selecting(string path, IReadOnlyList<string> columns, List<string> faults)
+    {
+        int[] chosen = [.. columns.Select(name => Find(path, Start, name, "data.columns", faults))];
+        if (faults.Count == 0 && (chosen.Contains(Label) || chosen.Contains(Clients) || chosen.Distinct().Count() < chosen.Length))
+            faults.Add("data.columns: list each feature column once, and do not include the label column or the client column.");
+        return this with { Features = chosen };
     }
 
     private static int Find(string path, CsvStart start, string name, string key, List<string> faults)

@@ -1,11 +1,12 @@
 namespace Starling.Training.Formats;
 
 /// <summary>Takes in the rows below the header of a table and remembers what is wrong with them.</summary>
-internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRules)
+internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRules, bool keepsDigits)
 {
     private const int MaxFaults = 20;
     private readonly CsvNumbers _numbers = new(header.Start.Separator);
     private readonly List<float> _features = [];
+    private readonly List<double>? _exact = keepsDigits ? [] : null;
     private readonly List<double> _labels = [];
     private readonly List<string> _texts = [];
     private readonly List<string> _clients = [];
@@ -41,11 +42,11 @@ internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRul
         foreach (var column in header.Features)
         {
             if (header.Start.Separator == ',' && row.TryRead(column, out var number))
-                _features.Add(number);
+                AddFeature(number);
             else if (_numbers.ReadOrFlag(row[column], line, out var value) is { } problem)
                 AddNoNumber(column, row[column], $"{Where(line, column)}: {problem}.");
             else
-                _features.Add((float)value);
+                AddFeature(value);
         }
 
         return _faults.Count < MaxFaults;
@@ -88,11 +89,18 @@ internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRul
         var features = header.Features.Select(column => Names.Composed(header.Start.Columns[column]));
         return new([.. features], _rows, [.. _features], _text is null ? [.. _labels] : [])
         {
+            Exact = _exact?.ToArray(),
             TextLabels = _text is null ? null : [.. _texts],
             Clients = header.Clients < 0 ? null : [.. _clients],
             HasDecimalCommas = _numbers.HasCommas,
             Above = header.Start.Above,
         };
+    }
+
+    private void AddFeature(double value)
+    {
+        _features.Add((float)value);
+        _exact?.Add(value);
     }
 
     // A column of nothing but words is one fault.

@@ -7,6 +7,9 @@ namespace Starling.Training.Formats;
 /// <param name="Labels">The label of each row, finite in float32; empty where labels are text.</param>
 internal sealed record CsvTable(IReadOnlyList<string> Columns, int Rows, float[] Features, double[] Labels)
 {
+    /// <summary>The features before rounding to float32, if <see cref="CsvFeatures.KeepsDigits"/> is set; otherwise null.</summary>
+    public double[]? Exact { get; init; }
+
     /// <summary>The label of each row where labels are text; else null.</summary>
     public string[]? TextLabels { get; init; }
 
@@ -30,15 +33,22 @@ internal sealed record CsvTable(IReadOnlyList<string> Columns, int Rows, float[]
         InputFile.Read(path, file => Read(path, file, TextRules.Utf8, label, clients));
 
     /// <summary>Reads an open file; see <see cref="Read(string, string, string?)"/>.</summary>
-    internal static CsvTable Read(string path, Stream file, TextRules rules, string label, string? clients) =>
-        TextFile.Read(path, file, rules, text => Read(path, text, label, clients, rules.LaterRules));
+    internal static CsvTable Read(
+        string path, Stream file, TextRules rules, string label, string? clients, CsvFeatures features = default) =>
+        TextFile.Read(path, file, rules, text => Read(path, text, label, clients, rules.LaterRules, features));
 
     /// <summary>Reads a table from text; see <see cref="Read(string, string, string?)"/>.</summary>
-    internal static CsvTable Read(string path, TextReader text, string label, string? clients = null, LaterRules? laterRules = null)
+    internal static CsvTable Read(
+        string path, TextReader text, string label, string? clients = null, LaterRules? laterRules = null, CsvFeatures features = default)
     {
-        var header = CsvHeader.Read(path, text, label, clients);
-        var rows = new CsvRows(path, header, laterRules ?? LaterRules.OfNew);
+        var header = CsvHeader.Read(path, text, label, clients, features.Columns);
+        var rows = new CsvRows(path, header, laterRules ?? LaterRules.OfNew, features.KeepsDigits);
         CsvText.ForEachRow(text, header.Start.Separator, rows.Add);
         return rows.ToTable();
     }
 }
+
+/// <summary>How the features of a table are read.</summary>
+/// <param name="Columns">The feature columns in the order wanted, or null for all other columns in file order.</param>
+/// <param name="KeepsDigits">Whether the features are also kept as float64.</param>
+internal readonly record struct CsvFeatures(IReadOnlyList<string>? Columns, bool KeepsDigits);

@@ -130,11 +130,11 @@ internal static class CsvText
 
         /// <summary>Reads a number without a comma, finite in float32; twice as fast as .NET, and to the same bits.</summary>
         /// <returns>False for everything else, also for some numbers.</returns>
-        public bool TryRead(int column, out float value)
+        public bool TryRead(int column, out double value)
         {
             var cell = _row[column];
-            value = cell.TryParse(out double number) ? (float)number : float.NaN;
-            return float.IsFinite(value) && !cell.Span.Contains(',');
+            value = cell.TryParse(out double number) ? number : double.NaN;
+            return float.IsFinite((float)value) && !cell.Span.Contains(',');
         }
     }
 }

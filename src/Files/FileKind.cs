@@ -9,6 +9,9 @@ internal static class FileKind
     /// <summary>Packed by bzip2.</summary>
     public const string Bzip2 = "a bzip2 file";
 
+    /// <summary>Every other byte is zero at the start.</summary>
+    public const string Utf16 = "text in UTF-16 without a byte-order mark";
+
     private const string Zip = "a zip archive";
     private const string Empty = "an empty file";
     private const string Text = "a text file";
@@ -87,7 +90,7 @@ internal static class FileKind
         if (start.Length > 8 && start[8] == '{' && BinaryPrimitives.ReadUInt64LittleEndian(start) < (ulong)fileLength)
             return SafeTensors;
         if (start is [not 0, 0, not 0, 0, ..] or [0, not 0, 0, not 0, ..])
-            return "text in UTF-16 without a byte-order mark";
+            return Utf16;
         return start.IndexOfAnyInRange((byte)0, (byte)8) < 0 ? Text : null;
     }
 

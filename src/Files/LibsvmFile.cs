@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Starling.Training.Formats;
 
 /// <summary>
@@ -12,7 +14,7 @@ internal sealed class LibsvmFile
     private readonly int _features;
     private readonly List<double> _labels = [];
     private readonly List<int> _ends = [];
-    private readonly List<(int Index, float Value)> _cells = [];
+    private readonly List<(int Index, double Value)> _cells = [];
     private byte[] _text = new byte[1 << 18];
     private int _length;
     private int _line;
@@ -43,13 +45,17 @@ internal sealed class LibsvmFile
     /// <summary>The features as (<see cref="Count"/>, <paramref name="width"/>) numbers, row by row.</summary>
     /// <param name="width">Features of a sample, at least <see cref="LargestIndex"/>.</param>
     /// <exception cref="InputException">They take more memory than there is.</exception>
-    public float[] ToDense(int width)
+    public float[] ToDense(int width) => ToDense<float>(width);
+
+    /// <inheritdoc cref="ToDense(int)"/>
+    public T[] ToDense<T>(int width)
+        where T : unmanaged, INumber<T>
     {
-        var (dense, at) = (DenseFeatures.Allocate(_path, Count, width), 0);
+        var (dense, at) = (DenseFeatures.Allocate<T>(_path, Count, width), 0);
         for (var row = 0; row < Count; row++)
         {
             for (; at < _ends[row]; at++)
-                dense[(row * width) + _cells[at].Index - 1] = _cells[at].Value;
+                dense[(row * width) + _cells[at].Index - 1] = T.CreateTruncating(_cells[at].Value);
         }
 
         return dense;
@@ -118,7 +124,7 @@ internal sealed class LibsvmFile
             throw Refused(IndexProblem(index, last));
         if (!Number(cell[(colon + 1)..], out var value))
             throw Refused($"value '{Text(cell[(colon + 1)..])}' at index {index} is not a finite number in float32");
-        _cells.Add((index, (float)value));
+        _cells.Add((index, value));
         LargestIndex = Math.Max(LargestIndex, index);
         return index;
     }

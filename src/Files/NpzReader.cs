@@ -8,6 +8,9 @@ namespace Starling.Training.Formats;
 /// </summary>
 public sealed class NpzReader : IDisposable
 {
+    /// <summary>The entry that holds a description which is too long for the archive's comment.</summary>
+    internal const string DescriptionEntry = "starling.json";
+
     private readonly string _path;
     private readonly Stream _stream;
     private readonly ZipArchive _archive;
@@ -29,7 +32,8 @@ public sealed class NpzReader : IDisposable
             _names.Add(name);
         }
 
-        _others.AddRange(_archive.Entries.Select(e => e.FullName).Where(name => !name.EndsWith(".npy", StringComparison.Ordinal)));
+        _others.AddRange(_archive.Entries.Select(e => e.FullName)
+            .Where(name => !name.EndsWith(".npy", StringComparison.Ordinal) && name != DescriptionEntry));
         if (_names.Count == 0)
             throw new InputException($"{path}: expected an NPZ archive, but found a zip archive without arrays; {SaveAs(format)}.");
     }
@@ -143,6 +147,17 @@ public sealed class NpzReader : IDisposable
     public string[] ReadTexts(string name) => Visit(name, (stream, header) => header.Type == NpyType.Text
         ? NpyElements.ReadTexts(stream, header)
         : throw new InputException($"{Where(name)}: elements are {header.Type.Name()}, not text."));
+
+    /// <summary>The text of <see cref="NpzWriter.Describe"/>; empty if there is none.</summary>
+    /// <exception cref="InputException">The file is damaged.</exception>
+    internal string ReadDescription() => InputFile.Guard(_path, () =>
+    {
+        // It is written uncompressed, so it cannot be longer than the file.
+        if (_archive.GetEntry(DescriptionEntry) is not { } entry || entry.Length > _stream.Length)
+            return _archive.Comment;
+        using var text = new StreamReader(entry.Open());
+        return text.ReadToEnd();
+    });
 
     /// <summary>Closes the file.</summary>
     public void Dispose()

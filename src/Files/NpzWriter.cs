@@ -53,6 +53,25 @@ public sealed class NpzWriter : IDisposable
         source.CopyTo(target, 1 << 20);
     }
 
+    /// <summary>
+    /// Adds a text that <see cref="NpzReader.ReadDescription"/> returns. It is the archive's comment, so that programs which list the
+    /// arrays do not see it. Only a text that is too long for a comment becomes an entry.
+    /// </summary>
+    internal void Describe(string text)
+    {
+        var bytes = Encoding.UTF8.GetBytes(text);
+        if (bytes.Length <= ushort.MaxValue)
+        {
+            _archive.Comment = text;
+            return;
+        }
+
+        var entry = _archive.CreateEntry(NpzReader.DescriptionEntry, CompressionLevel.NoCompression);
+        entry.LastWriteTime = Epoch;
+        using var content = entry.Open();
+        content.Write(bytes);
+    }
+
     /// <summary>Flushes the file to the disk and gives it its name.</summary>
     public void Complete()
     {

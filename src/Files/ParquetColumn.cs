@@ -30,16 +30,17 @@ internal sealed partial record ParquetColumn(string Name, string Holds, DataFiel
 
     /// <summary>The columns of a file.</summary>
     /// <param name="reader">The file.</param>
-    /// <param name="asStored">Whether times and indexes are numbers as others are, which they were when an experiment was stored.</param>
-    public static ParquetColumn[] AllOf(ParquetReader reader, bool asStored)
+    /// <param name="laterRules">Selects the reading: earlier versions used indexes and some time types as numbers.</param>
+    public static ParquetColumn[] AllOf(ParquetReader reader, LaterRules laterRules)
     {
         ParquetColumn[] columns = [.. reader.Schema.Fields.Select(Of)];
-        if (asStored)
+        if (laterRules.IsStored)
             return columns;
         var (indexes, spans) = PandasOf(reader.CustomMetadata.GetValueOrDefault("pandas") ?? "{}");
+        var times = laterRules.ReadsAsBefore ? [] : ParquetTimes.ColumnsOf(reader);
         return Array.ConvertAll(columns, column => column with
         {
-            Holds = spans.Contains(column.Name) || IsTime(column.Leaf) ? Times : column.Holds,
+            Holds = spans.Contains(column.Name) || IsTime(column.Leaf) || times.Contains(column.Name) ? Times : column.Holds,
             IsIndex = indexes.Contains(column.Name) || IndexName().IsMatch(column.Name),
         });
     }

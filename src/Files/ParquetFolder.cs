@@ -6,21 +6,20 @@ namespace Starling.Training.Formats;
 /// </summary>
 internal sealed partial class ParquetFolder : IDisposable
 {
-    private static readonly string[] _validation = ["validation", "valid", "val", "dev"];
     private readonly InputFolder? _folder;
 
-    private ParquetFolder(string path, bool asStored)
+    private ParquetFolder(string path, LaterRules laterRules)
     {
         if (!InputFolder.IsAt(path))
         {
-            Train = new(path, [new(path, () => new(path, InputFile.Open(path), asStored))]);
+            Train = new(path, [new(path, () => new(path, InputFile.Open(path), laterRules))]);
             return;
         }
 
         _folder = InputFolder.Open(path);
         var files = _folder.Files.Where(name => name.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase))
             .OrderBy(name => Digits().Replace(name, number => number.Value.PadLeft(20, '0')), StringComparer.Ordinal)
-            .ToLookup(SplitOf);
+            .ToLookup(Names.SplitOf);
         if (files.Count == 0)
         {
             throw new InputException(
@@ -45,7 +44,7 @@ internal sealed partial class ParquetFolder : IDisposable
 
         ParquetTable Table(IEnumerable<string> names) => new(path, [.. names.Select(name => new ParquetPart(
             _folder.Where(name),
-            () => new(_folder.Where(name), _folder.OpenToSeek(name), asStored)))]);
+            () => new(_folder.Where(name), _folder.OpenToSeek(name), laterRules)))]);
     }
 
     /// <summary>All samples, or those to train on.</summary>
@@ -59,18 +58,12 @@ internal sealed partial class ParquetFolder : IDisposable
 
     /// <summary>Opens a file or folder.</summary>
     /// <param name="path">File, folder or archive.</param>
-    /// <param name="asStored">As in <see cref="ParquetColumn.AllOf"/>.</param>
+    /// <param name="laterRules">As in <see cref="ParquetColumn.AllOf"/>.</param>
     /// <exception cref="InputException">It is missing or damaged, or has no Parquet file.</exception>
-    public static ParquetFolder Open(string path, bool asStored) => new(path, asStored);
+    public static ParquetFolder Open(string path, LaterRules laterRules) => new(path, laterRules);
 
     /// <summary>Closes the archive.</summary>
     public void Dispose() => _folder?.Dispose();
-
-    private static string SplitOf(string name)
-    {
-        var words = name.ToLowerInvariant().Split('/', '-', '_', '.', ' ');
-        return words.Contains("test") ? "test" : words.Intersect(_validation).Any() ? "validation" : "train";
-    }
 
     // Part 10 stands behind part 9.
     [GeneratedRegex(@"\d+", RegexOptions.CultureInvariant)]

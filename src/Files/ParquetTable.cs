@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Starling.Training.Formats;
 
 /// <summary>The rows of a Parquet file, or of several one after another. Only one is open at a time.</summary>
@@ -41,14 +43,15 @@ internal sealed class ParquetTable
 
     /// <summary>Columns of numbers and lists side by side, row by row, finite in float32.</summary>
     /// <exception cref="InputException">There is a null, a number is not finite, or the lists of a column have several lengths.</exception>
-    public (float[] Values, int Width) ReadFeatures(IReadOnlyList<ParquetColumn> columns)
+    public (T[] Values, int Width) ReadFeatures<T>(IReadOnlyList<ParquetColumn> columns)
+        where T : unmanaged, INumber<T>
     {
-        var (all, widths, row) = (Array.Empty<float>(), new int[columns.Count], 0);
+        var (all, widths, row) = (Array.Empty<T>(), new int[columns.Count], 0);
         foreach (var (file, same, rows) in Groups([.. columns]))
         {
-            var parts = same.Select((column, i) => file.ReadNumbers<float>(column, rows, ref widths[i])).ToArray();
+            var parts = same.Select((column, i) => file.ReadNumbers<T>(column, rows, ref widths[i])).ToArray();
             var (width, at) = (widths.Sum(), 0);
-            all = all.Length == 0 ? DenseFeatures.Allocate(Path, Rows, width) : all;
+            all = all.Length == 0 ? DenseFeatures.Allocate<T>(Path, Rows, width) : all;
             for (var i = 0; i < parts.Length; at += widths[i++])
             {
                 for (var r = 0; r < rows.Count; r++)

@@ -51,19 +51,33 @@ internal sealed class StateDictReader
         return new StateDictReader(path, archive, stream.Length).Read();
     });
 
-    private List<SafeTensor> Read()
+    /// <summary>The integers under <c>model_args</c>, where nanoGPT records the configuration of a checkpoint. No tensor is read.</summary>
+    /// <exception cref="InputException">The file is missing or damaged.</exception>
+    public static Dictionary<string, long> ReadModelArguments(string path) => InputFile.Read(path, stream =>
+    {
+        using var archive = new ZipArchive(stream);
+        var content = new StateDictReader(path, archive, stream.Length).Unpickle(_ => "tensor", _ => "storage");
+        return (content.GetValueOrDefault("model_args") as Dictionary<object, object?> ?? [])
+            .Where(pair => pair is { Key: string, Value: long }).ToDictionary(pair => (string)pair.Key, pair => (long)pair.Value!);
+    });
+
+    private List<SafeTensor> Read() =>
+    [
+        .. StateDictOf(Unpickle(Tensor, Storage)).Select(pair => pair is { Key: string name, Value: SafeTensor tensor }
+            ? Finite(tensor with { Name = name })
+            : throw new InputException($"{_path}: '{pair.Key}' is not a tensor, and only {Remedy}.")),
+    ];
+
+    private Dictionary<object, object?> Unpickle(Func<List<object?>, object?> tensor, Func<List<object?>, object?> storage)
     {
         var functions = _types.Keys.ToDictionary(type => $"torch.{type}", type => (Func<List<object?>, object?>)(_ => type));
         functions["collections.OrderedDict"] = _ => new Dictionary<object, object?>();
-        functions["torch._utils._rebuild_tensor_v2"] = Tensor;
+        functions["torch._utils._rebuild_tensor_v2"] = tensor;
         functions["torch._utils._rebuild_parameter"] = arguments => arguments[0];
         var entry = _archive.Entries.First(entry => entry.Name == Pickle);
         using var pickle = new MemoryStream(Content(entry, Math.Min(entry.Length, MaxPickle)));
-        var content = PickleReader.Read(_path, pickle, new(functions, Storage, Remedy)) as Dictionary<object, object?>
+        return PickleReader.Read(_path, pickle, new(functions, storage, Remedy)) as Dictionary<object, object?>
             ?? throw new InputException($"{_path}: the file does not contain a dictionary, and only {Remedy}.");
-        return [.. StateDictOf(content).Select(pair => pair is { Key: string name, Value: SafeTensor tensor }
-            ? Finite(tensor with { Name = name })
-            : throw new InputException($"{_path}: '{pair.Key}' is not a tensor, and only {Remedy}."))];
     }
 
     // A checkpoint of a training has it beside the epoch, the optimiser, a loss that may be a tensor, and so on.

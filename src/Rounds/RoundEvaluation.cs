@@ -124,7 +124,7 @@ internal sealed class ModelEvaluation
         _personal = setup.Experiment.Evaluation.Personalised ? new PersonalEvaluation(setup, workers) : null;
         // Where the problem has two levels, the loss is that of the upper one.
         (_samples, _partition) = setup is { Architecture.Levels: not null, Data.Upper: { } upper }
-            ? (upper.Samples, upper.Partition)
+            ? (upper.Samples, upper.Partition.Thinned(setup.Data.LossSpacing))
             : (setup.Data.Train, setup.Data.Partition.Thinned(setup.Data.LossSpacing));
         _clients = ClientsOf(setup);
         _trainRows = SamplesOf(_clients);

@@ -58,6 +58,11 @@ public sealed class OptionValues(params IEnumerable<(string Name, object? Value)
     /// <summary>Returns a list of numbers or an array read from a file, or null.</summary>
     public IReadOnlyList<T>? List<T>(string name) => this[name] as IReadOnlyList<T>;
 
+    /// <summary>Returns a copy in which one option has the given value. The option is appended if it is missing.</summary>
+    internal OptionValues With(string name, object? value) => Array.Exists(_values, option => option.Name == name)
+        ? new(_values.Select(option => option.Name == name ? (name, value) : option))
+        : new(_values.Append((name, value)));
+
     /// <inheritdoc/>
     public bool Equals(OptionValues? other) => other is not null && _values.AsSpan().SequenceEqual(other._values);
 

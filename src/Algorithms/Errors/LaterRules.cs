@@ -13,6 +13,14 @@ internal sealed class LaterRules
     /// <summary>For new experiments.</summary>
     public static LaterRules OfNew { get; } = new(isStored: false);
 
+    /// <summary>Like <see cref="OfNew"/>, but files are read as <see cref="ReadsAsBefore"/> describes.</summary>
+    public static LaterRules OfPreviousReading { get; } = new(isStored: false) { ReadsAsBefore = true };
+
+    /// <summary>
+    /// Whether features are rounded to float32 before they are normalised, and Parquet durations and legacy times count as numbers.
+    /// </summary>
+    public bool ReadsAsBefore { get; private init; }
+
     /// <summary>Whether the experiment is a stored one, whose files are read as they were when it began.</summary>
     public bool IsStored { get; }
 
@@ -27,7 +35,7 @@ internal sealed class LaterRules
     }
 
     /// <summary>For one stored experiment.</summary>
-    public static LaterRules OfStored() => new(isStored: true);
+    public static LaterRules OfStored() => new(isStored: true) { ReadsAsBefore = true };
 
     /// <summary>Refuses a new experiment, and keeps a note for a stored one.</summary>
     /// <param name="fault">What is wrong, with its key or file, and the remedy.</param>

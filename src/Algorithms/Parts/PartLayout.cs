@@ -40,7 +40,10 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
                 [
                     Option.Count("rank", null, "Rank of an adapter: the number of rows of A and columns of B."),
                     Option.Positive("scale", 1, "Scale of the product B·A (alpha/r in PEFT)."),
-                    Tensors("on", "The weights that get adapters. One-dimensional tensors are skipped.") with { Default = "*" },
+                    Tensors("on", "The weights that get adapters: tensor names, module names as in PEFT, or all-linear.") with
+                    {
+                        Default = "*",
+                    },
                 ]),
             },
         ]),
@@ -83,12 +86,14 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
                 $"model.parts.frozen: none of the tensors {TensorChoice.Names(all.Slots)} is left to train; freeze fewer tensors.");
     }
 
+    /// <summary>The tensors that can have an adapter: those with at least two axes.</summary>
+    public static TensorSlot[] Matrices(ParameterLayout model) => [.. model.Slots.Where(slot => slot is { Shape.Count: > 1, Length: > 0 })];
+
     private static Option Tensors(string name, string summary) => new(name, OptionKind.Tensors, summary) { Min = 1 };
 
     private static Adapter[] AdaptersOf(OptionValues section, ParameterLayout model, ParameterLayout all)
     {
-        var weights = TensorChoice.Of(
-            "adapters.on", section["on"], model, [.. model.Slots.Where(slot => slot is { Shape.Count: > 1, Length: > 0 })]);
+        var weights = TensorChoice.Of("adapters.on", section["on"], model, Matrices(model));
         var adapters = Array.ConvertAll(weights, weight => Adapter.Append(all, weight, section.Integer("rank"), section.Number("scale")));
         return all.Slots.CountBy(slot => slot.Name).FirstOrDefault(name => name.Value > 1).Key is not { } taken
             ? adapters

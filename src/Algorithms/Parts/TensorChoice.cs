@@ -42,6 +42,7 @@ internal static class TensorChoice
         string.Join(", ", tensors.Take(MostNames).Select(tensor => tensor.Name))
         + (tensors.Count > MostNames ? $" and {tensors.Count - MostNames} more" : "");
 
-    private static bool Matches(string pattern, string name) =>
+    /// <summary>Whether a name matches a pattern in which * is a wildcard.</summary>
+    public static bool Matches(string pattern, string name) =>
         System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 }

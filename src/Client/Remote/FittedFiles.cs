@@ -15,7 +15,7 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     public async Task<ResolvedFile> Of(Experiment experiment, CancellationToken cancellation)
     {
         if (!ModelForServer.MayBeUnknown(experiment))
-            return new(experiment);
+            return new(await Task.Run(() => InputAlignment.ForServer(experiment), cancellation));
         if (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation))
             return new(experiment);
         var folder = Path.Combine(_folder.FullName, $"{_number++}");

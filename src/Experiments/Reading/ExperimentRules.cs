@@ -247,8 +247,6 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
     {
         if (!file.HasValue("data.augment"))
             return;
-        if (!file.Get<bool>("data.augment.flip") && file.Get<long?>("data.augment.crop") is 0)
-            Fault("data.augment", "no augmentation is enabled; set flip: true or crop: 4, or remove this key");
         foreach (var option in algorithm?.Options.Where(option => option.Surveying is not null) ?? [])
         {
             if (file.Get<WordOrFile>($"algorithm.{option.Name}")?.Word == option.Surveying)

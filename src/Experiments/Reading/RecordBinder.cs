@@ -26,7 +26,7 @@ internal static class RecordBinder
         {
             var word = (string)Get(record, selector.Name)!;
             var options = spec.Kinds.FirstOrDefault(kind => kind.Name == word)?.Options;
-            if (options?.All(option => Has(record, option.Name)) != true)
+            if (options?.All(option => option.IsLater || Has(record, option.Name)) != true)
             {
                 throw new InputException(
                     $"experiment: {selector.Name}: {word}: a kind and its options must be changed together; "

@@ -265,7 +265,7 @@ internal static class ExperimentSchema
     {
         var partitions = Kinds(catalogue.Partitions);
         return Kinds(
-            [.. catalogue.Sources.Select(source => source with { Options = [.. source.Options.Select(WithPartitions)] })],
+            [.. catalogue.Sources.Select(source => source with { Options = [.. source.Options.Select(WithPartitions), .. Added(source)] })],
             "source",
             new(
                 "external_clients", OptionKind.Integer,
@@ -283,6 +283,12 @@ internal static class ExperimentSchema
             },
             Normalisation.Key,
             Augmentation.Key);
+
+        // DataLoader applies it, so the sources of plug-ins get it without listing it.
+        static Option[] Added(Kind source) =>
+            source.Name == ExternalSource.Kind.Name || source.Options.Any(option => option.Name == SourceOptions.LossSamples.Name)
+                ? []
+                : [SourceOptions.LossSamples];
 
         Option WithPartitions(Option option) =>
             option is { Kind: OptionKind.Section, Section: null } ? option with { Section = partitions } : option;

@@ -3,6 +3,10 @@ namespace Starling.Experiments.Setup;
 /// <summary>The data of an experiment, dealt out to its clients.</summary>
 internal static class ExperimentData
 {
+    private const string PreviousReading =
+        "data: this run reads its files as the version that started it did, which either rounded a column of large values to float32 "
+        + "before normalising it, or used a Parquet column of times or durations as a feature. Start a new run to correct this.";
+
     /// <summary>
     /// Reads them. A stored experiment has the hash of its data, which tells whether it began with today's reading of the files or with an
     /// earlier one.
@@ -10,25 +14,37 @@ internal static class ExperimentData
     /// <exception cref="InputException">A file or a value cannot be used, or the data are others than before.</exception>
     public static FederatedData Read(Experiment experiment)
     {
-        var wanted = experiment.Data.Sha256;
-        if (experiment.LaterRules.IsStored && wanted is not null)
+        var (wanted, isStored) = (experiment.Data.Sha256, experiment.LaterRules.IsStored);
+        if (isStored && wanted is not null)
         {
-            try
-            {
-                var today = Read(experiment, LaterRules.OfNew);
-                if (ExperimentSetup.DataHash(today) == wanted)
-                    return today;
-            }
-            catch (InputException)
-            {
-                // What is wrong whatever the reading is found again below.
-            }
+            if (Matching(experiment, LaterRules.OfNew) is { } today)
+                return today;
+            if (Matching(experiment, LaterRules.OfPreviousReading) is { } previous)
+                return previous with { Notes = [.. previous.Notes, PreviousReading] };
         }
 
         var data = Read(experiment, experiment.LaterRules);
         var hash = wanted is null ? null : ExperimentSetup.DataHash(data);
-        return hash == wanted ? data : throw new InputException(
-            $"data.sha256: the dataset's hash is {hash}, not {wanted}; this is not the dataset that the experiment was created with.");
+
+        // A new experiment may quote the hash that an earlier version gave for the same files.
+        return hash == wanted || (!isStored && Matching(experiment, LaterRules.OfPreviousReading) is not null)
+            ? data
+            : throw new InputException(
+                $"data.sha256: the dataset's hash is {hash}, not {wanted}; this is not the dataset that the experiment was created with.");
+    }
+
+    private static FederatedData? Matching(Experiment experiment, LaterRules laterRules)
+    {
+        try
+        {
+            var data = Read(experiment, laterRules);
+            return ExperimentSetup.DataHash(data) == experiment.Data.Sha256 ? data : null;
+        }
+        catch (InputException)
+        {
+            // The caller reports the errors of the reading that it falls back on.
+            return null;
+        }
     }
 
     private static FederatedData Read(Experiment experiment, LaterRules laterRules)
@@ -41,6 +57,7 @@ internal static class ExperimentData
             Partition = partition is null ? null : catalogue.Partitions.Named(partition.Kind),
             PartitionOptions = partition?.Options ?? OptionValues.None,
             Validates = experiment.Evaluation.Split == EvaluationSection.Validation,
+            Normalises = section.Normalise is not null,
             LaterRules = laterRules,
             Recent = experiment.Recent,
         };

@@ -14,11 +14,19 @@ public static class ExperimentSetup
     /// <param name="experiment">The experiment.</param>
     /// <exception cref="InputException">A file or a value is invalid, or a plug-in fails.</exception>
     internal static FederatedData LoadData(Experiment experiment) =>
-        Naming(experiment, () => Prepared(experiment, ExperimentData.Read(experiment)));
+        Naming(experiment, () =>
+        {
+            var (aligned, data) = InputAlignment.Of(experiment, StoredModel.Of(experiment));
+            return Prepared(aligned, data);
+        });
+
+    /// <summary>Sets aside the samples that clients do not train on.</summary>
+    internal static FederatedData Split(Experiment experiment, FederatedData data) =>
+        BilevelSetup.Divided(experiment, WithClientTests(experiment, data));
 
     // As clients train on them, and models see them.
     private static FederatedData Prepared(Experiment experiment, FederatedData data) =>
-        SamplePreparation.Of(experiment, BilevelSetup.Divided(experiment, WithClientTests(experiment, data)));
+        SamplePreparation.Of(experiment, Split(experiment, data));
 
     // What fails in the user's program gets its line there.
     private static T Naming<T>(Experiment experiment, Func<T> load)
@@ -37,7 +45,8 @@ public static class ExperimentSetup
     {
         target = TargetOf(experiment, target);
         experiment = experiment with { Device = target.Device, Parallelism = experiment.Parallelism ?? Environment.ProcessorCount };
-        var read = ExperimentData.Read(experiment);
+        var stored = StoredModel.Of(experiment);
+        (experiment, var read) = InputAlignment.Of(experiment, stored);
         var data = Prepared(experiment, read);
         CheckMetrics(experiment, data);
         CheckAttack(experiment, data.Partition.Clients);
@@ -52,9 +61,12 @@ public static class ExperimentSetup
             architecture.Check(samples);
         SizeLimit.Check(experiment, architecture);
         var clients = data.Partition.Clients + experiment.Data.ExternalClients;
-        if (TrainedClasses.Check(experiment, data) is { } note)
-            data = data with { Notes = [.. data.Notes, note] };
+        var description = ModelDescription.Of(experiment, data, model);
+        var check = stored is null ? null : new StoredModelCheck(stored, description, experiment);
+        check?.CheckData();
         var x0 = InitialParameters.Of(experiment, architecture, parts);
+        check?.CheckModel();
+        data = data with { Notes = [.. data.Notes, .. check?.Notes ?? []] };
         var graph = GraphSetup.LinksOf(experiment, clients);
         var population = PopulationOf(experiment, data, clients) with { Graph = graph };
         var (kind, options) = experiment.Participation;
@@ -82,6 +94,7 @@ public static class ExperimentSetup
             File = new ResolvedFile(experiment with { Data = experiment.Data with { Sha256 = DataHash(read) } }),
             Data = data,
             Architecture = architecture,
+            Description = description,
             Runtime = runtime,
             Participation = secure ?? participation,
             TestPerturbation = PerturbationSetup.OfTests(experiment, architecture, data),

@@ -14,7 +14,7 @@ internal static class PartsSetup
             throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs LoRA adapters, such as {{ rank: 4 }}.");
         if (experiment.Model.Parts is { } section)
             Refuse(FaultsOfAny(experiment, algorithm, section));
-        return experiment;
+        return AdapterSetup.Resolved(experiment, model.Layout);
     }
 
     /// <summary>Which tensors are what; null where the model has no parts.</summary>

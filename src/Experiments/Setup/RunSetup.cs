@@ -84,7 +84,7 @@ public sealed record RunSetup
     public IReadOnlyList<string> Notes =>
     [
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Of(this),
-        .. Privacy?.Notes ?? [], .. MatrixProducts.Notes,
+        .. IdleKeys.Of(this), .. Privacy?.Notes ?? [], .. MatrixProducts.Notes,
     ];
 
     private static string Mixed =>
@@ -93,6 +93,9 @@ public sealed record RunSetup
 
     /// <summary>The resolved experiment file, as it is written to the run directory.</summary>
     public required ResolvedFile File { get; init; }
+
+    /// <summary>What the parameters depend on, which is stored with the final model. Null in a setup that a program built itself.</summary>
+    internal ModelDescription? Description { get; init; }
 
     /// <summary>Whether the algorithm is decentralised.</summary>
     public bool IsGossip => Runtime is GossipRuntime;

@@ -23,10 +23,21 @@ internal static class SamplePreparation
     private static FederatedData Normalised(OptionValues numbers, FederatedData data)
     {
         RequireMeasurements(data.IsText);
-        if (numbers["mean"] is not null)
-            return data.Normalised(Normalisation.Given(numbers, InputShape.Of(data.Train)));
-        var by = Normalisation.Of(data.Train, data.TrainingRows());
-        return data.Normalised(by) with { Notes = by.Count <= Shown ? [.. data.Notes, $"data.normalise: {by}"] : data.Notes };
+        var isGiven = numbers["mean"] is not null;
+        var by = isGiven
+            ? Normalisation.Given(numbers, InputShape.Of(data.Train), data.Train.IsDouble)
+            : Normalisation.Of(data.Train, data.TrainingRows());
+        List<string> notes = [.. data.Notes];
+        if (!isGiven && by.Count <= Shown)
+            notes.Add($"data.normalise: {by}");
+        if (by.FindBlurred() is >= 0 and var feature)
+        {
+            notes.Add(
+                $"data.normalise: feature {(data.Columns?.Count == by.Count ? $"'{data.Columns[feature]}'" : feature)} varies so little "
+                + $"around {(float)by.Means[feature]} that float32 may have merged its values; subtract a constant from it in the data.");
+        }
+
+        return data.Normalised(by) with { Notes = notes };
     }
 
     private static void RequireMeasurements(bool areCharacters)

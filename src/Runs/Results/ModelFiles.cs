@@ -30,6 +30,8 @@ public static class ModelFiles
                 npz.Add<float>("params", [mean.Length], mean);
             }
 
+            if (setup.Description is { } description)
+                npz.Describe(description.ToJson());
             npz.Complete();
         }
 
@@ -44,6 +46,7 @@ public static class ModelFiles
         }
 
         (string, string)[] metadata = setup.Data.ClassNames is { } names ? [("classes", JsonSerializer.Serialize(names, Unescaped))] : [];
+        metadata = [.. metadata, .. setup.Description?.ToMetadata() ?? []];
         SafeTensorsWriter.Write(folder.In("model.safetensors"), [.. setup.Architecture.Layout.Slots.Select(slot =>
             new SafeTensor(slot.Name, [.. slot.Shape.Select(size => (long)size)], mean.AsMemory(slot.Offset, slot.Length)))], metadata);
         setup.Architecture.WriteModule?.Invoke(folder.In("model.pt"), mean);

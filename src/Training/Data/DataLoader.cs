@@ -20,12 +20,12 @@ public static class DataLoader
         var train = partition.Change(data.Samples);
         var (isRegression, test) = (task.Labels == LabelUse.Targets, data.Test);
         (train, test) = isRegression ? (train.AsTargets(), test?.AsTargets()) : (train, test);
-        var spacing = train.IsText ? SpacingOf(partition, train, options.Integer("loss_samples")) : 1;
+        var spacing = options.IntegerOrNull("loss_samples") is { } most ? SpacingOf(partition, train, most) : 1;
         return new(train, test, partition)
         {
             ClassNames = isRegression ? null : data.ClassNames,
-            Notes = spacing == 1 ? data.Notes
-                : [.. data.Notes, $"data.loss_samples: train_loss is estimated from one in every {spacing} samples of each client."],
+            Columns = data.Columns,
+            Notes = [.. data.Notes, .. NotesOf(source, options, read, spacing)],
             LossSpacing = spacing,
             JoinsClients = data.JoinsClients,
             IsText = data.IsText,
@@ -43,6 +43,18 @@ public static class DataLoader
     /// <exception cref="InputException">A file is missing or damaged.</exception>
     public static Dataset LoadOwn(Kind<SourceData, DataTask> source, params IReadOnlyList<(string Name, object? Value)> options) =>
         source.Create(source.Values(options), new(default, new DataStore(DataFolders.Default)) { Labels = LabelUse.AsStored }).Samples;
+
+    private static IEnumerable<string> NotesOf(Kind source, OptionValues options, SourceData read, int spacing)
+    {
+        if (spacing > 1)
+            yield return $"data.loss_samples: train_loss is estimated from one in every {spacing} samples of each client.";
+
+        // The text source applies test_fraction itself, so it always returns test samples.
+        var hasOwnTest = read.Samples.IsText ? options["test_path"] is not null : read.Test is not null;
+        var usual = source.Options.FirstOrDefault(option => option.Name == SourceOptions.TestFraction.Name)?.Default;
+        if (hasOwnTest && options.NumberOrNull("test_fraction") is > 0 and var share && !share.Equals(usual))
+            yield return "data.test_fraction: has no effect, because the dataset has its own test samples";
+    }
 
     private static int SpacingOf(ClientPartition partition, Dataset train, int most) =>
         (int)Math.Max(1, (Math.Min(train.Count, partition.TotalSamples) + most - 1) / most);

@@ -36,6 +36,9 @@ public sealed record DataTask(RandomKey Key, DataStore Store)
     /// <summary>Whether a validation split of the training samples replaces the test set. Text is split before it is partitioned.</summary>
     internal bool Validates { get; init; }
 
+    /// <summary>Whether the features will be normalised. If so, sources keep the digits that float32 would lose.</summary>
+    internal bool Normalises { get; init; }
+
     /// <summary>A cache of the data that the previous experiment loaded, or null to load the data for every experiment.</summary>
     internal RecentSource? Recent { get; init; }
 

@@ -50,6 +50,9 @@ public sealed class Dataset
     /// <summary>Whether the samples are text windows: the features are tokens, and the label is the token that follows them.</summary>
     internal bool IsText => _features is TextWindows;
 
+    /// <summary>Whether the features are held in float64 because they have yet to be normalised.</summary>
+    internal bool IsDouble => _features is DoubleFeatures;
+
     /// <summary>The augmentation applied to images in training steps, or null for none.</summary>
     internal Augmentation? Augmentation { get; private init; }
 

@@ -20,6 +20,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// </summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
+    /// <summary>The names of the feature columns, in the order of the features, or null if the source does not name them.</summary>
+    internal IReadOnlyList<string>? Columns { get; init; }
+
     /// <summary>Notes for the user on how the files were read, one line each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 

@@ -12,7 +12,7 @@ internal interface IFeatures
     /// <summary>Copies the given rows into a buffer, in row-major order.</summary>
     void Gather(ReadOnlySpan<int> rows, Span<float> into);
 
-    /// <summary>Copies the given rows into a buffer, converting the float32 values to double.</summary>
+    /// <summary>Copies the given rows into a buffer, as double.</summary>
     void Gather(ReadOnlySpan<int> rows, Span<double> into);
 
     /// <summary>Returns only the given rows, in the given order.</summary>

@@ -4,7 +4,7 @@ namespace Starling.Training.Data;
 
 /// <summary>
 /// Key <c>data.normalise</c>: (x − μ) ÷ σ, each step in float32 as in PyTorch's <c>Normalize</c>, with a μ and a σ for each channel of
-/// images, or for each column of samples that are none.
+/// images, or for each column of samples that are none. <see cref="DoubleFeatures"/> are normalised in float64 and rounded afterwards.
 /// </summary>
 /// <param name="mean">μ, shape (channels) or (features).</param>
 /// <param name="deviation">σ, above 0, of the same shape.</param>
@@ -28,14 +28,23 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
     /// <summary>Number of channels or features.</summary>
     public int Count => mean.Length;
 
+    /// <summary>μ, in float64 for samples that are held in float64, and otherwise rounded to float32.</summary>
+    public ValueList<double> Means => ExactMean is null ? ListOf(mean) : new(ExactMean);
+
+    /// <summary>σ.</summary>
+    public ValueList<double> Deviations => ListOf(deviation);
+
     /// <summary>The same numbers as a section of an experiment file.</summary>
-    public OptionValues Section => new(("mean", ListOf(mean)), ("deviation", ListOf(deviation)));
+    public OptionValues Section => new(("mean", Means), ("deviation", Deviations));
+
+    private double[]? ExactMean { get; init; }
 
     /// <summary>The numbers of an experiment file.</summary>
     /// <param name="section">The section, with both lists.</param>
     /// <param name="input">What a sample looks like.</param>
+    /// <param name="isDouble">Whether the samples are held in float64.</param>
     /// <exception cref="InputException">There are too few or too many of them, or one is beyond float32.</exception>
-    public static Normalisation Given(OptionValues section, InputShape input)
+    public static Normalisation Given(OptionValues section, InputShape input, bool isDouble = false)
     {
         var (means, deviations) = (section.List<double>("mean")!, section.List<double>("deviation")!);
         var (count, what) = input.Image is { } image ? (image.Channels, "channels") : (input.Features, "columns");
@@ -47,7 +56,7 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         }
 
         return means.Concat(deviations).All(x => float.IsFinite((float)x)) && deviations.All(x => (float)x > 0)
-            ? new([.. means.Select(x => (float)x)], [.. deviations.Select(x => (float)x)])
+            ? new([.. means.Select(x => (float)x)], [.. deviations.Select(x => (float)x)]) { ExactMean = isDouble ? [.. means] : null }
             : throw new InputException("data.normalise: a number is too large or too small for float32.");
     }
 
@@ -68,7 +77,10 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
             TensorPrimitives.Multiply(row, row, row);
         });
         return new(
-            Array.ConvertAll(means, x => (float)x), Array.ConvertAll(variances, x => (float)Math.Sqrt(x) is > 0 and var root ? root : 1));
+            Array.ConvertAll(means, x => (float)x), Array.ConvertAll(variances, x => (float)Math.Sqrt(x) is > 0 and var root ? root : 1))
+        {
+            ExactMean = samples.IsDouble ? means : null,
+        };
     }
 
     /// <summary>x ← (x − μ) ÷ σ.</summary>
@@ -88,6 +100,26 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         }
     }
 
+    /// <summary>(x − μ) ÷ σ in float64, rounded to float32.</summary>
+    /// <param name="values">Samples that are not images, row by row.</param>
+    /// <exception cref="InputException">A result is beyond float32.</exception>
+    public float[] Apply(double[] values)
+    {
+        var (means, normalised) = (Means, new float[values.Length]);
+        for (var i = 0; i < values.Length; i++)
+            normalised[i] = (float)((values[i] - means[i % Count]) / deviation[i % Count]);
+        return Array.TrueForAll(normalised, float.IsFinite) ? normalised : throw TooLarge();
+    }
+
+    /// <summary>The first feature that varies so little around its mean that float32 may have merged its values, or −1.</summary>
+    public int FindBlurred()
+    {
+        // The rounding error is uniform within one unit in the last place, so its deviation is 1/√12 of that unit.
+        var units = 1 / (Math.Sqrt(12) * DoubleFeatures.Tolerance);
+        return ExactMean is not null ? -1 : Enumerable.Range(0, Count).FirstOrDefault(
+            i => deviation[i] < units * (MathF.BitIncrement(Math.Abs(mean[i])) - Math.Abs(mean[i])), -1);
+    }
+
     /// <summary>What the bytes of a channel stand for: (byte ÷ divisor − μ) ÷ σ.</summary>
     /// <exception cref="InputException">A result is beyond float32.</exception>
     public ByteScale ScaleOf(int channel, float divisor) =>
@@ -97,7 +129,9 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         new("data.normalise: a normalised feature overflows float32; use a larger deviation.");
 
     /// <summary>The numbers as an experiment file takes them.</summary>
-    public override string ToString() => $"{{ mean: [{string.Join(", ", mean)}], deviation: [{string.Join(", ", deviation)}] }}";
+    public override string ToString() =>
+        $"{{ mean: [{(ExactMean is null ? string.Join(", ", mean) : string.Join(", ", ExactMean))}], "
+        + $"deviation: [{string.Join(", ", deviation)}] }}";
 
     // Of each channel or column, the mean over samples and places of what is made of a row.
     private static double[] Averages(Dataset samples, ReadOnlySpan<int> rows, int count, Action<double[]> change)

@@ -14,7 +14,9 @@ internal sealed class RecentSource
         SvhnSource.Kind, EmnistSource.Kind,
     ];
 
-    private static readonly string[] _dealing = [SourceOptions.TestFraction.Name, .. SourceOptions.Dealt.Select(option => option.Name)];
+    private static readonly string[] _dealing =
+        [SourceOptions.TestFraction.Name, SourceOptions.LossSamples.Name, .. SourceOptions.Dealt.Select(option => option.Name)];
+
     private readonly Lock _lock = new();
     private Key? _key;
     private SourceData? _data;
@@ -29,7 +31,8 @@ internal sealed class RecentSource
         var read = new OptionValues(options.Where(option => !_dealing.Contains(option.Name)));
         string?[] paths = [file, .. read.Select(option => option.Value as string)];
         var stamps = string.Concat(paths.Select(StampOf));
-        var key = new Key(source, read, column, file, task.Labels, task.NeedsImages, task.LaterRules.IsStored, stamps);
+        var reading = (task.LaterRules.IsStored, task.LaterRules.ReadsAsBefore, task.Normalises);
+        var key = new Key(source, read, column, file, task.Labels, task.NeedsImages, reading, stamps);
         lock (_lock)
         {
             if (_data is null || key != _key)
@@ -58,6 +61,6 @@ internal sealed class RecentSource
         string? Partition,
         LabelUse Labels,
         bool NeedsImages,
-        bool IsStored,
+        (bool IsStored, bool AsBefore, bool Normalises) Reading,
         string Files);
 }

@@ -72,7 +72,10 @@ internal static class ClientFiles
         return new(features, first.Width, first.Image, new($"{path}, labels", [.. all.SelectMany(labels => labels.Numbers)], texts)
         {
             IsInteger = Array.TrueForAll(all, labels => labels.IsInteger),
-        });
+        })
+        {
+            Exact = files.Any(file => file.Train.Exact is not null) ? [.. files.SelectMany(file => file.Train.ToDoubles())] : null,
+        };
     }
 
     private static string Kind(StoredLabels labels) => labels.Texts is null ? "numbers" : "text";

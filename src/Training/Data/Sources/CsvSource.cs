@@ -9,14 +9,17 @@ public static class CsvSource
         "A CSV file with a header row.",
         [
             SourceOptions.FileOrClients(FileFormat.Csv),
-            SourceOptions.Label, SourceOptions.Encoding, SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
+            SourceOptions.TestFile(FileFormat.Csv) with { IsLater = true }, SourceOptions.Label,
+            new("columns", OptionKind.Words, "The feature columns.") { IsLater = true, DefaultText = "all other columns, in file order" },
+            SourceOptions.Encoding, SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o.Text("label"), task.PartitionOptions.TextOrNull("column")));
+        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")));
 
-    private static SourceData Load(FileRules rules, string label, string? column)
+    private static SourceData Load(FileRules rules, OptionValues options, string? column)
     {
+        var (label, features) = (options.Text("label"), new CsvFeatures(options.List<string>("columns"), rules.KeepsDigits(rules.Image)));
         var tables = ClientFiles.Read(
-            rules.Path, (path, file) => CsvTable.Read(path, file, rules.Text, label, column), rules.LaterRules.IsStored);
+            rules.Path, (path, file) => CsvTable.Read(path, file, rules.Text, label, column, features), rules.LaterRules.IsStored);
         var columns = tables[0].Content.Columns;
         if (tables.FirstOrDefault(table => !table.Content.Columns.SequenceEqual(columns)) is { Path: { } other })
         {
@@ -24,9 +27,12 @@ public static class CsvSource
                 $"{other}: the columns differ from those of {tables[0].Path}; all files must have the same columns in the same order.");
         }
 
-        var source = ClientFiles.Load(rules, [.. tables.Select(table => new ClientSamples(
-            column is null ? table.Client : null, Stored(rules, table.Path, label, table.Content)))]);
-        source = source with { Notes = [.. NotesOf(rules.Path, tables), .. source.Notes] };
+        var test = options.TextOrNull("test_path") is not { } testPath ? null : Stored(rules, testPath, label, InputFile.Read(
+            testPath, file => CsvTable.Read(testPath, file, rules.Text, label, clients: null, features with { Columns = columns })));
+        var files = tables.Select(table => new ClientSamples(
+            column is null ? table.Client : null, Stored(rules, table.Path, label, table.Content)));
+        var source = ClientFiles.Load(rules, [.. files], test);
+        source = source with { Columns = columns, Notes = [.. NotesOf(rules.Path, tables), .. source.Notes] };
         return column is null
             ? source
             : source.OwnedBy([.. tables.SelectMany(table => table.Content.Clients!)], $"{rules.Path}, column '{column}'");
@@ -48,6 +54,6 @@ public static class CsvSource
     {
         var image = ImageAxes.Of(rules, path, [table.Rows, table.Columns.Count]);
         var labels = new StoredLabels($"{path}, column '{label}'", table.Labels, table.TextLabels);
-        return new(table.Features, table.Columns.Count, image, labels with { IsInteger = labels.AreClasses });
+        return new(table.Features, table.Columns.Count, image, labels with { IsInteger = labels.AreClasses }) { Exact = table.Exact };
     }
 }

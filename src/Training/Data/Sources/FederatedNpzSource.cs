@@ -139,7 +139,11 @@ internal sealed partial class FederatedNpzSource
             (at, isInteger) = (at + stored.Count, isInteger && stored.IsInteger);
         }
 
-        return new(features, width, image, new($"{_rules.Path}, array '{parts[0].Y}'", labels) { IsInteger = isInteger });
+        var keepsDigits = _rules.KeepsDigits(image) && Array.Exists(parts, part => NpzArrays.IsWide(_reader, part.X));
+        return new(features, width, image, new($"{_rules.Path}, array '{parts[0].Y}'", labels) { IsInteger = isInteger })
+        {
+            Exact = keepsDigits ? [.. parts.SelectMany(part => _reader.ReadAsDouble(part.X).Data)] : null,
+        };
     }
 
     private long Samples(string features) => _reader.Header(features).Shape is [var n, _, ..]

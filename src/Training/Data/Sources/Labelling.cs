@@ -11,8 +11,15 @@ internal static class Labelling
     /// <param name="train">The samples, or the training samples.</param>
     /// <param name="test">The file's own test samples, or null.</param>
     /// <exception cref="InputException">The labels are not of that kind.</exception>
-    public static SourceData Load(FileRules rules, StoredSamples train, StoredSamples? test = null) =>
-        Label(rules, train, test) with { NamesAsStored = rules.LaterRules.IsStored };
+    public static SourceData Load(FileRules rules, StoredSamples train, StoredSamples? test = null)
+    {
+        if (train.Exact is { } exact && DoubleFeatures.ColumnsThatNeedIt(exact, train.Width) is var columns && columns.Contains(true))
+            (train, test) = (InDouble(train, columns), test is null ? null : InDouble(test, columns));
+        return Label(rules, train, test) with { NamesAsStored = rules.LaterRules.IsStored };
+    }
+
+    private static StoredSamples InDouble(StoredSamples samples, bool[] columns) =>
+        samples with { Features = DoubleFeatures.Keeping(samples.ToDoubles(), columns) };
 
     private static SourceData Label(FileRules rules, StoredSamples train, StoredSamples? test)
     {

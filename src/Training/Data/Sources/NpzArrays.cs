@@ -36,8 +36,15 @@ internal static class NpzArrays
     {
         var array = ReadFeatures(reader, path, features);
         var image = ImageAxes.Of(rules, $"{path}, array '{features}'", array.Shape);
-        return new(array.Data, Width(array.Shape), image, ReadLabels(reader, path, labels, array.Shape[0]));
+        return new(array.Data, Width(array.Shape), image, ReadLabels(reader, path, labels, array.Shape[0]))
+        {
+            Exact = rules.KeepsDigits(image) && IsWide(reader, features) ? reader.ReadAsDouble(features).Data : null,
+        };
     }
+
+    /// <summary>Whether an array's type has values that float32 cannot hold exactly.</summary>
+    public static bool IsWide(NpzReader reader, string name) =>
+        reader.Header(name).Type is NpyType.Float64 or NpyType.Int32 or NpyType.UInt32 or NpyType.Int64 or NpyType.UInt64;
 
     /// <summary>Requires that samples of two arrays have the same shape.</summary>
     /// <exception cref="InputException">They have not.</exception>

@@ -20,8 +20,8 @@ internal static class ParquetSource
 
     private static SourceData Load(FileRules rules, OptionValues options, string? clients)
     {
-        var (path, label, asStored) = (rules.Path, options.Text("label"), rules.LaterRules.IsStored);
-        using var folder = ParquetFolder.Open(path, asStored);
+        var (path, label) = (rules.Path, options.Text("label"));
+        using var folder = ParquetFolder.Open(path, rules.LaterRules);
         var table = folder.Train;
         var owners = clients is null ? null : table.ReadTexts(table.Find(clients, "data.partition.column"));
         var (names, notes) = options.List<string>("columns") is { } given ? ([.. given], []) : Guess(path, table, [label, clients]);
@@ -32,7 +32,7 @@ internal static class ParquetSource
         }
 
         var train = Read(rules, path, table, label, names);
-        using var testFolder = options.TextOrNull("test_path") is { } testPath ? ParquetFolder.Open(testPath, asStored) : null;
+        using var testFolder = options.TextOrNull("test_path") is { } testPath ? ParquetFolder.Open(testPath, rules.LaterRules) : null;
         var testTable = testFolder is null ? folder.Test : testFolder.Test ?? testFolder.Train;
         var test = testTable is null ? null : Read(rules, testTable.Path, testTable, label, names);
         if (test is not null && (test.Width != train.Width || test.Image != train.Image))
@@ -43,7 +43,7 @@ internal static class ParquetSource
         }
 
         var source = Labelling.Load(rules, train, test);
-        source = source with { Notes = [.. folder.Notes, .. notes, .. source.Notes] };
+        source = source with { Columns = names, Notes = [.. folder.Notes, .. notes, .. source.Notes] };
         return owners is null ? source : source.OwnedBy(owners, $"{path}, column '{clients}'");
     }
 
@@ -97,8 +97,12 @@ internal static class ParquetSource
 
         if (Array.Find(columns, column => column.Holds == ParquetColumn.Pictures) is { } picture)
             throw new InputException($"data.columns: '{picture.Name}' contains images, so it must be the only feature column.");
-        var (features, width) = table.ReadFeatures(columns);
-        return new(features, width, ImageAxes.Of(rules, path, [table.Rows, width]), labels);
+        var (features, width) = table.ReadFeatures<float>(columns);
+        var keepsDigits = rules.KeepsDigits(rules.Image) && Array.Exists(columns, column => column.Leaf!.ClrType != typeof(float));
+        return new(features, width, ImageAxes.Of(rules, path, [table.Rows, width]), labels)
+        {
+            Exact = keepsDigits ? table.ReadFeatures<double>(columns).Values : null,
+        };
     }
 
     private static StoredLabels ReadLabels(string path, ParquetTable table, ParquetColumn column)

@@ -16,6 +16,9 @@ public sealed record SourceData(Dataset Samples, Dataset? Test = null, int[]? Ow
     /// <summary>The original label of each class, or null if the labels are class indices.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
+    /// <summary>The names of the feature columns, in the order of the features, or null if the source does not name them.</summary>
+    internal IReadOnlyList<string>? Columns { get; init; }
+
     /// <summary>Notes for the user on how the files were read.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
@@ -50,7 +53,22 @@ public sealed record SourceData(Dataset Samples, Dataset? Test = null, int[]? Ow
             TestOwners = testClients?.All(names.Has) == true ? Array.ConvertAll(testClients, names.At) : null,
             JoinsClients = !NamesAsStored && clients.Distinct(StringComparer.Ordinal).Except(names.Names).Any()
                 && !owners.SequenceEqual(Array.ConvertAll(clients, Numbering.OfNames(clients, asStored: true).At)),
-            Notes = [.. Notes, note],
+            Notes = [.. Notes, note, .. SplitsAmong(names.Names, where)],
         };
+    }
+
+    // "dev" and "val" are also common in the names of real clients, so they count only beside "train" or "test".
+    private static string[] SplitsAmong(IReadOnlyList<string> clients, string where)
+    {
+        const int shown = 3;
+        string[] heldOut = [.. clients.Where(name => Names.SplitOf(name) != "train")];
+        var areSplits = Array.Exists(heldOut, name => Names.SplitOf(name) == "test")
+            || (heldOut.Length > 0 && clients.Any(name => name.Contains("train", StringComparison.OrdinalIgnoreCase)));
+        return !areSplits ? [] :
+        [
+            $"{where}: warning: the model is trained on {string.Join(", ", heldOut.Take(shown))}{(heldOut.Length > shown ? ", …" : "")}, "
+            + "because every name here is a client, not a split. To hold test samples out, set data.path to the training samples and "
+            + "data.test_path to the test file; an NPZ file has the arrays test_X and test_y instead.",
+        ];
     }
 }

@@ -45,6 +45,16 @@ public static class SourceOptions
         ? option with { Required = false, DefaultText = "inferred if a directory, partition file or column defines the clients" }
         : option)];
 
+    /// <summary>Limits the samples on which the training loss is computed. The experiment file offers it for every local source.</summary>
+    internal static Option LossSamples { get; } = new(
+        "loss_samples", OptionKind.Integer,
+        "If there are more training samples than this, train_loss is estimated from about this many, evenly spaced.")
+    {
+        Min = 1,
+        IsLater = true,
+        DefaultText = "all",
+    };
+
     /// <summary>Name of the column with labels.</summary>
     internal static Option Label { get; } = new("label", OptionKind.Text, "Name of the label column.") { Default = "label" };
 
@@ -92,10 +102,17 @@ internal sealed record FileRules(
     /// <summary>How text that is not UTF-8 is handled.</summary>
     public TextRules Text { get; private init; } = TextRules.Utf8;
 
+    private bool Normalises { get; init; }
+
+    /// <summary>Whether to keep the digits that float32 would lose. Only columns that will be normalised one by one need them.</summary>
+    /// <param name="image">The image shape of the samples, or null.</param>
+    public bool KeepsDigits(ImageShape? image) => Normalises && image is null && !LaterRules.ReadsAsBefore;
+
     public static FileRules Of(OptionValues options, DataTask task) =>
         new(options.Text("path"), task.Labels, options.IntegerOrNull("classes"), SourceOptions.ImageOf(options), task.NeedsImages)
         {
             LaterRules = task.LaterRules,
+            Normalises = task.Normalises,
             Text = new()
             {
                 IsWindows = options.TextOrNull("encoding") == SourceOptions.Windows,

@@ -44,6 +44,19 @@ internal sealed record StoredSamples(IFeatures Features, int Width, ImageShape? 
     {
     }
 
+    /// <summary>The features before rounding to float32, row by row, or null if they were not kept.</summary>
+    public double[]? Exact { get; init; }
+
+    /// <summary>The features as precisely as they are known, row by row.</summary>
+    public double[] ToDoubles()
+    {
+        if (Exact is not null)
+            return Exact;
+        var values = new double[Features.Count * Width];
+        Features.Gather([.. Enumerable.Range(0, Features.Count)], values);
+        return values;
+    }
+
     /// <summary>The samples with classes.</summary>
     public Dataset WithClasses(int[] labels, int classes) => Dataset.Of(Features, Width, labels, classes, Image);
 

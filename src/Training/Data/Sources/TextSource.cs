@@ -21,14 +21,17 @@ internal static class TextSource
             SourceOptions.Folder(
                 FileFormat.Text, "A text file or a directory with one file per client, relative to the experiment file; or shakespeare.")
                 with { Words = [Shakespeare] },
+            SourceOptions.TestFile(FileFormat.Text) with { IsLater = true },
             Option.Count("context", 64, "Context length: the number of input tokens per sample.") with { Max = 1_000_000 },
             Option.Choice("tokens", "character", "Whether a token is a character or a byte.", "character", "byte"),
+            new("vocabulary", OptionKind.Text, "The characters that are tokens, as one string in the order of their indices.")
+            {
+                IsLater = true, DefaultText = "the characters of the text, or those of the model in model.init",
+            },
             Option.Count("stride", null, "Distance in tokens between consecutive training samples.")
                 with { Required = false, DefaultText = "context" },
             Option.Decay("test_fraction", 0.1, "Fraction at the end of each file that is held out for testing."),
-            Option.Count(
-                "loss_samples", 4096,
-                "If there are more training samples than this, train_loss is estimated from about this many, evenly spaced."),
+            SourceOptions.LossSamples with { Default = 4096, DefaultText = null, IsLater = false },
             .. SourceOptions.PerhapsDealt,
         ],
         Load);
@@ -36,8 +39,9 @@ internal static class TextSource
     private static SourceData Load(OptionValues o, DataTask task)
     {
         var (path, context, share) = (PathOf(o.Text("path"), task.Store), o.Integer("context"), (decimal)o.Number("test_fraction"));
-        var text = TokenisedText.Read(path, o.Text("tokens") == "byte");
-        var (train, test) = Cut(text.Files, share);
+        var text = TokenisedText.Read(
+            path, o.TextOrNull("test_path"), o.Text("tokens") == "byte", o.TextOrNull("vocabulary"), task.LaterRules);
+        var (train, test) = text.Test is { } own ? ([.. text.Files], [own]) : Cut(text.Files, share);
         if (task.Validates)
             (train, test) = Cut(train, ValidationShare);
         foreach (var (file, kept) in text.Files.Zip(train).Where(pair => pair.Second.Length <= context))
@@ -50,20 +54,27 @@ internal static class TextSource
 
         var (samples, owners) = Windows(text, train, context, o.IntegerOrNull("stride") ?? context);
         var (tests, testOwners) = Windows(text, test, context, context);
-        if (tests.Count == 0 && (share > 0 || task.Validates))
+        if (tests.Count == 0 && (share > 0 || task.Validates || text.Test is not null))
         {
-            var (key, remedy) = task.Validates ? ("evaluation.split", "use test") : ("data.test_fraction", "increase it, set it to 0");
+            var (key, remedy) = task.Validates ? ("evaluation.split", "use test")
+                : text.Test is not null ? ("data.test_path", "use a longer file")
+                : ("data.test_fraction", "increase it, set it to 0");
             throw new InputException(
                 $"{key}: at most {test.Max(part => part.Length)} {text.Unit} of a file are held out, but one sample needs {context + 1}; "
                 + $"{remedy}, or reduce data.context.");
         }
 
-        var source = new SourceData(samples, tests.Count == 0 ? null : tests) { IsText = true, ClassNames = text.Characters };
+        var source = new SourceData(samples, tests.Count == 0 ? null : tests)
+        {
+            IsText = true,
+            ClassNames = text.Characters,
+            Notes = text.Notes,
+        };
         if (tests.Count > 0 && test.Count(part => part.Length <= context) is > 0 and var untested)
         {
             source = source with
             {
-                Notes = [$"{path}: in {untested} of {test.Length} files, the held-out part is too short for a test sample."],
+                Notes = [.. text.Notes, $"{path}: in {untested} of {test.Length} files, the held-out part is too short for a test sample."],
             };
         }
 

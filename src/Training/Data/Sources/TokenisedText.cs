@@ -12,7 +12,7 @@ internal sealed record TextPart(string Path, string? Client, int Start, int Leng
 /// <summary>Files of text as numbers.</summary>
 /// <param name="Tokens">The tokens of all files, one after the other.</param>
 /// <param name="Files">Where each file lies in them.</param>
-/// <param name="Characters">What each token stands for, ascending by code point; null: tokens are bytes.</param>
+/// <param name="Characters">What each token stands for; null: tokens are bytes.</param>
 internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Files, string[]? Characters)
 {
     private const int MostBytes = 500_000_000, CodePoints = 0x110000;
@@ -23,19 +23,49 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
     /// <summary>What tokens are called in messages.</summary>
     public string Unit => Characters is null ? "bytes" : "characters";
 
+    /// <summary>Where the file of <c>data.test_path</c> lies in the tokens, or null if there is none.</summary>
+    public TextPart? Test { get; private init; }
+
+    /// <summary>Notes for the user on how the files were read.</summary>
+    public IReadOnlyList<string> Notes { get; private init; } = [];
+
     /// <summary>Reads a file, or all files of a folder or zip archive.</summary>
-    /// <exception cref="InputException">One is no text, or they are too large.</exception>
-    public static TokenisedText Read(string path, bool asBytes)
+    /// <param name="path">The file, folder or archive.</param>
+    /// <param name="testPath">A file of test text, or null.</param>
+    /// <param name="asBytes">Whether tokens are bytes rather than characters.</param>
+    /// <param name="vocabulary">The characters in the order of their tokens, or null for those of the files.</param>
+    /// <param name="laterRules">Whether a file of token IDs is rejected.</param>
+    /// <exception cref="InputException">One is no text, they are too large, or the vocabulary does not fit.</exception>
+    public static TokenisedText Read(string path, string? testPath, bool asBytes, string? vocabulary, LaterRules laterRules)
     {
-        var total = 0L;
-        var files = ClientFiles.Read(path, (name, file) => Content(name, file, ref total));
-        if (asBytes)
-            return Join(files, [.. files.Select(file => Array.ConvertAll(file.Content, value => (ushort)value))], null);
+        if (asBytes && vocabulary is not null)
+            throw new InputException("data.vocabulary: with tokens: byte, the vocabulary is the 256 byte values; remove one of the keys.");
+        var (total, notes) = (0L, new List<string>());
+        List<(string Path, string? Client, byte[] Content)> files = [.. ClientFiles.Read(path, Checked)];
+        if (testPath is not null)
+            files.Add((testPath, null, InputFile.Read(testPath, file => Checked(testPath, file))));
+        var text = asBytes
+            ? Join(files, [.. files.Select(file => Array.ConvertAll(file.Content, value => (ushort)value))], null)
+            : OfCharacters(path, files, vocabulary);
+        text = text with { Notes = notes };
+        return testPath is null ? text : text with { Files = [.. text.Files.SkipLast(1)], Test = text.Files[^1] };
+
+        byte[] Checked(string name, Stream file)
+        {
+            if (TokenIds.Check(name, file, asBytes, laterRules) is { } note)
+                notes.Add(note);
+            return Content(name, file, ref total);
+        }
+    }
+
+    private static TokenisedText OfCharacters(string path, List<(string Path, string? Client, byte[] Content)> files, string? vocabulary)
+    {
         string[] texts = [.. files.Select(file => Decode(file.Path, file.Content))];
         var numbers = new ushort[CodePoints];
         foreach (var character in texts.SelectMany(text => text.EnumerateRunes()))
             numbers[character.Value] = 1;
         int[] found = [.. Enumerable.Range(0, CodePoints).Where(point => numbers[point] > 0)];
+        found = vocabulary is null ? found : Covering(vocabulary, found);
         if (found.Length > ushort.MaxValue)
         {
             throw new InputException(
@@ -46,6 +76,18 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
             numbers[found[token]] = (ushort)token;
         var tokens = Array.ConvertAll(texts, text => text.EnumerateRunes().Select(character => numbers[character.Value]).ToArray());
         return Join(files, tokens, Array.ConvertAll(found, char.ConvertFromUtf32));
+    }
+
+    private static int[] Covering(string vocabulary, int[] found)
+    {
+        int[] points = [.. vocabulary.EnumerateRunes().Select(character => character.Value)];
+        if (points.CountBy(point => point).FirstOrDefault(point => point.Value > 1) is { Value: > 1, Key: var twice })
+            throw new InputException($"data.vocabulary: {List([twice])} occurs more than once; list each character once.");
+        return found.Except(points).ToArray() is { Length: > 0 } missing
+            ? throw new InputException($"data.vocabulary: it lacks {List(missing)} of the text; add them, or remove them from the text.")
+            : points;
+
+        static string List(int[] points) => Names.List(Array.ConvertAll(points, char.ConvertFromUtf32), "characters");
     }
 
     private static byte[] Content(string path, Stream file, ref long total)
@@ -68,7 +110,7 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
             $"{path}, line {TextFile.FindForeign(new MemoryStream(content)).Line}: this is not UTF-8; save the file as UTF-8, or set "
             + "data.tokens: byte.");
 
-    private static TokenisedText Join(IReadOnlyList<(string Path, string? Client, byte[])> files, ushort[][] tokens, string[]? characters)
+    private static TokenisedText Join(List<(string Path, string? Client, byte[])> files, ushort[][] tokens, string[]? characters)
     {
         var (all, parts) = (new ushort[tokens.Sum(file => file.Length)], new TextPart[files.Count]);
         for (int i = 0, start = 0; i < parts.Length; start += tokens[i++].Length)

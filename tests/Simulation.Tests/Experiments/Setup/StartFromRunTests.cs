@@ -34,7 +34,7 @@ public sealed class StartFromRunTests : IDisposable
         var bytes = File.ReadAllBytes(model);
         File.Copy(other, model, overwrite: true);
         Refused(directory, $"regenerate it with `starling resume {directory}`");
-        bytes[^200] ^= 1;
+        bytes[1000] ^= 1;
         File.WriteAllBytes(model, bytes);
         Refused(directory, model);
 

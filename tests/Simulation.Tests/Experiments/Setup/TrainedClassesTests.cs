@@ -16,14 +16,20 @@ public sealed class TrainedClassesTests : IDisposable
 
         foreach (var init in ways)
         {
-            Assert.DoesNotContain(ExperimentSetup.Load(Load("dog,cat", init)).Notes, note => note.Contains("was trained"));
+            Assert.DoesNotContain(ExperimentSetup.Load(Load("dog,cat", init)).Notes, note => note.StartsWith("model.init", StringComparison.Ordinal));
             Refuses(Load("dog,fox", init), "trained on different classes: the dataset lacks 'cat', and the model lacks 'fox'.");
             Refuses(Load("cat,dog,fox", init), "trained on different classes: the model lacks 'fox'.");
             Assert.Contains(
                 ExperimentSetup.Load(Load("0,1", init)).Notes, note => note.Contains("was trained on the classes 'cat', 'dog', in this order"));
         }
 
-        File.Copy($"{run.Directory}/model.npz", _folder["start.npz"]);
+        using (var model = NpzReader.Open($"{run.Directory}/model.npz"))
+        using (var bare = new NpzWriter(_folder["start.npz"]))
+        {
+            bare.Add<float>("params", [4], model.Read<float>("params").Data);
+            bare.Complete();
+        }
+
         Assert.Equal(4, ExperimentSetup.Load(Load("dog,fox", $"{{ path: {_folder["start.npz"]} }}")).Problem.X0.Length);
     }
 

@@ -31,7 +31,7 @@ public sealed class LabelledRunTests : IDisposable
         var directory = Run(i => i % 2 == 0 ? "-1" : "1", "cross_entropy");
 
         Assert.Equal(["-1", "1"], ManifestOf(directory)["classes"]!.AsArray().Select(label => (string)label!));
-        Assert.Equal("""{"classes":"[\"-1\",\"1\"]"}""", Metadata(directory)!.ToJsonString(JsonText));
+        Assert.Equal("""["-1","1"]""", (string?)Metadata(directory)!["classes"]);
         Assert.StartsWith("client,samples,class_0,class_1,", File.ReadLines(Path.Combine(directory, "clients.csv")).First());
         var again = new Recorder();
         again.Run(ExperimentFile.Load(Path.Combine(directory, "experiment.yaml")));
@@ -44,7 +44,7 @@ public sealed class LabelledRunTests : IDisposable
         var directory = Run(i => $"{i % 2}", "cross_entropy");
 
         Assert.Null(ManifestOf(directory)["classes"]);
-        Assert.Null(Metadata(directory));
+        Assert.Null(Metadata(directory)!["classes"]);
     }
 
     [Fact]
@@ -62,9 +62,6 @@ public sealed class LabelledRunTests : IDisposable
 
         Assert.DoesNotContain("half_squared_error", Assert.Single(error.Faults));
     }
-
-    private static System.Text.Json.JsonSerializerOptions JsonText { get; } =
-        new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private static JsonNode ManifestOf(string directory) => JsonNode.Parse(File.ReadAllText(Path.Combine(directory, "manifest.json")))!;
 

@@ -30,8 +30,6 @@ public sealed class DataStoreTests : IDisposable
         using var server = new FakeServer(Content, ranges) { BreakAfter = 100_000 };
         var store = Store(server);
 
-        Refusal.Says("cannot be downloaded (The connection broke)", () => store.Fetch(Entry()));
-        Assert.Null(store.Locate(Entry()));
         store.Fetch(Entry());
 
         Assert.Equal([null, 100_000], server.Starts);

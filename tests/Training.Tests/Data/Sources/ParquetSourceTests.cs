@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Parquet.Meta;
 using Parquet.Serialization;
 
 namespace Starling.Training.Tests.Data.Sources;
@@ -104,6 +105,45 @@ public sealed class ParquetSourceTests : IDisposable
     }
 
     [Fact]
+    public void DurationsAndPeriods_AreNoFeatures_ExceptInARunThatBeganWithThem()
+    {
+        // pyarrow's schema of a: int64, wait: duration[s], label: int64.
+        const string arrow =
+            "/////+AAAAAQAAAAAAAKAAwABgAFAAgACgAAAAABBAAMAAAACAAIAAAABAAIAAAABAAAAAMAAAB8AAAAOAAAAAQAAACg////AAABAhAAAAAYAAAABAAAAAAAAAAF"
+            + "AAAAbGFiZWwAAACU////AAAAAUAAAADQ////AAABEhAAAAAcAAAABAAAAAAAAAAEAAAAd2FpdAAABgAIAAYABgAAAAAAAAAQABQACAAGAAcADAAAABAAEAAAAAAA"
+            + "AQIQAAAAHAAAAAQAAAAAAAAAAQAAAGEAAAAIAAwACAAHAAgAAAAAAAABQAAAAA==";
+        const string pandas = """{ "columns": [{ "field_name": "month", "pandas_type": "object", "numpy_type": "period[M]" }] }""";
+        var path = Write("a.parquet", [new { a = 1L, wait = 2L, month = 3L, label = 0 }], pandas, arrow);
+        var previous = Given.Task with { LaterRules = LaterRules.OfPreviousReading };
+
+        Assert.Equal([1], Features(Load(path).Train));
+        Assert.Equal([1, 2, 3], Features(previous.Load(ParquetSource.Kind, ("path", path), ("clients", 1), ("test_fraction", 0.0)).Train));
+        Assert.All(Enumerable.Range(0, 40), quads => Assert.Empty(ArrowSchema.TimeFields(arrow[..(4 * quads)])));
+    }
+
+    [Theory]
+    [InlineData(ConvertedType.TIME_MILLIS)]
+    [InlineData(ConvertedType.DATE)]
+    public void ATimeWithOnlyALegacyType_IsNoFeature(ConvertedType type)
+    {
+        // In the footer, the name is followed by field 6, the converted type, as a zigzag number; then comes the logical type INTEGER.
+        var bytes = File.ReadAllBytes(Write("a.parquet", [new { a = 1.0, clock = (short)2, label = 0 }]));
+        byte[] marker = [.. "clock"u8, 0x25, 2 * (byte)ConvertedType.INT_16];
+        bytes[bytes.AsSpan().IndexOf(marker) + marker.Length - 1] = (byte)(2 * (int)type);
+
+        Assert.Equal([1], Features(Load(_folder.Write("b.parquet", bytes)).Train));
+    }
+
+    [Fact]
+    public void LargeIntegers_KeepTheirDigitsForNormalisation()
+    {
+        var path = Write("a.parquet", [new { time = 1_700_000_001L, label = 0 }, new { time = 1_700_000_005L, label = 1 }]);
+        var samples = (Given.Task with { Normalises = true }).Load(ParquetSource.Kind, ("path", path), ("clients", 1)).Train;
+
+        Assert.Equal([-1, 1], Features(samples.Normalised(Normalisation.Of(samples, [0, 1]))));
+    }
+
+    [Fact]
     public void AFolder_IsOneTable()
     {
         Directory.CreateDirectory(_folder["table/data"]);
@@ -203,11 +243,13 @@ public sealed class ParquetSourceTests : IDisposable
     private static FederatedData Load(string path, params (string Name, object? Value)[] options) =>
         Given.Task.Load(ParquetSource.Kind, [("path", path), ("clients", 1), ("test_fraction", 0.0), .. options]);
 
-    private string Write<T>(string name, IEnumerable<T> rows, string? pandas = null)
+    private string Write<T>(string name, IEnumerable<T> rows, string? pandas = null, string? arrow = null)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(_folder[name])!);
         using var file = File.Create(_folder[name]);
         var metadata = pandas is null ? null : new Dictionary<string, string> { ["pandas"] = pandas };
+        if (arrow is not null)
+            metadata!["ARROW:schema"] = arrow;
         ParquetSerializer.SerializeAsync(rows, file, customMetadata: metadata).GetAwaiter().GetResult();
         return _folder[name];
     }

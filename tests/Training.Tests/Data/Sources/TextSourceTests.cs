@@ -88,6 +88,48 @@ public sealed class TextSourceTests : IDisposable
     public void WhatIsNotUtf8_IsRefusedWithItsLine() => Refusal.Says(
         "b.txt, line 2: this is not UTF-8", () => Given.Task.Load(TextSource.Kind, ("path", _folder.Write("b.txt", [97, 10, 0xe9, 97]))));
 
+    [Fact]
+    public void ATestFile_ReplacesTheEndOfTheText_AndSharesItsVocabulary()
+    {
+        var data = Load(Given.Task, "abcdabc", ("test_path", _folder.Write("t.txt", "xyza")), ("test_fraction", 0.5));
+
+        Assert.Equal(["abcd", "dabc"], Windows(data, data.Train));
+        Assert.Equal(["xyza"], Windows(data, data.Test!));
+        Assert.Equal("data.test_fraction: has no effect, because the dataset has its own test samples", Assert.Single(data.Notes));
+    }
+
+    [Fact]
+    public void AVocabulary_NumbersTheCharacters()
+    {
+        Assert.Equal(["z", "b", "a"], Load(Given.Task, "abab", ("vocabulary", "zba"), ("test_fraction", 0.0)).ClassNames);
+        Refusal.Says("data.vocabulary: it lacks '\\n' of the text", () => Load(Given.Task, "abab\n", ("vocabulary", "ab")));
+        Refusal.Says("'a' occurs more than once", () => Load(Given.Task, "abab", ("vocabulary", "aba")));
+    }
+
+    [Theory]
+    [InlineData(true, "train.txt", "valid.txt", "test.txt")]
+    [InlineData(true, "wiki.train.tokens", "wiki.val.tokens")]
+    [InlineData(false, "dev_1.txt", "dev_2.txt", "latest.txt")]
+    public void FilesThatAreNamedLikeSplits_GetAWarning(bool warns, params string[] names)
+    {
+        Directory.CreateDirectory(_folder["corpus"]);
+        Array.ForEach(names, name => _folder.Write($"corpus/{name}", Forty));
+        var notes = Given.Task.Load(TextSource.Kind, ("path", _folder["corpus"]), ("context", 3)).Notes;
+
+        Assert.Equal(warns, notes.Any(note => note.Contains("warning: the model is trained on", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("train.bin", "character", 18, 47, 56, 1)]
+    [InlineData("ids", "byte", 0, 0, 5, 40)]
+    [InlineData("train.bin", "character", 5962, 22307, 25, 198)]
+    public void TokenIds_AreNoText(string name, string tokens, params int[] ids)
+    {
+        var path = _folder.Write(name, [.. ids.SelectMany(id => BitConverter.GetBytes((ushort)id))]);
+
+        Refusal.Says("token IDs stored as uint16", () => Given.Task.Load(TextSource.Kind, ("path", path), ("tokens", tokens)));
+    }
+
     private FederatedData Load(DataTask task, string text, params (string, object?)[] options) =>
         task.Load(TextSource.Kind, [("path", _folder.Write("b.txt", text)), ("context", 3), ("clients", 1), .. options]);
 

@@ -1,0 +1,80 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>Notes on keys of the data, the model and local training that are accepted but do not have their intended effect.</summary>
+internal static class IdleKeys
+{
+    /// <summary>One sentence for each such key.</summary>
+    /// <param name="setup">The loaded experiment.</param>
+    public static IEnumerable<string> Of(RunSetup setup) =>
+    [
+        .. OfAugmentation(setup.Experiment.Data.Augment), .. OfModel(setup), .. OfLocal(setup.Experiment), .. OfSchedule(setup.Experiment),
+        .. OfCompressor("up", setup.Experiment.Compression.Up), .. OfCompressor("down", setup.Experiment.Compression.Down),
+        .. OfEvaluation(setup),
+    ];
+
+    private static string Idle(string key, string cause) => $"{key}: has no effect, because {cause}";
+
+    private static IEnumerable<string> OfAugmentation(OptionValues? section)
+    {
+        if (section is null)
+            yield break;
+        var (crop, share) = (section.Integer("crop"), section.Number("crop_share"));
+        if (!section.Flag("flip") && crop == 0)
+            yield return Idle("data.augment", "neither flip nor crop is set; set flip: true or crop: 4");
+        else if (crop > 0 && share == 0)
+            yield return Idle("data.augment.crop", "crop_share is 0");
+        else if (crop == 0 && share is > 0 and < 1)
+            yield return Idle("data.augment.crop_share", "crop is 0");
+    }
+
+    private static IEnumerable<string> OfModel(RunSetup setup)
+    {
+        var model = setup.Experiment.Model;
+        if (!model.Bias && (model.Kind == CnnModel.Kind.Name || model.Kind == CnnModel.LeNet5.Name))
+            yield return Idle("model.bias", $"the layers of {model.Kind} always have a bias");
+        if (setup.Problem.Parts is { HasAdapters: true } parts && AdapterSetup.NoteOf(parts.Layout) is { } note)
+            yield return note;
+    }
+
+    private static IEnumerable<string> OfLocal(Experiment experiment)
+    {
+        var (local, algorithm) = (experiment.Local, experiment.Algorithm);
+        if (local is { Steps: 1, Momentum: > 0 } && algorithm.Name is "fedavg" or "fedprox" && experiment.Model.Parts is null)
+            yield return Idle("local.momentum", "the buffer is reset in every round, and a round has only one step");
+        if (local.Steps == 1 && algorithm.Name == "fedprox" && algorithm.Options.NumberOrNull("mu") > 0)
+            yield return Idle("algorithm.mu", "the proximal term is zero in the first step, and a round has only one step");
+    }
+
+    // Rounds are counted from 0 here, so a change in round `rounds` comes too late.
+    private static IEnumerable<string> OfSchedule(Experiment experiment)
+    {
+        if (experiment.Local.Schedule is not { } schedule || AlgorithmSetup.EntryOf(experiment).IsAsynchronous)
+            yield break;
+        var (length, unit) = schedule["clock"] is "step"
+            ? ((long)experiment.Rounds * (experiment.Local.Steps ?? 1), "steps")
+            : (experiment.Rounds, "rounds");
+        if (schedule.IntegerOrNull("warmup") > length)
+            yield return $"local.schedule.warmup: the run ends after {length} {unit}, before the learning rate reaches its full value";
+        if (schedule.IntegerOrNull("step_size") >= length)
+            yield return Idle("local.schedule.step_size", $"the run ends after {length} {unit}");
+        if (schedule.List<int>("milestones")?.All(milestone => milestone >= length) == true)
+            yield return Idle("local.schedule.milestones", $"the run ends after {length} {unit}");
+    }
+
+    private static IEnumerable<string> OfCompressor(string direction, CompressorSection compressor)
+    {
+        if (compressor is { Kind: "none", ErrorFeedback: true })
+            yield return Idle($"compression.{direction}.error_feedback", "nothing is compressed; set a kind, such as top_k");
+    }
+
+    private static IEnumerable<string> OfEvaluation(RunSetup setup)
+    {
+        var evaluation = setup.Experiment.Evaluation;
+        if (evaluation.StopAtAccuracy is null)
+            yield break;
+        if (setup.Data.Test is null)
+            yield return Idle("evaluation.stop_at_accuracy", "there are no test samples");
+        else if (evaluation.Every == 0 || (evaluation.Every > 1 && evaluation.Every >= setup.Experiment.Rounds))
+            yield return Idle("evaluation.stop_at_accuracy", "only the last round is evaluated; lower evaluation.every or set it to 1");
+    }
+}
