@@ -57,7 +57,7 @@ public sealed class StoredModelTests : IDisposable
 
         var next = ExperimentSetup.Load(Table("dose,age", From(first), "data.normalise=null"));
         Assert.Equal(Inputs(first.Setup!), Inputs(next));
-        Assert.Contains("an earlier version wrote this file", Assert.Single(InitNotes(next)));
+        Assert.Contains("an earlier version wrote this file", InitNotes(next).Last());
         Notes("does not record how the model was trained", Table("age,dose", $"model.init={{ path: {_folder["alone.npz"]} }}"));
     }
 

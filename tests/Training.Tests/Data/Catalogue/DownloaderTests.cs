@@ -29,7 +29,8 @@ public sealed class DownloaderTests : IDisposable
         var file = new RemoteFile("a.bin", $"http://{_server.LocalEndpoint}/a.bin", 100, Convert.ToHexStringLower(SHA256.HashData(Content)));
         using var downloader = new Downloader(new(new SocketsHttpHandler { UseProxy = false })) { Deadline = TimeSpan.FromSeconds(0.5) };
 
-        Refusal.Says("(no data arrived for 0.5 s). 4 attempts received", () => downloader.Fetch(file, _folder.Path, default));
+        var failure = Assert.Throws<InputException>(() => downloader.Fetch(file, _folder.Path, default));
+        Assert.Contains("(no data arrived for 0.5 s). 4 attempts received", failure.Message, StringComparison.Ordinal);
         using var patient = new Downloader(new(new SocketsHttpHandler { UseProxy = false })) { Deadline = TimeSpan.FromSeconds(3) };
         patient.Fetch(file, _folder.Path, default);
 
