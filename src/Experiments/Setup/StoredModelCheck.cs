@@ -73,7 +73,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
                 continue;
 
             // The option of a plug-in may be harmless, as a dropout rate is.
-            if (key == "model.loss" || !ModelDescription.IsBuiltIn(current.Settings["model.kind"]))
+            if (key == "model.loss" || !ModelDescription.IsBuiltIn(current.Settings.GetValueOrDefault("model.kind", "")))
                 Note(Intended(key, trained, now));
             else
                 Refuse($"the model was trained with {key}: {trained}. With {now}, its parameters define another function; use {trained}.");

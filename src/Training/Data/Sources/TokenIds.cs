@@ -29,8 +29,8 @@ internal static class TokenIds
         if (asBytes && !areSmall && kind is null)
             return $"{path}: this binary file is read byte by byte. If it holds token IDs, as nanoGPT's train.bin does, {Remedy}.";
         laterRules.Refuse(
-            $"{path}: this is not text; it looks like token IDs stored as uint16, which nanoGPT's prepare.py writes. Starling tokenises "
-            + $"text itself, so {Remedy}.");
+            $"{path}: this is not text; it looks like token IDs stored as uint16, which nanoGPT's prepare.py writes. Starling does its "
+            + $"own tokenisation, so {Remedy}.");
         return null;
     }
 }

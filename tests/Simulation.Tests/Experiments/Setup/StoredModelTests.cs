@@ -61,6 +61,18 @@ public sealed class StoredModelTests : IDisposable
         Notes("does not record how the model was trained", Table("age,dose", $"model.init={{ path: {_folder["alone.npz"]} }}"));
     }
 
+    [Theory]
+    [InlineData("model.npz")]
+    [InlineData("model.safetensors")]
+    public void AGptThatAnEarlierVersionStored_LoadsWithANote_AndKeepsItsHeads(string name)
+    {
+        var run = Assert.Single(Directory.GetDirectories(SourceTree.Path("tests/stored/f680bdb3/complete/gpt")));
+        var (file, init) = (Path.Combine(run, "experiment.yaml"), $"model.init={{ path: {name} }}");
+
+        Notes("an earlier version wrote this file", ExperimentFile.Load(file, [init]));
+        Refuses("trained with model.heads: 2. With 4", ExperimentFile.Load(file, [init, "model.heads=4"]));
+    }
+
     [Fact]
     public void WhatMayBeIntended_GetsANote_AndWhatCannotBe_IsRejected()
     {
