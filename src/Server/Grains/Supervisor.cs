@@ -68,7 +68,15 @@ internal sealed class Supervisor(
         var loaded = experiments.Ids;
         if (Active(stopping) is not { } active)
             return;
-        await LetGo(loaded, active);
+        try
+        {
+            await LetGo(loaded, active);
+        }
+        catch (Exception e) when (!stopping.IsCancellationRequested)
+        {
+            log.CleanUpFailed(e);
+        }
+
         foreach (var id in active)
         {
             try
