@@ -15,7 +15,8 @@ internal static class Comparability
     private const double MaxOffset = 0.05;
 
     private static readonly string[] _lossKeys = ["model.loss", "data.tokens"];
-    private static readonly string[] _trainingLossKeys = ["model.regulariser", "evaluation.objective", "evaluation.clients"];
+    private static readonly string[] _trainingLossKeys =
+        ["model.regulariser", "evaluation.objective", "evaluation.clients", "data.loss_samples"];
 
     // The keys that change only how the training samples are used.
     private static readonly string[] _trainingDataKeys =
