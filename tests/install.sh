@@ -16,7 +16,7 @@ debian_packages=(
   procps iproute2                                                       # kill, network namespaces
   docker-compose prometheus                                             # readers of the deployment's files
   texlive-latex-recommended poppler-utils                               # readers of a study's table and figure
-  g++ libtorch-dev libopenblas-dev                                      # the C++ loops that benchmarks compare with
+  libopenblas0                                                          # makes Debian's NumPy and PyTorch fast
 )
 conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography mlflow-skinny)
 

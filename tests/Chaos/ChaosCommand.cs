@@ -53,6 +53,10 @@ public static class ChaosCommand
     private static async Task<int> Execute(ChaosPlan plan, TextWriter output)
     {
         var undisturbed = plan.Experiments.Select(Undisturbed.FinalHash).ToArray();
+
+        // The servers need the memory of a large model next.
+        FloatPool.Trim();
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         var result = await new ChaosRun(plan, output.WriteLine).Run();
         var isSame = true;
         foreach (var (number, hash) in undisturbed.Index())

@@ -8,8 +8,8 @@ namespace Starling.Chaos;
 /// <param name="say">Is told what happens.</param>
 public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
 {
-    // A look reads the status of every experiment, on the cores that the servers need.
-    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(20);
+    // A look reads the status of every experiment, on the cores that the servers need. While no round is committed, looks are rarer.
+    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(20), _idleLook = TimeSpan.FromMilliseconds(80);
 
     /// <summary>Runs the experiments to their end.</summary>
     public async Task<ChaosResult> Run()
@@ -65,15 +65,16 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
     // False if the experiments are over before.
     private static async Task<bool> Reach(Deployment deployment, int rounds, CancellationToken limit)
     {
-        while (true)
+        for (int? first = null; ;)
         {
             var standings = deployment.Look();
             if (!standings.Any(standing => standing.Status.IsActive))
                 return false;
-            if (standings.Sum(standing => standing.Rounds) >= rounds)
+            var done = standings.Sum(standing => standing.Rounds);
+            if (done >= rounds)
                 return true;
             deployment.Keep();
-            await Task.Delay(_look, limit);
+            await Task.Delay(done == (first ??= done) ? _idleLook : _look, limit);
         }
     }
 

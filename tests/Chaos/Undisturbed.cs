@@ -19,10 +19,6 @@ public static class Undisturbed
         finally
         {
             folder.Delete(recursive: true);
-
-            // The servers need the memory of a large model next.
-            FloatPool.Trim();
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
     }
 

@@ -1,8 +1,34 @@
+using System.Diagnostics;
+using Xunit;
+
 namespace Starling.Testing;
 
 /// <summary>Runs scripts with <see cref="TestPython"/> and its PyTorch.</summary>
 public static class PyTorch
 {
+    private const string Imports = "import numpy as np\nimport torch\nfrom torch import nn\nfrom torch.nn import functional as F\n";
+
+    // Importing PyTorch takes longer than most scripts, so one process imports it and forks for each. It ends with its input.
+    private const string Server =
+        "import gc; gc.disable()\n" + Imports +
+        """
+        import os, sys
+        gc.freeze()
+        sys.dont_write_bytecode = True
+        while line := sys.stdin.readline():
+            if not os.fork():
+                folder, logs = line.rstrip("\n").split("\t")
+                for number in 1, 2:
+                    os.dup2(os.open(f"{logs}/{number}", os.O_WRONLY | os.O_CREAT), number)
+                os.chdir(folder)
+                import script
+                break
+            print(os.wait()[1], flush=True)
+        """;
+
+    private static readonly Lazy<Process> _server = new(() => Process.Start(
+        new ProcessStartInfo(TestPython.Interpreter, ["-c", Server]) { RedirectStandardInput = true, RedirectStandardOutput = true })!);
+
     /// <summary>Why scripts cannot run here, or null.</summary>
     public static string? Missing { get; } = NumPy.Missing ?? TestPython.Missing(("torch", "python3-torch"));
 
@@ -10,9 +36,18 @@ public static class PyTorch
     public static string Run(string folder, string script)
     {
         // TorchScript is made of the source, so there must be a file.
-        const string imports = "import numpy as np\nimport torch\nfrom torch import nn\nfrom torch.nn import functional as F\n";
-        File.WriteAllText(Path.Combine(folder, "script.py"), imports + script);
-        return NumPy.Run(folder, "import sys\nsys.dont_write_bytecode = True\nimport script");
+        File.WriteAllText(Path.Combine(folder, "script.py"), Imports + script);
+        using var logs = new TempFolder();
+        string? status;
+        lock (_server)
+        {
+            _server.Value.StandardInput.WriteLine($"{folder}\t{logs.Path}");
+            status = _server.Value.StandardOutput.ReadLine();
+        }
+
+        Assert.True(status is not null, $"{TestPython.Interpreter} cannot import PyTorch.");
+        Assert.True(status == "0", File.ReadAllText(logs["2"]));
+        return File.ReadAllText(logs["1"]).Trim();
     }
 }
 

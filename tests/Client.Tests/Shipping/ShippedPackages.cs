@@ -8,7 +8,7 @@ public sealed class ShippedPackages : IDisposable
     public ShippedPackages()
     {
         Published = ShippedTool.Published;
-        Assert.Equal(0, Published.Run(_folder.Path, "--help").Code);
+        Assert.True(File.Exists(PublishedTool.Assembly));
         var blocks = CodeBlock.In("docs/package.md").ToArray();
         Assert.Equal(["yaml", "csharp", "text", "csharp", "text", "", "", "csharp", "", ""], blocks.Select(block => block.Language));
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -10,6 +11,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     // A server commits some hundred rounds a second, but few between two kills: the last disturbance must find experiments that still run.
     private static readonly IReadOnlyList<string> _long = SixExperiments.Of(rounds: 400);
     private static readonly IReadOnlyList<string> _six = SixExperiments.Of(rounds: 120);
+    private static readonly ConcurrentDictionary<string, string> _hashes = [];
 
     [Fact]
     public Task AServerOnFiles_IsKilledAtTwentyMoments() => AssertSame(new() { Experiments = _six, Kills = 20, Seed = 1 });
@@ -39,7 +41,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
 
     private async Task AssertSame(ChaosPlan plan)
     {
-        var expected = plan.Experiments.Select(text => (ExperimentPhase.Complete, (string?)Undisturbed.FinalHash(text))).ToArray();
+        var expected = plan.Experiments.Select(text => (ExperimentPhase.Complete, (string?)_hashes.GetOrAdd(text, Undisturbed.FinalHash))).ToArray();
 
         var result = await new ChaosRun(plan, output.WriteLine).Run();
 
