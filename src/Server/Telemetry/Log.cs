@@ -101,6 +101,6 @@ internal static partial class Log
         37, LogLevel.Warning, "Experiment {Experiment}: round {Round} has no participants because secure aggregation failed: {Why}")]
     public static partial void SumVoid(this ILogger log, string experiment, int round, string why);
 
-    [LoggerMessage(36, LogLevel.Warning, "The memory and files of finished experiments could not be released; retrying")]
+    [LoggerMessage(38, LogLevel.Warning, "The memory and files of finished experiments could not be released; retrying")]
     public static partial void CleanUpFailed(this ILogger log, Exception e);
 }
