@@ -9,8 +9,11 @@ namespace Starling.Client.Tests;
 public sealed class EntryTests : IDisposable
 {
     private const string Sdk = "if [ \"$1\" = --list-sdks ]; then echo '10.0.100 [somewhere]'; exit; fi\n";
+    private const string Building = "starling: building (the first time takes a minute or two)";
 
     private readonly TempFolder _folder = new();
+    private string _path = "/usr/local/bin:/usr/bin:/bin";
+    private string _device = "";
 
     [Theory]
     [InlineData("exit 127", "starling: the .NET 10 SDK is missing (found: none). Install it from https://dotnet.microsoft.com/download/dotnet/10.0 ")]
@@ -43,8 +46,35 @@ public sealed class EntryTests : IDisposable
         var (first, second) = (Run(dotnet, "run", "a b.yaml"), Run(dotnet, "run", "a b.yaml"));
 
         Assert.Equal((5, 5), (first.Code, second.Code));
-        Assert.Equal(["starling: building (the first time takes a minute or two)", "run a b.yaml"], first.Errors);
+        Assert.Equal([Building, "run a b.yaml"], first.Errors);
         Assert.Equal(["run a b.yaml"], second.Errors);
+    }
+
+    [Fact]
+    public void WithoutFlock_TheToolIsBuiltForEachDevice_AndAStaleLockIsRemoved()
+    {
+        var state = Directory.CreateDirectory(_folder[".starling"]).FullName;
+        var dotnet = Sdk + $"""
+            [ "$1" = publish ] || exec ls "{state}/tool" >&2
+            for last; do :; done
+            mkdir -p "{state}/tool" && touch "{state}/tool/starling.dll" "{state}/tool/$last"
+            """;
+        File.CreateSymbolicLink(Path.Combine(state, "owner"), $"{int.MaxValue}");
+        _path = Directory.CreateDirectory(_folder["posix"]).FullName;
+        foreach (var name in "bash cp cut dirname find head ln ls mkdir mv paste readlink rm sort touch".Split(' '))
+            File.CreateSymbolicLink(Path.Combine(_path, name), File.Exists($"/bin/{name}") ? $"/bin/{name}" : $"/usr/bin/{name}");
+
+        Assert.Equal([Building, "-p:StarlingDevice=cpu", "starling.dll"], With(""));
+        Assert.Equal(["-p:StarlingDevice=cpu", "starling.dll"], With("cpu"));
+        Assert.Equal([Building, "-p:StarlingDevice=cuda", "starling.dll"], With("cuda"));
+        Assert.Equal(["starling: StarlingDevice is 'gpu'. Set it to cpu or cuda."], With("gpu"));
+        Assert.Empty(Directory.GetFileSystemEntries(state, "owner"));
+
+        string[] With(string device)
+        {
+            _device = device;
+            return Run(dotnet).Errors;
+        }
     }
 
     public void Dispose() => _folder.Dispose();
@@ -61,7 +91,7 @@ public sealed class EntryTests : IDisposable
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,
-            Environment = { ["PATH"] = $"{programs}:/usr/local/bin:/usr/bin:/bin", ["DOTNET_ROOT"] = programs },
+            Environment = { ["PATH"] = $"{programs}:{_path}", ["DOTNET_ROOT"] = programs, ["StarlingDevice"] = _device, ["LC_ALL"] = "C" },
         })!;
         var output = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEnd();
