@@ -157,7 +157,7 @@ public static class ExperimentFile
     {
         try
         {
-            using var stream = File.OpenRead(path);
+            using var stream = SharedFile.OpenRead(path);
             var buffer = new byte[(stream.CanSeek && stream.Length > 0 ? Math.Min(stream.Length, MaxBytes) : MaxBytes) + 1];
             var length = stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
             if (length > MaxBytes)

@@ -18,12 +18,15 @@ internal sealed class AtomicFile : IDisposable
     /// <exception cref="IOException">The directory is missing or the disk is full.</exception>
     public AtomicFile(string path, string? temporary = null)
     {
-        (_path, _temporary) = (path, temporary ?? path + ".tmp");
+        (_path, _temporary) = (path, temporary ?? TemporaryOf(path));
         Stream = new FileStream(_temporary, FileMode.Create, FileAccess.ReadWrite, FileShare.None, bufferSize: 1 << 16);
     }
 
     /// <summary>The stream to write to; seekable.</summary>
     public FileStream Stream { get; }
+
+    /// <summary>Returns the default temporary name of a file.</summary>
+    public static string TemporaryOf(string path) => path + ".tmp";
 
     /// <summary>Writes a whole file.</summary>
     /// <exception cref="IOException">The directory is missing or the disk is full.</exception>
@@ -44,7 +47,7 @@ internal sealed class AtomicFile : IDisposable
     {
         Stream.Flush(toDisk);
         Stream.Dispose();
-        File.Move(_temporary, _path, overwrite: true);
+        SharedFile.Replace(_temporary, _path);
         _committed = true;
     }
 

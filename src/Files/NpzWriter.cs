@@ -48,7 +48,7 @@ public sealed class NpzWriter : IDisposable
     /// <param name="path">The NPY file.</param>
     public void AddNpy(string name, string path)
     {
-        using var source = File.OpenRead(path);
+        using var source = SharedFile.OpenRead(path);
         using var target = OpenEntry(name);
         source.CopyTo(target, 1 << 20);
     }

@@ -93,7 +93,7 @@ public sealed record Manifest
             throw RunFolder.Lacking(path);
         try
         {
-            return Parse(File.ReadAllBytes(path), path);
+            return Parse(SharedFile.ReadAllBytes(path), path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

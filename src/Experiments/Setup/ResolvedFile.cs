@@ -108,7 +108,7 @@ public sealed record ResolvedInput(string Name, string Path)
     /// <summary>
     /// Opens the file for reading. A directory is packed into a temporary zip archive, which is deleted when it is closed.
     /// </summary>
-    public FileStream Open() => Directory.Exists(Path) ? InputFolder.Pack(Path) : File.OpenRead(Path);
+    public FileStream Open() => Directory.Exists(Path) ? InputFolder.Pack(Path) : SharedFile.OpenRead(Path);
 
     /// <summary>SHA-256 of its content, lower-case hexadecimal.</summary>
     internal string Hash()

@@ -75,7 +75,7 @@ public sealed class MetricsCsv : IDisposable
     /// <exception cref="InputException">The file is not a metrics.csv.</exception>
     internal static string[] ReadNames(string path)
     {
-        using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        using var reader = new StreamReader(SharedFile.OpenRead(path));
         return Names(path, reader.ReadLine() ?? "");
     }
 
@@ -117,7 +117,7 @@ public sealed class MetricsCsv : IDisposable
     {
         if (RunFolder.Lacks(path))
             throw RunFolder.Lacking(path);
-        using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        using var reader = new StreamReader(SharedFile.OpenRead(path));
         var text = reader.ReadToEnd();
         return text[..(text.LastIndexOf('\n') + 1)];
     }

@@ -92,7 +92,7 @@ public sealed record RunViews
             : file.Length > MostBytes
             ? throw new InputException($"{folder.Views}: the file is too large ({file.Length} bytes) to have been written by "
                 + "Starling; delete it.")
-            : Parse(File.ReadAllBytes(folder.Views), folder.Views);
+            : Parse(SharedFile.ReadAllBytes(folder.Views), folder.Views);
     }
 
     /// <summary>Reads the file's content.</summary>

@@ -60,8 +60,10 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         var folder = Find(id) ?? throw new ApiProblem(ProblemKind.NotFound, "This run is no longer in the directory.");
         var manifest = Manifest.Read(Checked(folder.Manifest, MaxText));
 
-        var views = File.Exists(folder.Views) ? RunViews.Parse(File.ReadAllBytes(Checked(folder.Views, MaxText)), folder.Views) : null;
-        var experiment = File.ReadAllText(Checked(folder.Experiment, MaxText));
+        var views = File.Exists(folder.Views)
+            ? RunViews.Parse(SharedFile.ReadAllBytes(Checked(folder.Views, MaxText)), folder.Views)
+            : null;
+        var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
         return Task.FromResult(new PageDetails(manifest.Observations, views, RunConfiguration.Of(experiment)));
     }
 
@@ -89,7 +91,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         try
         {
             var manifest = Manifest.Read(Checked(folder.Manifest, MaxText));
-            var experiment = File.ReadAllText(Checked(folder.Experiment, MaxText));
+            var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
             return ListedRun.Of(id, place, manifest.Status, experiment, Curves(folder)) with
             {
                 Name = manifest.Name,
@@ -123,7 +125,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         var content = (folder.Path, Stamp.Of(folder));
         return _curves.Get(content) ?? _curves.Keep(content, RunCurves.Read(
             Checked(folder.Metrics, MaxMetrics),
-            Reports.Configuration.IsDecentralised(File.ReadAllText(Checked(folder.Experiment, MaxText)))));
+            Reports.Configuration.IsDecentralised(SharedFile.ReadAllText(Checked(folder.Experiment, MaxText)))));
     }
 
     private static string Checked(string path, long limit) => !IsPlain(path)

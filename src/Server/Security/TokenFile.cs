@@ -61,7 +61,8 @@ internal sealed class TokenFile(string directory) : ITokenList
     {
         try
         {
-            var file = JsonNode.Parse(File.ReadAllText(_path)) as JsonArray ?? throw new JsonException("The content is not a JSON array.");
+            var file = JsonNode.Parse(SharedFile.ReadAllText(_path)) as JsonArray
+                ?? throw new JsonException("The content is not a JSON array.");
             return (file, [
                 .. file.Where(record => Enum.TryParse<Role>((string?)record?["role"], ignoreCase: true, out _))
                     .Select(record => record.Deserialize<TokenRecord>(_json)!),

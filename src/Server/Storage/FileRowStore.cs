@@ -51,8 +51,7 @@ internal sealed class FileRowStore(string directory) : IRowStore
     {
         try
         {
-            using var file = new FileStream(
-                PathOf(key), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+            using var file = SharedFile.OpenRead(PathOf(key));
             return RowFormat.Parse(key, file.Length, file.ReadExactly);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
