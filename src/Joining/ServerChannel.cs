@@ -20,6 +20,7 @@ internal static class ServerChannel
         var handler = new SocketsHttpHandler
         {
             UseProxy = !server.IsLoopback,
+            SslOptions = TrustedRoots.Options(TrustedRoots.PemFile),
             AllowAutoRedirect = false,
             EnableMultipleHttp2Connections = true,
             ConnectTimeout = TimeSpan.FromSeconds(5),
@@ -42,9 +43,9 @@ internal static class ServerChannel
             ? $"its certificate is not trusted on this machine ({untrusted.Message.TrimEnd('.')}). {Authority()}"
             : $"{failure.Status.Detail.TrimEnd('.')}.{Proxy.Hint(server)}{(remedy == "" ? "" : " ")}{remedy}";
 
-    // .NET passes over a file that is not there, such as a relative path in another folder.
+    // A relative path is a common reason for a missing file.
     private static string Authority() =>
-        Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file && !File.Exists(file)
+        TrustedRoots.PemFile is { } file && !File.Exists(file)
             ? $"SSL_CERT_FILE is set to {file}, but there is no such "
                 + $"file{(Path.IsPathRooted(file) ? "" : $" in {Environment.CurrentDirectory}")}; use the full path."
             : "Set SSL_CERT_FILE to a PEM file with the certificate of its certificate authority.";

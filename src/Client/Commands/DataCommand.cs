@@ -50,7 +50,8 @@ internal sealed class DataCommand(Terminal terminal, Catalogue catalogue)
     private async Task FetchAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var (entry, json) = (DataCatalogue.Find(parsed.GetValue(_name)!), parsed.GetValue(_json));
-        var store = new DataStore(DataFolders.Default, () => new(), terminal.IsInteractive && !json ? new DownloadLine(terminal) : null);
+        var store = new DataStore(
+            DataFolders.Default, TrustedRoots.CreateClient, terminal.IsInteractive && !json ? new DownloadLine(terminal) : null);
         var folder = entry.Files.Count == 0 ? null : await Task.Run(() => store.Fetch(entry, cancellation), cancellation);
         if (json)
             JsonLines.Write(terminal, Json(entry, folder));

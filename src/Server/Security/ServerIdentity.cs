@@ -144,9 +144,18 @@ internal static class Certificates
     private static X509Certificate2 Open(CertificateFiles files) => files.Password switch
     {
         var password when IsPfx(files) => X509CertificateLoader.LoadPkcs12FromFile(files.Path, password),
-        { } password => X509Certificate2.CreateFromEncryptedPemFile(files.Path, password, files.Key),
-        null => X509Certificate2.CreateFromPemFile(files.Path, files.Key),
+        { } password => ForTls(X509Certificate2.CreateFromEncryptedPemFile(files.Path, password, files.Key)),
+        null => ForTls(X509Certificate2.CreateFromPemFile(files.Path, files.Key)),
     };
+
+    // A key read from PEM exists only in this process, where the TLS library of Windows cannot use it. PKCS #12 imports it.
+    private static X509Certificate2 ForTls(X509Certificate2 fromPem)
+    {
+        if (!OperatingSystem.IsWindows())
+            return fromPem;
+        using (fromPem)
+            return X509CertificateLoader.LoadPkcs12(fromPem.Export(X509ContentType.Pkcs12), password: null);
+    }
 
     private static X509Certificate2Collection OpenAll(CertificateFiles files)
     {

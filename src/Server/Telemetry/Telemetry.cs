@@ -1,9 +1,11 @@
 using System.Collections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
+using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using Starling.Training.Data.Catalogue;
 
 namespace Starling.Server.Telemetry;
 
@@ -35,7 +37,7 @@ internal static class Telemetry
         telemetry.WithTracing(traces => traces
             .AddAspNetCoreInstrumentation(requests => requests.Filter = IsOfInterest)
             .AddSource(_grains)
-            .AddOtlpExporter());
+            .AddOtlpExporter(Trust));
     }
 
     private static void Collect(MeterProviderBuilder metrics, bool hasCollector)
@@ -46,7 +48,20 @@ internal static class Telemetry
             prometheus.ScrapeResponseCacheDurationMilliseconds = 0;
         });
         if (hasCollector)
-            metrics.AddOtlpExporter();
+            metrics.AddOtlpExporter(Trust);
+    }
+
+    // OpenTelemetry's own certificate variables take precedence. They are applied by the client factory that this would replace.
+    private static void Trust(OtlpExporterOptions exporter)
+    {
+        if (TrustedRoots.PemFile is null || Variables().Keys.Any(name => name.EndsWith("_CERTIFICATE", StringComparison.Ordinal)))
+            return;
+        exporter.HttpClientFactory = () =>
+        {
+            var client = TrustedRoots.CreateClient();
+            client.Timeout = TimeSpan.FromMilliseconds(exporter.TimeoutMilliseconds);
+            return client;
+        };
     }
 
     // Only this server's meters: several servers of one process have separate factories.
