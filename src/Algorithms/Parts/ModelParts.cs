@@ -5,6 +5,8 @@ namespace Starling.Algorithms.Parts;
 /// <param name="Start">All tensors as they begin, and as frozen ones stay.</param>
 internal sealed record ModelParts(PartLayout Layout, Vector Start)
 {
+    private readonly Lazy<DeviceAdapters> _onDevice = new(() => new(Layout));
+
     /// <summary>Steps of the personal part alone, before the algorithm's; 0: both parts move together.</summary>
     public int PersonalSteps { get; init; }
 
@@ -48,19 +50,37 @@ internal sealed record ModelParts(PartLayout Layout, Vector Start)
     }
 
     /// <summary>whole ← the model's tensors of all, each weight with its adapter.</summary>
-    public void Merge(Vector all, Vector whole) => OnHost(all, whole, (numbers, into) =>
+    public void Merge(Vector all, Vector whole)
     {
-        numbers[..into.Length].CopyTo(into);
-        foreach (var adapter in Layout.Adapters)
-            adapter.Merge(numbers, into);
-    });
+        if (whole.Storage is IMatrixStorage)
+        {
+            _onDevice.Value.Merge(all, whole);
+            return;
+        }
+
+        OnHost(all, whole, (numbers, into) =>
+        {
+            numbers[..into.Length].CopyTo(into);
+            foreach (var adapter in Layout.Adapters)
+                adapter.Merge(numbers, into);
+        });
+    }
 
     /// <summary>Completes a gradient of all tensors, of which the model's are known, by those of the adapters.</summary>
-    public void Pull(Vector all, Vector gradient) => OnHost(all, gradient, (numbers, into) =>
+    public void Pull(Vector all, Vector gradient)
     {
-        foreach (var adapter in Layout.Adapters)
-            adapter.Pull(numbers, into);
-    });
+        if (gradient.Storage is IMatrixStorage)
+        {
+            _onDevice.Value.Pull(all, gradient);
+            return;
+        }
+
+        OnHost(all, gradient, (numbers, into) =>
+        {
+            foreach (var adapter in Layout.Adapters)
+                adapter.Pull(numbers, into);
+        });
+    }
 
     /// <summary>A vector of undefined content where the model's are.</summary>
     public Vector Room(int length) => new(Start.Storage.Allocate(length));
@@ -73,7 +93,6 @@ internal sealed record ModelParts(PartLayout Layout, Vector Start)
         return vector;
     }
 
-    // Storages have no products of matrices.
     private static void OnHost(Vector read, Vector changed, Action<ReadOnlySpan<float>, Span<float>> work)
     {
         if (changed.Storage is FlatStorage)

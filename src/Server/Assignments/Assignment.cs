@@ -9,7 +9,9 @@ internal sealed class Assignment
     private readonly BroadcastMessage _message;
     private readonly BlockOrder[] _branches;
     private readonly BlockReduction[] _reductions;
+    private readonly LoadedExperiment _experiment;
     private readonly RunSetup _setup;
+    private readonly int _threads;
     private readonly SiloResources _silo;
     private readonly Blocks _blocks;
     private readonly StateBatch? _states;
@@ -22,6 +24,7 @@ internal sealed class Assignment
     private Assignment(SiloOrder order, LoadedExperiment experiment, SiloResources silo)
     {
         var setup = _setup = experiment.Setup;
+        (_experiment, _threads) = (experiment, silo.Trainers.ThreadsOf(setup));
         (_message, _branches, _silo, _blocks) = (order.Message!, order.Blocks, silo, new(setup.Clients));
         _states = silo.Store.AddsTogether && !experiment.IsLarge ? new(silo.Store, experiment.Id, _message.Round) : null;
         _reductions = Array.ConvertAll(_branches, branch => new BlockReduction(
@@ -31,7 +34,7 @@ internal sealed class Assignment
         _results = new ClientResult[_clients.Length];
         Backlog = new(
             Array.ConvertAll(_clients, client => (_blocks.Of(client), Work.SamplesOf(setup, client))), _blocks.Count,
-            silo.Trainers.Threads, silo.Time);
+            _threads, silo.Time);
     }
 
     /// <summary>How far it is; the result lacks the blocks that are handed over here.</summary>
@@ -48,14 +51,14 @@ internal sealed class Assignment
     public async Task<AssignmentResult> Do(bool isShared, CancellationToken cancellation)
     {
         var devices = new List<(Trainers Trainers, LoadedExperiment Experiment, int[] Clients)>();
-        foreach (var clients in _clients.GroupBy(_silo.Trainers.Of))
-            devices.Add((clients.Key, await _silo.Experiments.Get(_branches[0].At.Experiment, clients.Key.Target), [.. clients]));
+        foreach (var clients in _clients.GroupBy(client => _silo.Trainers.Of(_setup, client)))
+            devices.Add((clients.Key, await _silo.LoadAsync(_experiment, clients.Key), [.. clients]));
         var begin = _silo.Time.GetTimestamp();
         var samples = isShared ? BlockByBlock() : _setup.Data.Partition.Count;
         await Task.WhenAll(devices.Select(device => device.Trainers.Run(
             device.Experiment, device.Clients, samples, (client, objective) => Train(device.Experiment, client, objective, cancellation))));
         _states?.Write();
-        return new(Reports(), _silo.Trainers.Threads, _silo.Time.GetElapsedTime(begin).TotalSeconds);
+        return new(Reports(), _threads, _silo.Time.GetElapsedTime(begin).TotalSeconds);
     }
 
     // The clients of a large block count as large and start together. What is left at the end are whole blocks, which can be handed over.
@@ -64,7 +67,7 @@ internal sealed class Assignment
         var (partition, blocks) = (_setup.Data.Partition, new long[_blocks.Count]);
         foreach (var client in _clients)
             blocks[_blocks.Of(client)] += partition.Count(client);
-        var perThread = Array.ConvertAll(blocks, samples => (int)Math.Min(samples / _silo.Trainers.Threads, int.MaxValue - 1));
+        var perThread = Array.ConvertAll(blocks, samples => (int)Math.Min(samples / _threads, int.MaxValue - 1));
         return client => Math.Max(partition.Count(client), perThread[_blocks.Of(client)]);
     }
 

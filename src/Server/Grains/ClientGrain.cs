@@ -7,8 +7,7 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
     protected override async Task<ClientResult> Do(ClientOrder order)
     {
         var client = order.Who.Client;
-        var trainers = Silo.Trainers.Of(client);
-        var experiment = await Silo.Experiments.Get(order.At.Experiment, trainers.Target);
+        var (trainers, experiment) = await Silo.PlaceAsync(order.At.Experiment, client);
         if (experiment.Setup.IsExternal(client))
             return await DoRemotely(order);
 

@@ -45,8 +45,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
 
     protected override async Task<ClientResult> Do(ClientOrder order)
     {
-        var trainers = Silo.Trainers.Of(order.Who.Client);
-        var experiment = await Silo.Experiments.Get(order.At.Experiment, trainers.Target);
+        var (trainers, experiment) = await Silo.PlaceAsync(order.At.Experiment, order.Who.Client);
         if (!experiment.Setup.IsExternal(order.Who.Client))
             return (await Exchange(order, experiment, new SimulatedNode(experiment, trainers, order)))!;
         var work = new ExternalNode(experiment, Silo.Store, Remote, GrainFactory, Silo.Parcels, order);

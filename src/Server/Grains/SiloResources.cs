@@ -15,4 +15,18 @@ internal sealed record SiloResources(
 
     /// <summary>Loads an experiment on this silo's first device.</summary>
     public ValueTask<LoadedExperiment> LoadAsync(string id) => Experiments.Get(id, Trainers.First.Target);
+
+    /// <summary>Loads an experiment for the device of some threads. A model that stays on the CPU is loaded only once.</summary>
+    public async ValueTask<LoadedExperiment> LoadAsync(LoadedExperiment first, Trainers trainers) =>
+        trainers == Trainers.First || (!trainers.Target.UsesTensors && first.Setup.Start.Storage is FlatStorage)
+            ? first
+            : await Experiments.Get(first.Id, trainers.Target);
+
+    /// <summary>Returns the threads that train a client, and the experiment on their device.</summary>
+    public async ValueTask<(Trainers Trainers, LoadedExperiment Experiment)> PlaceAsync(string id, int client)
+    {
+        var first = await LoadAsync(id);
+        var trainers = Trainers.Of(first.Setup, client);
+        return (trainers, await LoadAsync(first, trainers));
+    }
 }

@@ -16,21 +16,20 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
     public static ComputeTarget Host { get; } = new("cpu", false);
 
     /// <summary>The target of key <c>device</c>: a GPU keeps its vectors, the CPU uses host memory.</summary>
-    /// <param name="device">auto, cpu, cuda or cuda:N; auto is the first GPU if there is one.</param>
-    /// <exception cref="InputException">There is no such device.</exception>
+    /// <param name="device">auto, cpu, cuda or cuda:N; auto is the first GPU that can run a kernel, or else the CPU.</param>
+    /// <exception cref="InputException">There is no such device, or libtorch cannot use it.</exception>
     public static ComputeTarget Of(string device)
     {
-        if (device == "cpu" || (device == "auto" && !HasGpu()))
+        if (device == "cpu")
             return Host;
-        if (Libtorch.Fault is { } fault)
-            throw new InputException($"device: '{device}' requires torch, but {fault}");
-        if (!HasGpu() || IndexOf(device) is not { } index || index >= torch.cuda.device_count())
-        {
-            throw new InputException(
-                $"device: '{device}' is not available: there is no such CUDA device, or libtorch was built without CUDA; use cpu or auto.");
-        }
-
-        return new($"cuda:{index}", true);
+        if (device == "auto")
+            return GpuChoice.Here.First() is { } first ? new($"cuda:{first}", true) : Host;
+        if (Libtorch.Fault is { } missing)
+            throw new InputException($"device: '{device}' requires torch, but {missing}");
+        var fault = IndexOf(device) is { } index ? GpuChoice.Here.FaultOf(index) : "use cpu, cuda, cuda:N or auto";
+        return fault is null
+            ? new($"cuda:{IndexOf(device)}", true)
+            : throw new InputException($"device: '{device}' is not available: {fault}.");
     }
 
     /// <summary>On what kind of device it computes: cpu, or cuda with the model of the GPU, whichever of its kind it is.</summary>
@@ -43,12 +42,6 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
         device is "auto" or "cuda" ? 0
         : device.Split(':') is ["cuda", var number] && int.TryParse(number, NumberStyles.None, null, out var index) ? index
         : null;
-
-    // Loading torch takes longer than a small experiment; without NVIDIA's driver there is nothing to ask it. Linux on Windows has the
-    // driver of Windows behind a device of its own.
-    private static bool HasGpu() =>
-        (File.Exists("/proc/driver/nvidia/version") || Path.Exists("/dev/dxg") || OperatingSystem.IsWindows())
-        && Libtorch.Fault is null && torch.cuda.is_available();
 }
 
 /// <summary>What NVIDIA's driver tells of a GPU. TorchSharp does not pass it on, and results depend on the model of the GPU.</summary>

@@ -3,7 +3,7 @@ using static TorchSharp.torch;
 namespace Starling.Training.Devices;
 
 /// <summary>Numbers in a torch tensor, on the CPU or a GPU. Every kernel runs on the tensor's device; only scalars come back.</summary>
-internal sealed class TorchStorage : VectorStorage
+internal sealed class TorchStorage : VectorStorage, IMatrixStorage
 {
     private const float SmallestNormal = 1.17549435e-38f;
     private static long _hostCopies;
@@ -124,6 +124,20 @@ internal sealed class TorchStorage : VectorStorage
             Tensor.PlusScaledInPlace(rate * mu, Of(anchor));
         if (drift is not null)
             Tensor.PlusScaledInPlace(-rate, Of(drift));
+    });
+
+    // Separate kernels for each product and sum: a matrix multiplication would round differently from the host.
+    public void AddProduct(float scale, VectorStorage b, VectorStorage a, int rank) => Change(() =>
+    {
+        var (left, right) = (Of(b).Times(scale).view(-1, rank), Of(a).view(rank, -1));
+        var sum = zeros(left.shape[0], right.shape[1], float32, Tensor.device);
+        for (var k = 0; k < rank; k++)
+        {
+            using var term = left.narrow(1, k, 1) * right.narrow(0, k, 1);
+            sum.PlusInPlace(term);
+        }
+
+        Tensor.PlusInPlace(sum.view(-1));
     });
 
     public override double Dot(VectorStorage x) => Number(() => (Tensor.to_type(float64) * Of(x).to_type(float64)).sum());

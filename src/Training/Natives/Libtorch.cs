@@ -21,7 +21,21 @@ internal static class Libtorch
     /// <summary>What is missing, and what helps whoever runs this program; null where libtorch can be used.</summary>
     public static string? Fault => _fault.Value;
 
-    private static string Platform
+    /// <summary>How to get a build with CUDA, or null if this is one.</summary>
+    public static string? CudaFault =>
+        Platform is not ("linux-x64" or "win-x64") ? $"libtorch has no CUDA build for {Platform}; use cpu or auto"
+        : NativeFiles.Find(OperatingSystem.IsWindows() ? "torch_cuda.dll" : "libtorch_cuda.so") is not null ? null
+        : $"this build contains libtorch without CUDA; use cpu or auto, or {CudaRemedy}";
+
+    private static bool IsTool => Assembly.GetEntryAssembly()?.GetName().Name == "starling";
+
+    private static string CudaRemedy =>
+        !IsTool ? $"replace libtorch-cpu in your project with TorchSharp-cuda-{(OperatingSystem.IsLinux() ? "linux" : "windows")}"
+        : OperatingSystem.IsLinux() ? "get a CUDA build by running `StarlingDevice=cuda ./starling ...` in a checkout of Starling"
+        : "get a CUDA build by setting $env:StarlingDevice = 'cuda' and running starling.ps1 in a checkout of Starling";
+
+    /// <summary>The runtime identifier of this process, such as linux-x64.</summary>
+    public static string Platform
     {
         get
         {
@@ -37,14 +51,14 @@ internal static class Libtorch
         _ = NativeLibrary.TryLoad("torch_cpu", asker, null, out _);
         return NativeLibrary.TryLoad("LibTorchSharp", asker, null, out _) ? null
             : _files.All(file => NativeFiles.Find(file) is not null) ? $"this system cannot load libtorch: {Reason()}"
-            : $"libtorch is not installed; {Remedy(Assembly.GetEntryAssembly()?.GetName().Name == "starling")}";
+            : $"libtorch is not installed; {Remedy()}";
     }
 
-    private static string Remedy(bool isTool)
+    private static string Remedy()
     {
         var folder = AppContext.BaseDirectory;
-        return !_platforms.Contains(Platform) ? $"no build is available for {Platform}, so use model linear or mlp and device cpu"
-            : !isTool ? $"add it to your project: dotnet add package libtorch-cpu-{Platform} --version {Version}"
+        return !_platforms.Contains(Platform) ? $"no build is available for {Platform}, so use a model with native kernels and device cpu"
+            : !IsTool ? $"add it to your project: dotnet add package libtorch-cpu-{Platform} --version {Version}"
             : File.Exists(Path.Combine(folder, "DotnetToolSettings.xml"))
             ? "it is part of the tool's package, so remove the tool with `dotnet tool uninstall` and install it again"
             : Path.TrimEndingDirectorySeparator(folder).EndsWith(Path.Combine(".starling", "tool"), StringComparison.Ordinal)

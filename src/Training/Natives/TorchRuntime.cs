@@ -77,6 +77,6 @@ internal static class NativeFiles
     public static string? Find(string name) => new[]
     {
         Path.Combine(AppContext.BaseDirectory, name),
-        Path.Combine(AppContext.BaseDirectory, "runtimes", $"linux-{RuntimeInformation.OSArchitecture}".ToLowerInvariant(), "native", name),
+        Path.Combine(AppContext.BaseDirectory, "runtimes", Libtorch.Platform, "native", name),
     }.FirstOrDefault(File.Exists);
 }

@@ -57,6 +57,34 @@ public class DeviceVectorTests
         Assert.Equal(vectors, after - before - (TorchStorage.HostCopies - after));
     }
 
+    [Fact]
+    public void Adapters_InTensors_AreBitIdenticalToTheHost_WithOneCopyPerGradient()
+    {
+        var experiment = Digits.Of("fedavg", "model={ kind: mlp, hidden: [19], parts: { adapters: { rank: 3, scale: 0.7 } } }");
+        var (host, tensors) = (PartsOn(ComputeTarget.Host), PartsOn(TestDevice.Tensors));
+        var random = new Random(1);
+        var (all, gradient) = (Numbers(), Numbers());
+
+        var before = TorchStorage.HostCopies;
+        var (whole, pulled) = Compute(tensors);
+        Assert.Equal(1, TorchStorage.HostCopies - before);
+
+        Assert.Equal(Compute(host).Whole.ToArray(), whole.ToArray());
+        Assert.Equal(Compute(host).Pulled.ToArray(), pulled.ToArray());
+
+        Starling.Algorithms.Parts.ModelParts PartsOn(ComputeTarget target) => ExperimentSetup.Load(experiment, target).Problem.Parts!;
+
+        float[] Numbers() => [.. Enumerable.Range(0, host.Layout.Dim).Select(_ => random.NextSingle() - 0.5f)];
+
+        (Vector Whole, Vector Pulled) Compute(Starling.Algorithms.Parts.ModelParts parts)
+        {
+            var (x, merged, g) = (parts.Placed(all), parts.Room(parts.Layout.Model.Dim), parts.Placed(gradient));
+            parts.Merge(x, merged);
+            parts.Pull(x, g);
+            return (merged, g);
+        }
+    }
+
     private static float[] Parameters(string algorithm, ComputeTarget target, params IReadOnlyList<string> sets)
     {
         var loop = new RoundLoop(ExperimentSetup.Load(Digits.Of(algorithm, sets), target));
