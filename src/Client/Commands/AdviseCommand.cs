@@ -51,12 +51,12 @@ internal sealed class AdviseCommand(Terminal terminal, Catalogue catalogue)
         var file = CheckedFile.Load("advise", [parsed.GetValue(_file)!], parsed.GetValue(_sets)!, catalogue).Single();
         var task = file.Naming(() => AdviceTask.Of(file.Experiment with { Recent = new() }, parsed.GetValue(_links)!, steps, target));
         var folder = parsed.GetValue(_output) ?? Path.Combine("runs", "advice");
-        var adviser = new Adviser(task, Path.GetFullPath(folder));
+        var adviser = new Adviser(task, Path.GetFullPath(folder), file.Inputs);
         var advice = file.Naming(() => adviser.Run(name => terminal.Error.WriteLine($"{name} …"), cancellation));
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, AdviceText.Json(advice));
         else
-            AdviceText.Write(terminal, advice, target, Path.Combine(folder, Adviser.BestFile));
+            AdviceText.Write(terminal, advice, target, Path.Combine(folder, Path.GetFileName(adviser.Files.Best)));
         if (advice.Best is null)
             throw new StarlingException(
                 $"No run reached a loss of {target}; increase rounds in the experiment file, or raise --target-loss.");

@@ -6,6 +6,9 @@ namespace Starling.Client.Commands;
 /// <param name="Experiment">What it says.</param>
 internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experiment)
 {
+    /// <summary>This file and all files that the experiment reads, which a command must not overwrite.</summary>
+    public InputGuard Inputs => InputGuard.Of(Path, Experiment);
+
     /// <param name="command">The command that reads them, for messages.</param>
     /// <param name="paths">The files.</param>
     /// <param name="sets">Assignments, the same for all.</param>

@@ -28,6 +28,7 @@ internal sealed class DataShowCommand(Terminal terminal, Catalogue catalogue)
         var svg = parsed.GetValue(_svg) is { } path ? Path.GetFullPath(path) : null;
         if (svg is not null)
         {
+            file.Inputs.Check("--svg", svg);
             Directory.CreateDirectory(Path.GetDirectoryName(svg)!);
             Figure.Write(svg, new PartitionSvg(report, file.Experiment.Name));
         }

@@ -38,8 +38,10 @@ internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
                 + "for example { kind: constant, per_sample: 5ms }.");
         }
 
-        var plan = parsed.GetValue(_output) is { } output ? TimingFiles.Write(output, setup, cancellation)
-            : TimePlan.Of(setup, cancellation: cancellation);
+        var output = parsed.GetValue(_output);
+        if (output is not null)
+            checkedFile.Inputs.Check("--out", TimingFiles.NamesOf(setup).Select(name => Path.Combine(output, name)));
+        var plan = output is null ? TimePlan.Of(setup, cancellation: cancellation) : TimingFiles.Write(output, setup, cancellation);
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, plan);
         else

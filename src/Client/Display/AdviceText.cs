@@ -56,7 +56,8 @@ internal static class AdviceText
         var enough = SignificantDigits.Percent(Adviser.Enough, 0);
         yield return best.Computing >= Adviser.Enough
             ? $"Advice: {Name(best)}. This is the fewest steps with which clients compute {enough} of the time."
-            : $"Advice: {Name(best)}. No option lets clients compute {enough} of the time; try larger --steps.";
+            : $"Advice: {Name(best)}. No option lets clients compute {enough} of the time; "
+                + (advice.HasDoubtfulUnits ? "check the units of the links, as noted above." : "try larger --steps.");
         if (advice.Paces.FirstOrDefault(pace => pace.Choice.Steps == best.Choice.Steps && pace != best) is { } second)
             yield return Second(second, second.SecondsPerStep / best.SecondsPerStep);
         yield return "Use --target-loss to measure how this many local steps affect model quality.";

@@ -84,7 +84,7 @@ public sealed record RunSetup
     public IReadOnlyList<string> Notes =>
     [
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Of(this),
-        .. Privacy?.Notes ?? [], .. MatrixProducts.Notes,
+        .. Privacy?.Notes ?? [], .. MatrixProducts.Notes, .. GpuChoice.NotesHere, .. Time?.Times?.Network?.Edges?.Notes ?? [],
     ];
 
     private static string Mixed =>

@@ -20,25 +20,22 @@ internal sealed class Choices
     /// <summary>The pattern in which one client adds up.</summary>
     public const string Star = "star";
 
-    /// <summary>The file of links in the folder.</summary>
-    public const string LinkFile = "links.csv";
-
     private readonly RunSetup _setup;
     private readonly Experiment _file;
     private readonly MeasuredLinks? _links;
-    private readonly string _folder;
+    private readonly AdviceFiles _files;
     private readonly DryRun _lengths;
     private readonly Dictionary<(int Steps, bool HasSites), ClientTimes> _times = [];
 
     /// <param name="file">The experiment as its file has it, with <c>local.steps</c> and <c>devices</c>.</param>
     /// <param name="setup">The same, loaded.</param>
     /// <param name="links">The links; null: those of section <c>network</c>.</param>
-    /// <param name="folder">Full path of the folder for the files of links; it has <see cref="LinkFile"/> before a clock runs.</param>
+    /// <param name="files">Where files are written. The table of links must exist before a clock runs.</param>
     /// <param name="rounds">Most rounds for which a clock runs.</param>
-    public Choices(Experiment file, RunSetup setup, MeasuredLinks? links, string folder, int rounds)
+    public Choices(Experiment file, RunSetup setup, MeasuredLinks? links, AdviceFiles files, int rounds)
     {
         (_file, _setup) = (file, setup);
-        (_links, _folder) = (links, folder);
+        (_links, _files) = (links, files);
         _lengths = DryRun.Of(setup with { Experiment = setup.Experiment with { Rounds = rounds } });
     }
 
@@ -85,7 +82,7 @@ internal sealed class Choices
             StopAtAccuracy = null,
             StopAtSeconds = null,
         },
-        Output = _file.Output with { Directory = _folder },
+        Output = _file.Output with { Directory = _files.Folder },
     };
 
     /// <summary>The experiment of a choice. That of a quorum reads server.csv, which is written for it.</summary>
@@ -95,12 +92,12 @@ internal sealed class Choices
         if (choice.Quorum is not { } quorum)
             return experiment with { Network = NetworkOf(choice) with { AllReduce = choice.Word, Root = choice.Root } };
         var (table, up, down) = _links!.ServerAt(choice.Root);
-        AtomicFile.Write(Path.Combine(_folder, "server.csv"), table);
+        AtomicFile.Write(_files.Server, table);
         var rounds = _file.Catalogue.Schedules.Named("rounds");
         return experiment with
         {
             Name = $"steps-{choice.Steps}-quorum-{quorum}",
-            Network = NetworkIn("server.csv", "trace", new(new(up), new(down), "fifo")),
+            Network = NetworkIn(_files.Server, "trace", new(new(up), new(down), "fifo")),
             Schedule = new(rounds.Name, new("none", OptionValues.None), 0, rounds.Values(("wait_for", (long)quorum), ("late", "use"))),
         };
     }
@@ -110,25 +107,38 @@ internal sealed class Choices
     {
         var sites = NetworkOf(choice).Sites is { } places ? Site.Of(places, Clients) : null;
         var pattern = AllReduce.Of(choice.Word, Clients, sites, _file.Compression.Up.Kind != "none", choice.Root);
-        var schedule = choice.Quorum is null ? new AllReduceSchedule(TimesOf(choice), pattern, sites) : TimeOf(choice).NewSchedule();
+        var schedule = choice.Quorum is null ? new AllReduceSchedule(TimesOf(choice), pattern, sites) : TimeOf(Timed(choice)).NewSchedule();
         for (var clock = new DrySchedule(_setup, _lengths, schedule); ;)
             yield return clock.Next();
     }
 
-    // Read once for all patterns: the table has N² lines.
+    /// <summary>Whether the duration of every round after the first depends only on when the clients begin it.</summary>
+    public bool IsRegular(Choice choice) =>
+        choice.Quorum is null && NetworkOf(choice).Sites is null && TimesOf(choice).IsRegular
+        && _lengths.Rounds.Skip(1).DistinctBy(round => round.InStep).Count() == 1;
+
+    // The table has N² lines, so it is read once for all patterns and all numbers of steps.
     private ClientTimes TimesOf(Choice choice)
     {
-        var key = (choice.Steps, NetworkOf(choice).Sites is not null);
-        return _times.TryGetValue(key, out var times) ? times : _times[key] = TimeOf(choice).Times!;
+        var key = (choice.Steps, HasSites: NetworkOf(choice).Sites is not null);
+        lock (_times)
+        {
+            if (_times.TryGetValue(key, out var times))
+                return times;
+            var links = _times.FirstOrDefault(known => known.Key.HasSites == key.HasSites).Value;
+            return _times[key] = links is null
+                ? TimeOf(Timed(choice)).Times!
+                : new(TimeOf(Untimed(choice.Steps) with { Devices = _file.Devices }).Times!, links);
+        }
     }
 
-    private TimeSetup TimeOf(Choice choice) =>
-        TimeSetup.Of(Timed(choice), new(Clients, _file.Rounds, new(_file.Seed)), _setup.Participation, _setup.Data.Partition.Count)!;
+    private TimeSetup TimeOf(Experiment experiment) =>
+        TimeSetup.Of(experiment, new(Clients, _file.Rounds, new(_file.Seed)), _setup.Participation, _setup.Data.Partition.Count)!;
 
     // Links between pairs do not say which of them share a line.
     private NetworkSection NetworkOf(Choice choice) =>
-        _links is null || choice.Word == "hierarchical" ? _file.Network! : NetworkIn(LinkFile, "edges", new(null, null, "fifo"));
+        _links is null || choice.Word == "hierarchical" ? _file.Network! : NetworkIn(_files.Links, "edges", new(null, null, "fifo"));
 
-    private NetworkSection NetworkIn(string name, string kind, ServerSection server) =>
-        new(kind, _file.Network?.Jitter ?? 0, server, _file.Catalogue.Networks.Named(kind).Values(("path", Path.Combine(_folder, name))));
+    private NetworkSection NetworkIn(string path, string kind, ServerSection server) =>
+        new(kind, _file.Network?.Jitter ?? 0, server, _file.Catalogue.Networks.Named(kind).Values(("path", path)));
 }

@@ -21,9 +21,29 @@ internal sealed record Pace(Choice Choice, long Begin, long End, long Work)
     /// <summary>Runs the clock of a choice.</summary>
     public static Pace Of(Choice choice, Choices choices)
     {
-        var rounds = choices.Clock(choice).Take(Rounds).ToArray();
-        var work = rounds[First..].SelectMany(round => round.Updates).GroupBy(update => update.Client)
-            .Max(client => client.Sum(update => update.Trained - update.Received));
-        return new(choice, rounds[First - 1].Time!.Value, rounds[^1].Time!.Value, work);
+        var (begin, end, work, isRegular) = (0L, 0L, new long[choices.Clients], choices.IsRegular(choice));
+        foreach (var (index, round) in choices.Clock(choice).Take(Rounds).Index())
+        {
+            // If all clients took equally long, they begin the next round with the same offsets, and all later rounds repeat this one.
+            var number = index + 1;
+            var period = isRegular && number > 1 ? CommonDuration(round.Updates) : null;
+            var repeats = period is null ? 0 : Rounds - number;
+            begin = number == First ? round.Time!.Value : begin;
+            end = checked(round.Time!.Value + (repeats * (period ?? 0)));
+            foreach (var update in round.Updates)
+                work[update.Client] += (repeats + (number > First ? 1 : 0)) * (update.Trained - update.Received);
+            if (period is not null)
+                break;
+        }
+
+        return new(choice, begin, end, work.Max());
+    }
+
+    // Null also where the remaining rounds would overflow, which the clock itself reports.
+    private static long? CommonDuration(Arrival[] updates)
+    {
+        var duration = updates[0].Arrived - updates[0].Dispatched;
+        return updates[0].Arrived < long.MaxValue / (2 * Rounds)
+            && Array.TrueForAll(updates, update => update.Arrived - update.Dispatched == duration) ? duration : null;
     }
 }

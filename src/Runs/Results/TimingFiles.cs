@@ -36,6 +36,9 @@ public static class TimingFiles
         return plan;
     }
 
+    /// <summary>Returns the names of the files that <see cref="Write"/> creates for an experiment.</summary>
+    internal static string[] NamesOf(RunSetup setup) => setup.IsGossip ? ["rounds.csv"] : ["rounds.csv", "events.npz", "timeline.json"];
+
     private static string Row(RoundRecord record)
     {
         object?[] cells =

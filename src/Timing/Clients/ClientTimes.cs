@@ -25,6 +25,14 @@ public sealed class ClientTimes
         Clients = gradients.Count;
     }
 
+    /// <summary>Combines the computation times of one instance with the links of another.</summary>
+    internal ClientTimes(ClientTimes work, ClientTimes links)
+    {
+        (Devices, _key, _work, Clients) = (work.Devices, work._key, work._work, work.Clients);
+        (Overhead, Jitter, EarlyGradients) = (work.Overhead, work.Jitter, work.EarlyGradients);
+        (Network, LatencyJitter) = (links.Network, links.LatencyJitter);
+    }
+
     /// <summary>Number of clients N.</summary>
     public int Clients { get; }
 

@@ -4,25 +4,34 @@ namespace Starling.Timing.Clients;
 internal sealed class EdgeTimes
 {
     private readonly string _path;
-    private readonly Dictionary<(int From, int To), (long Rate, long Latency)> _edges = [];
+    private readonly Dictionary<(int From, int To), (long Rate, long Latency)> _edges;
 
-    private EdgeTimes(string path, ClientTable table, int nodes)
+    // The same as a matrix, which is much faster to read, if most pairs are linked. A missing edge has the rate 0.
+    private readonly (long Rate, long Latency)[,]? _matrix;
+
+    private EdgeTimes(string path, LinkTable table, int nodes)
     {
-        _path = path;
-        var (from, to) = (table.Column("from", min: 0), table.Column("to", min: 0));
-        var (rates, latencies) = (table.Speeds("bits_per_second"), table.Times("latency_s"));
-        for (var row = 0; row < from.Length; row++)
+        if (table.Rows.FirstOrDefault(row => !IsNode(row.From) || !IsNode(row.To)) is { Line: > 0 } wrong)
         {
-            if (from[row] != Math.Floor(from[row]) || to[row] != Math.Floor(to[row]) || Math.Max(from[row], to[row]) >= nodes)
-            {
-                throw new InputException(
-                $"{path}: row {row + 1} refers to {from[row]} → {to[row]}, but nodes are numbered from 0 to {nodes - 1}.");
-            }
-
-            if (!_edges.TryAdd(((int)from[row], (int)to[row]), (rates[row], latencies[row])))
-                throw new InputException($"{path}: the edge {from[row]} → {to[row]} appears twice; remove one.");
+            throw new InputException(
+                $"{path}, line {wrong.Line}: the row refers to {wrong.From} → {wrong.To}, but nodes are numbered from 0 to {nodes - 1}; "
+                + "use these numbers. `starling advise --links` converts host names to numbers.");
         }
+
+        (_path, Notes) = (path, [.. table.Notes]);
+        _edges = table.Numbered(table.Hosts.Where(IsNode).ToDictionary(host => host, host => LinkTable.NumberOf(host)!.Value));
+        if (_edges.Count > (long)nodes * nodes / 4)
+        {
+            _matrix = new (long, long)[nodes, nodes];
+            foreach (var ((from, to), edge) in _edges)
+                _matrix[from, to] = edge;
+        }
+
+        bool IsNode(string host) => LinkTable.NumberOf(host) < nodes;
     }
+
+    /// <summary>Warnings about how the file was read, one sentence each.</summary>
+    public IReadOnlyList<string> Notes { get; }
 
     public static Kind<NetworkTimes, NetworkTask> Kind { get; } = new(
         "edges",
@@ -37,8 +46,7 @@ internal sealed class EdgeTimes
 
     /// <summary>Reads a CSV file of edges between so many nodes.</summary>
     /// <exception cref="InputException">It is no such table, or has an edge twice, or other nodes.</exception>
-    public static EdgeTimes Read(string path, int nodes) =>
-        new(path, ClientTable.Read(new(("path", path), ("format", "csv")), FileFormat.EdgeSpeeds), nodes);
+    public static EdgeTimes Read(string path, int nodes) => new(path, LinkTable.Read(path), nodes);
 
     /// <summary>Requires that there are these edges and no others.</summary>
     public void Check(HashSet<(int From, int To)> edges)
@@ -53,11 +61,13 @@ internal sealed class EdgeTimes
     }
 
     /// <summary>Whether the file has a line for an edge.</summary>
-    public bool Has(int from, int to) => _edges.ContainsKey((from, to));
+    public bool Has(int from, int to) => Find(from, to).Rate > 0;
 
     /// <summary>Bits per second and latency in nanoseconds of an edge.</summary>
     /// <exception cref="InputException">The file has no line for it.</exception>
-    public (long Rate, long Latency) Of(int from, int to) => _edges.TryGetValue((from, to), out var edge)
+    public (long Rate, long Latency) Of(int from, int to) => Find(from, to) is { Rate: > 0 } edge
         ? edge
         : throw new InputException($"network.path: {_path} has no line for the edge {from} → {to}; add one.");
+
+    private (long Rate, long Latency) Find(int from, int to) => _matrix?[from, to] ?? _edges.GetValueOrDefault((from, to));
 }

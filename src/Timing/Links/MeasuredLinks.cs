@@ -35,36 +35,39 @@ internal sealed class MeasuredLinks
     /// <summary>Which machine is which client, and what was not measured; a sentence each.</summary>
     public IReadOnlyList<string> Notes { get; }
 
+    /// <summary>The files that were read.</summary>
+    public IReadOnlyList<string> Files { get; private init; } = [];
+
+    /// <inheritdoc cref="LinkTable.HasDoubtfulUnits"/>
+    public bool HasDoubtfulUnits { get; private init; }
+
     private IEnumerable<int> Clients => Enumerable.Range(0, _links.GetLength(0));
 
     private IEnumerable<(int From, int To)> Pairs => Clients.SelectMany(from => Clients.Where(to => to != from).Select(to => (from, to)));
 
-    /// <summary>Reads one table of edges, or reports of iperf3.</summary>
-    /// <param name="paths">Files, and folders of *.json.</param>
+    /// <summary>Reads one table of links, or reports of iperf3.</summary>
+    /// <param name="paths">Files, and directories with *.json files.</param>
     /// <param name="clients">Number of clients N.</param>
-    /// <exception cref="InputException">A file is neither, or a pair of clients is missing; all faults.</exception>
+    /// <exception cref="InputException">A file is neither, or a pair of clients is missing. All faults are reported together.</exception>
     public static MeasuredLinks Read(IReadOnlyList<string> paths, int clients)
     {
         if (paths is [var table] && !Directory.Exists(table) && !IperfReport.IsAt(table))
-        {
-            var edges = EdgeTimes.Read(table, clients);
-            string[] numbers = [.. Enumerable.Range(0, clients).Select(client => $"{client}")];
-            return new(table, numbers, (from, to) => edges.Has(from, to) ? edges.Of(from, to) : null, []);
-        }
-
-        var reports = IperfReport.ReadAll(paths).ToDictionary(report => (report.From, report.To));
-        string[] names = [.. reports.Keys.SelectMany(way => (string[])[way.From, way.To]).Distinct().Order(StringComparer.Ordinal)];
-        if (names.Length != clients)
-        {
-            throw new InputException(
-                $"--links: the reports cover {names.Length} machines ({string.Join(", ", names)}), but the experiment has {clients} "
-                + "clients; each client needs one address that is the same in all reports.");
-        }
-
+            return OfTable(table, clients);
+        var all = IperfReport.ReadAll(paths);
+        var reports = all.ToDictionary(report => (report.From, report.To));
+        var names = Numbered(all.SelectMany(report => (string[])[report.From, report.To]), clients, "--links: the reports cover");
+        var limited = all.Where(report => report.IsLimited).Select(report => report.Path).Distinct().ToList();
         return new(
             "--links", names,
             (from, to) => reports.TryGetValue((names[from], names[to]), out var report) ? (report.Rate, report.Latency) : null,
-            [$"Clients: {string.Join(", ", names.Select((name, client) => $"{client} is {name}"))}."]);
+            [
+                Numbering(names),
+                .. Said(limited, files => $"{files}: iperf3 reached its target bitrate (-b), so it measured that limit and not the link. "
+                    + "The link may be faster; measure again without -b."),
+            ])
+        {
+            Files = [.. all.Select(report => report.Path)],
+        };
     }
 
     /// <summary>The table that <c>network: { kind: edges }</c> reads.</summary>
@@ -85,6 +88,36 @@ internal sealed class MeasuredLinks
             : $"{i},{_links[i, root].Rate},{_links[root, i].Rate},{Seconds((_links[i, root].Latency + _links[root, i].Latency) / 2)}\n");
         return ("client,up_bps,down_bps,latency_s\n" + string.Concat(rows), up, down);
     }
+
+    private static MeasuredLinks OfTable(string path, int clients)
+    {
+        ToolOutput.Reject(path);
+        var table = LinkTable.Read(path);
+        var isNumbered = table.Hosts.All(host => LinkTable.NumberOf(host) < clients);
+        var names = isNumbered
+            ? [.. Enumerable.Range(0, clients).Select(client => $"{client}")]
+            : Numbered(table.Hosts, clients, $"{path}: the table covers");
+        var edges = table.Numbered(names.Index().ToDictionary(name => name.Item, name => name.Index));
+        return new(
+            path, names, (from, to) => edges.TryGetValue((from, to), out var edge) ? edge : null,
+            isNumbered ? table.Notes : table.Notes.Prepend(Numbering(names)))
+        {
+            Files = [path],
+            HasDoubtfulUnits = table.HasDoubtfulUnits,
+        };
+    }
+
+    // Numbers are sorted by value, and names as text.
+    private static string[] Numbered(IEnumerable<string> hosts, int clients, string subject)
+    {
+        string[] names = [.. hosts.Distinct().OrderBy(LinkTable.NumberOf).ThenBy(name => name, StringComparer.Ordinal)];
+        return names.Length == clients ? names : throw new InputException(
+            $"{subject} {names.Length} machines ({string.Join(", ", names)}), but the experiment has {clients} clients; "
+            + "each client needs one name or address that is the same everywhere.");
+    }
+
+    private static string Numbering(string[] names) =>
+        $"Clients: {string.Join(", ", names.Select((name, client) => $"{client} is {name}"))}.";
 
     private static string Seconds(long nanoseconds) =>
         ((decimal)nanoseconds / Nanoseconds.PerSecond).ToString(CultureInfo.InvariantCulture);

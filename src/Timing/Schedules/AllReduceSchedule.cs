@@ -82,6 +82,9 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
         var work = Array.ConvertAll(clients, client => times.OfWork(client, _version));
         var ready = Array.ConvertAll(clients, client => checked(begun[client] + times.OfEarlyWork(client, _version)));
         var (sent, received) = (new long[clients.Length], new long[clients.Length]);
+
+        // In a ring, a client uses the same link in every step.
+        var links = new (int? To, (long? Rate, long Latency) Edge)[pattern.Root is null ? clients.Length : 0];
         ready = pattern.Root is { } root ? Through(root, ready, lengths[root], sent, received)
             : _lines is null ? StepByStep(ready, Send)
             : OverLines(ready, Send);
@@ -116,7 +119,9 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
             var (to, bytes) = pattern.Message(step, from, lengths);
             sent[from] += bytes;
             received[to] += bytes;
-            var (rate, latency) = times.OfEdge(from, to, _version);
+            if (links[from].To != to)
+                links[from] = (to, times.OfEdge(from, to, _version));
+            var (rate, latency) = links[from].Edge;
             return new(to, bytes, rate is { } limit ? Nanoseconds.OfTransfer(bytes, limit) : 0, latency);
         }
     }

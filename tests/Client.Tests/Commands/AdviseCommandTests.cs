@@ -132,7 +132,7 @@ public sealed class AdviseCommandTests : IDisposable
     [Theory]
     [InlineData("from;to;bits_per_second;latency_s\n0;1;1000;0,1\n", "there is no measurement between 0 and 2, 0 and 3")]
     [InlineData("{ \"error\": \"unable to connect\" }", "iperf3 failed (unable to connect)")]
-    [InlineData("{ \"start\": { \"test_start\": { \"protocol\": \"UDP\" } } }", "not a one-way TCP test")]
+    [InlineData("{ \"start\": { \"test_start\": { \"protocol\": \"UDP\" } } }", "not a TCP test")]
     [InlineData("{ \"start\": [] }", "local_host is missing")]
     [InlineData("{}\n{}", "line 2: this is not a single JSON report")]
     public async Task LinksThatAreNotKnown_AreRefused(string text, string message) =>
