@@ -84,7 +84,8 @@ public sealed record RunSetup
     public IReadOnlyList<string> Notes =>
     [
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Of(this),
-        .. IdleKeys.Of(this), .. Privacy?.Notes ?? [], .. MatrixProducts.Notes,
+        .. IdleKeys.Of(this), .. Privacy?.Notes ?? [], .. MatrixProducts.Notes, .. GpuChoice.NotesHere,
+        .. Time?.Times?.Network?.Edges?.Notes ?? [],
     ];
 
     private static string Mixed =>
