@@ -59,9 +59,17 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             Target = parsed.GetValue(_target),
         };
         if (study is null)
+        {
             await CompareRunsAsync(parsed, [.. directories.SelectMany(RunsIn)], options, cancellation);
-        else
-            await ShowStudyAsync(parsed, await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation));
+            return;
+        }
+
+        // Other tables in the study's own directory would no longer verify.
+        if (parsed.GetResult(_output) is { Implicit: false } && (options != new ComparisonOptions() || study.Format == 1))
+            new InputGuard([TableIn(directories[0])]).Check("--out", TableIn(parsed.GetValue(_output)!));
+        await ShowStudyAsync(parsed, await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation));
+
+        static string TableIn(string folder) => Path.Combine(folder, "table.csv");
     }
 
     // Among several directories, a study stands for its runs.

@@ -15,7 +15,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         CancellationToken cancellation)
     {
         SearchedKey[] keys = [.. search.Select(SearchedKey.Parse)];
-        var study = await Task.Run(() => new Study(folder, LoadArms(paths, sets, keys), seeds, ServedBy(terminal, server)), cancellation);
+        var study = await Task.Run(() => Plan(LoadArms(paths, sets, keys)), cancellation);
         foreach (var warning in study.Warnings)
             terminal.Error.WriteLine($"warning: {warning}");
         var isSilent = displays.IsQuiet(parsed) || displays.IsJson(parsed);
@@ -49,6 +49,14 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             JsonLines.Write(terminal, Json(table));
         else
             terminal.Out.WriteLine($"\n{table}\ntable and figure: {folder}");
+
+        Study Plan(PlannedArm[] arms)
+        {
+            var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
+            foreach (var (path, arm) in paths.Zip(arms))
+                InputGuard.Of(path, arm.Experiment).Check("--out", outputs);
+            return new(folder, arms, seeds, ServedBy(terminal, server));
+        }
     }
 
     /// <summary>Runs experiments on a server; null without one: this process does.</summary>

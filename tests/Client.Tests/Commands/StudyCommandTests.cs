@@ -157,6 +157,20 @@ public sealed class StudyCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task AStudy_OverwritesNoInput_AndCompareDoesNotOverwriteAStudy()
+    {
+        var data = _folder.Write("runs.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 7},{i % 2}\n")));
+        string[] run = ["run", File("fedavg"), "--set", $"data={{ source: csv, path: {data}, clients: 3 }}", "--set", "rounds=1", "--seeds", "1", "--out"];
+
+        var beside = await Captured.RunAsync([.. run, _folder.Path]);
+        await Captured.RunAsync([.. run, _folder["study"]]);
+        var inside = await Captured.RunAsync("compare", _folder["study"], "--result", "best", "--out", _folder["study"]);
+
+        Assert.All([beside, inside], result => Assert.Equal((ExitCode.BadInput, true), (result.Code, result.Error.Contains("would overwrite"))));
+        Assert.StartsWith("x,label", System.IO.File.ReadAllText(data));
+    }
+
+    [Fact]
     public async Task SeveralStudies_AreComparedAsTheirRuns()
     {
         foreach (var algorithm in new[] { "fedavg", "scaffold" })
