@@ -1,6 +1,8 @@
 """The `starling` command of the installed package. It starts the engine, which runs Python plug-ins with this interpreter."""
 
 import os
+import signal
+import subprocess
 import sys
 
 from . import engine
@@ -9,7 +11,11 @@ from . import engine
 def main() -> None:
     """Replace this process with the engine, so that signals and the exit code pass through directly."""
     line = [*engine.command(), *sys.argv[1:]]
-    os.execvpe(line[0], line, {"STARLING_PYTHON": sys.executable, **os.environ})
+    environment = {"STARLING_PYTHON": sys.executable, **os.environ}
+    if os.name == "nt":     # Windows cannot replace a process. The engine receives Ctrl-C from the console.
+        signal.signal(signal.SIGINT, lambda number, frame: None)
+        sys.exit(subprocess.call(line, env=environment))
+    os.execvpe(line[0], line, environment)
 
 
 if __name__ == "__main__":

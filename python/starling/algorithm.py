@@ -40,7 +40,7 @@ class Local:
         raise NotImplementedError
 
     def model(self, x: Tensor) -> Module:
-        """Return your module with its parameters set to `x`, for use in an ordinary PyTorch training loop."""
+        """Return your module with its parameters set to `x`, for an ordinary PyTorch training loop. You may convert it with `to`."""
         raise NotImplementedError
 
     def vector(self) -> Tensor:

@@ -2,79 +2,86 @@
 
 from __future__ import annotations
 
+import math
 import zlib
-from typing import Any, Callable, Dict, List, Optional, Sequence, Tuple
+from typing import List, NamedTuple, Optional, Sequence, Tuple
 
 import torch
 from torch import Tensor, nn
-from torch.nn import functional as F
 
-Loss = Callable[[Tensor, Tensor], Tensor]
+from . import losses, seeds
+from .losses import Loss
+from .placement import Placement, are_equal, changing_buffer
 
-# Summed over samples, by the names of `model.loss`; a window of text has the mean over its places.
-LOSSES: Dict[str, Loss] = {
-    "cross_entropy": lambda z, y: F.cross_entropy(z, y.long(), reduction="sum"),
-    "logistic": lambda z, y: F.binary_cross_entropy_with_logits(z.view(-1), y, reduction="sum"),
-    "half_squared_error": lambda z, y: (z.view(-1) - y).square().sum() / 2,
-    "next_token": lambda z, y: F.cross_entropy(z.flatten(0, 1), y.flatten(), reduction="sum") / y.shape[1],
-}
+
+class Traits(NamedTuple):
+    """What `probe.py` has found out about a module. The defaults are those of a module with a built-in loss."""
+
+    labels: str = "given"
+    """The form of the labels, a key of `losses.LABELS`."""
+    is_sum: bool = True
+    """Whether the loss is a sum over the batch. Otherwise it is used as it is, as in PyTorch."""
+    is_plain_sum: bool = True
+    """Whether it is the sum of its values for the single samples."""
+    draws_torch: bool = False
+    """Whether the forward pass or the loss draws from PyTorch's generator."""
+    draws_python: bool = False
+    """Whether they draw from `random` or NumPy."""
 
 
 class Network:
-    """A module whose parameters and gradients are views into two flat vectors."""
+    """A module with its loss. Raises TypeError if Starling cannot train it."""
 
-    def __init__(self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int) -> None:
-        self.module, self._parameters = module, list(module.parameters())
-        self.shape, self._is_text = list(shape), loss == "next_token"
+    def __init__(
+        self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int, traits: Traits = Traits(), is_earlier: bool = False
+    ) -> None:
+        self.module, self.traits = module, traits
+        self.shape, self.is_text = list(shape), loss == "next_token"
         self.has_own_loss = callable(getattr(module, "loss", None))
-        self.loss: Loss = getattr(module, "loss") if self.has_own_loss else LOSSES[loss]
-        self.dim = sum(p.numel() for p in self._parameters)
-        self._is_random = any("dropout" in type(part).__name__.lower() for part in module.modules())
-        self._parts: List[Tensor] = []
+        self.loss: Loss = losses.scalar(getattr(module, "loss")) if self.has_own_loss else losses.LOSSES[loss]
+        self._is_random = traits.draws_torch or any("dropout" in type(part).__name__.lower() for part in module.modules())
         self.width = 0      # of the representation, where the module returns one beside its outputs
         before = torch.get_rng_state()
-        self._check(outputs)
+        self._check_parameters()
+        self._check_forward(outputs)
         self._is_random |= not torch.equal(before, torch.get_rng_state())       # F.dropout, attention, noise
-        self.start = torch.cat([p.detach().reshape(-1) for p in self._parameters])
+        self.start = torch.cat([p.detach().reshape(-1) for p in module.parameters()])
+        self.dim = len(self.start)
+        self.memory = Placement(module, is_earlier)
 
     @property
     def layout(self) -> List[Tuple[str, List[int]]]:
         """The names and shapes of the parameters."""
         return [(name, list(p.shape)) for name, p in self.module.named_parameters()]
 
-    def place(self, flat: Tensor, gradient: Tensor) -> None:
-        """Make the parameters views into `flat` and their gradients views into `gradient`, so that neither needs to be copied."""
-        self.flat, self.grad, self._parts, at = flat, gradient, [], 0
-        for p in self._parameters:
-            p.data = flat[at:at + p.numel()].view(p.shape)
-            self._parts.append(gradient[at:at + p.numel()].view(p.shape))
-            at += p.numel()
-
     def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
-        """Convert samples for the module and the loss. Text becomes input and next-token tensors, both integers of shape (rows, context)."""
-        return (inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()) if self._is_text else (inputs, labels)
+        """Convert samples for the module and the loss. Text becomes inputs and next tokens, both integers of shape (rows, context)."""
+        if self.is_text:
+            return inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()
+        return inputs, losses.LABELS[self.traits.labels](labels)
 
     def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None) -> float:
-        """Return the scaled sum of losses and store its gradient in `grad`, adding that of the scaled `term(outputs, representation)` if given."""
+        """Return the scaled sum of losses and store its gradient, adding that of the scaled `term(outputs, representation)` if given."""
         self.module.train()
         self._seed(inputs)
-        for p, part in zip(self._parameters, self._parts):
-            p.grad = part
-        self.grad.zero_()
-        z, representation = self._forward(inputs)
-        loss = self.loss(z, labels) * scale
+        self.memory.zero_gradient()
+        z, representation = self.forward(inputs)
+        # For a mean, the engine sends the whole batch and the float32 nearest to 1 / rows.
+        loss = self.loss(z, labels) * (scale if self.traits.is_sum else round(scale * len(inputs), 5))
         (loss + term(z, representation) * scale if term else loss).backward()  # type: ignore[no-untyped-call]
+        self.memory.settle(after_backward=True)
         return float(loss.item())
 
     def by_inputs(self, inputs: Tensor, labels: Tensor, into: Tensor) -> float:
         """Return the sum of losses in evaluation mode, and store its flattened gradient with respect to the inputs in `into`."""
         self.module.eval()
         self._seed(inputs)
-        loss = self.loss(self._forward(inputs.requires_grad_().clone())[0], labels)
+        loss = self.loss(self.forward(inputs.requires_grad_().clone())[0], labels) * (1 if self.traits.is_sum else len(inputs))
         slopes = torch.autograd.grad(loss, inputs, allow_unused=True)[0]
         if slopes is None:
             raise TypeError("adversarial: the model is not differentiable with respect to its inputs; remove this section, or use another model")
         into.copy_(slopes.reshape(-1))
+        self.memory.settle()
         return float(loss.item())
 
     def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
@@ -82,52 +89,69 @@ class Network:
         self.module.eval()
         self._seed(inputs)
         with torch.no_grad():
-            return self._forward(inputs)
+            values = self.forward(inputs)
+        self.memory.settle()
+        return values
 
     def evaluate(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the flattened outputs and the per-sample losses. The losses are empty unless the module defines its own `loss`."""
         z, _ = self.layers(inputs)
+        if not self.has_own_loss:
+            return z.reshape(-1), torch.empty(0)
         with torch.no_grad():
-            own = [self.loss(z[i:i + 1], labels[i:i + 1]) for i in range(len(z))] if self.has_own_loss else []
-        return z.reshape(-1), torch.stack(own).reshape(-1) if own else torch.empty(0)
+            if self.traits.is_plain_sum:
+                return z.reshape(-1), losses.of_each(self.loss, z, labels)
+            return z.reshape(-1), losses.shares(self.loss, self.traits.is_sum, z, labels)
 
-    def _forward(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
+    def forward(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
+        """Return the outputs and the representation, or the outputs twice."""
         z = self.module(inputs)
         return (z[0], z[1]) if self.width else (z, z)
 
     # What a module draws is a pure function of parameters and samples, too.
     def _seed(self, inputs: Tensor) -> None:
-        if self._is_random:
-            torch.manual_seed(zlib.crc32(self.flat.numpy().tobytes() + inputs.numpy().tobytes()))
+        if self._is_random or self.traits.draws_python:
+            seed = zlib.crc32(self.memory.flat.numpy().tobytes() + inputs.numpy().tobytes())
+            torch.manual_seed(seed)
+            if self.traits.draws_python:
+                seeds.seed_python(seed)
+
+    def _check_parameters(self) -> None:
+        name = type(self.module).__name__
+        if not list(self.module.parameters()):
+            raise TypeError(f"{name} has no parameters to train")
+        for key, tensor in [*self.module.named_parameters(), *self.module.named_buffers()]:
+            if tensor.device.type != "cpu":
+                raise TypeError(f"{name}: {key} is on the device {tensor.device}, but Python models run on the CPU only; leave it on the CPU")
+        for key, p in self.module.named_parameters():
+            if p.dtype != torch.float32:
+                raise TypeError(
+                    f"{name}: parameter {key} is {p.dtype}, but parameters must be float32; call .float() on the module, "
+                    'and use torch.autocast("cpu", torch.bfloat16) in forward to compute with lower precision'
+                )
+            if not p.requires_grad:
+                raise TypeError(
+                    f"{name}: parameter {key} does not require a gradient; leave requires_grad=True and freeze it with "
+                    "model.parts.frozen in the experiment file, or register it as a buffer"
+                )
 
     # Aggregation sees the trained parameters alone, so that whatever else a step changed would be wrong at once.
-    def _check(self, outputs: int) -> None:
+    def _check_forward(self, outputs: int) -> None:
         name = type(self.module).__name__
-        if not self._parameters:
-            raise TypeError(f"{name} has no parameters to train")
-        for key, p in self.module.named_parameters():
-            if not p.requires_grad or p.dtype != torch.float32:
-                raise TypeError(f"{name}: parameter {key} must be float32 and require a gradient; register frozen tensors as buffers")
-        before: Dict[str, Any] = {key: buffer.clone() for key, buffer in self.module.named_buffers()}
-        # Zeros and ones are numbers of words, too.
-        inputs = (torch.arange(2 * _product(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape)
+        before = {key: buffer.clone() for key, buffer in self.module.named_buffers()}
+        # Zeros and ones are valid tokens, too.
+        inputs = (torch.arange(2 * math.prod(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape)
         self.module.train()
         with torch.no_grad():
-            z = self.module(inputs.long() if self._is_text else inputs)
-        changed = [key for key, buffer in self.module.named_buffers() if not torch.equal(buffer, before[key])]
-        if changed:
-            raise TypeError(f"{name}: training changes the buffer {changed[0]}, but buffers are not aggregated; replace BatchNorm with GroupNorm")
-        wanted = (2, *self.shape, outputs) if self._is_text else (2, outputs)
+            z = self.module(inputs.long() if self.is_text else inputs)
+        for key, buffer in self.module.named_buffers():
+            # A cache that forward creates and the state dict leaves out is not state.
+            if (key in before or key in self.module.state_dict()) and not are_equal(buffer, before.get(key)):
+                raise changing_buffer(name, key)
+        wanted = (2, *self.shape, outputs) if self.is_text else (2, outputs)
         if isinstance(z, tuple) and len(z) == 2 and isinstance(z[1], Tensor) and z[1].shape[:-1] == (2,):
             z, self.width = z[0], z[1].shape[1]
         if not isinstance(z, Tensor):
             raise TypeError(f"{name}: forward returned a {type(z).__name__} for a batch of two samples; expected one tensor of shape {wanted}")
-        if z.numel() != _product(wanted) or (self._is_text and tuple(z.shape) != wanted):
+        if z.numel() != math.prod(wanted) or (self.is_text and tuple(z.shape) != wanted):
             raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}")
-
-
-def _product(sizes: Sequence[int]) -> int:
-    product = 1
-    for size in sizes:
-        product *= size
-    return product

@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+import functools
 import importlib.util
 import inspect
 import sys
+import sysconfig
 import traceback
-import typing
+from contextlib import suppress
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Dict, Iterator, List, Optional, Tuple, Type
+from typing import Any, Callable, Dict, Iterator, List, Optional, Tuple, Type
 
-from torch import nn
-from torch.utils.data import Dataset
+from torch import Tensor, nn
+from torch.utils.data import DataLoader, Dataset, IterableDataset
 
+from . import options, seeds
 from .algorithm import Algorithm
 
 # Arguments of a module that follow from the data.
@@ -22,8 +25,8 @@ TOLD = ("features", "classes", "image")
 # What a data set is asked twice with: True for training samples, False for test samples.
 SPLIT = "train"
 
-# How the engine calls the types that an option may have.
-_KINDS: Dict[Any, str] = {bool: "Boolean", int: "Integer", float: "Number", str: "Text"}
+# A function that is annotated to return one of these creates neither a model nor a dataset.
+_OTHER_RESULTS = (None, bool, int, float, str, dict, Tensor)
 
 
 class Program:
@@ -33,41 +36,50 @@ class Program:
         self.path, self._home = path, path.parent
 
     def load(self) -> None:
-        """Import the file as a module named after it."""
+        """Import the file as a module named after it. It sees no command-line arguments, and seeded random number generators."""
         sys.path.insert(0, str(self._home))
+        sys.argv = [self.path.name]
         name = self.path.stem if self.path.stem not in sys.modules else f"program_{self.path.stem}"
         spec = importlib.util.spec_from_file_location(name, self.path)
         assert spec is not None and spec.loader is not None
         self._module = importlib.util.module_from_spec(spec)
         sys.modules[name] = self._module
+        seeds.seed_all(0)
         spec.loader.exec_module(self._module)
+        self.random_state = seeds.State()
 
-    def make(self, kind: str, *arguments: Any, **options: Any) -> Any:
-        """Create an instance of the plug-in's class named `kind`."""
-        return getattr(self._module, kind)(*arguments, **options)
+    def module(self, kind: str, values: Dict[str, Any], told: Dict[str, Any]) -> nn.Module:
+        """Create the model named `kind` from its options and what the data say."""
+        module = self._make(kind, values, {name: told[name] for name in _told(getattr(self._module, kind))})
+        if not isinstance(module, nn.Module):
+            raise TypeError(f"{kind} returned a {type(module).__name__}, but a model must be a torch.nn.Module")
+        return module
 
-    def told(self, kind: str) -> List[str]:
-        """Return the names of the module's constructor arguments that are filled in from the data."""
-        return [name for name in _parameters(getattr(self._module, kind)) if name in TOLD]
+    def algorithm(self, kind: str, values: Dict[str, Any]) -> Algorithm:
+        """Create the algorithm named `kind`, and set its options."""
+        algorithm: Algorithm = getattr(self._module, kind)()
+        for name, value in values.items():
+            if value is not None:
+                setattr(algorithm, name, value)
+        return algorithm
 
-    def samples(self, kind: str, options: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
-        """Return the training and test datasets, or the whole dataset and None if its constructor has no `train` argument."""
-        if SPLIT not in _parameters(getattr(self._module, kind)):
-            return self.make(kind, **options), None
-        return self.make(kind, **options, **{SPLIT: True}), self.make(kind, **options, **{SPLIT: False})
+    def samples(self, kind: str, values: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
+        """Return the training and test datasets, or the whole dataset and None if there is no test set."""
+        if SPLIT in options.signature(getattr(self._module, kind)).parameters:
+            return _dataset(kind, self._make(kind, values, {SPLIT: True})), _dataset(kind, self._make(kind, values, {SPLIT: False}))
+        data = self._make(kind, values, {})
+        if isinstance(data, (tuple, list)) and len(data) == 2 and all(isinstance(part, (Dataset, DataLoader)) for part in data):
+            return _dataset(kind, data[0]), _dataset(kind, data[1])
+        return _dataset(kind, data), None
 
     def describe(self) -> Dict[str, Any]:
         """Describe the plug-in's models, data sources, algorithms and local imports for the engine."""
         return {
-            "models": [
-                [kind.__name__, _summary(kind), _options(kind, TOLD)] for kind in self._classes(nn.Module)
-            ],
-            "sources": [
-                [kind.__name__, _summary(kind), _options(kind, (SPLIT,))] for kind in self._classes(Dataset)
-            ],
-            "algorithms": [
-                [kind.__name__, _summary(kind), list(_attributes(kind)), vectors(kind), kind.passes] for kind in self._classes(Algorithm)
-            ],
+            "models": self._kinds(nn.Module, lambda name, kind: dict(options=options.of_callable(name, kind, _told(kind)))),
+            "sources": self._kinds(Dataset, lambda name, kind: dict(options=options.of_callable(name, kind, [SPLIT]))),
+            "algorithms": self._kinds(
+                Algorithm, lambda name, kind: dict(options=options.of_algorithm(name, kind), vectors=vectors(kind), passes=int(kind.passes))
+            ),
             "imports": sorted(self._imports()),
         }
 
@@ -75,13 +87,42 @@ class Program:
         """Format an exception as `net.py:11: TypeError: …`, followed by the last line of the user's code in the traceback."""
         frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if self._is_own(Path(frame.filename))]
         what = f"{type(failure).__name__}: {failure}"
+        if isinstance(failure, SystemExit):
+            what = (
+                f"sys.exit({failure.code!r}) was called, but a plug-in must not exit; put code that runs the file as a script, "
+                'such as a parser of required arguments, under if __name__ == "__main__":'
+            )
         if isinstance(failure, SyntaxError) and failure.filename and self._is_own(Path(failure.filename)):
             return f"{self._name(failure.filename)}:{failure.lineno}: {type(failure).__name__}: {failure.msg}"
         return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}" if frames else f"{self.path.name}: {what}"
 
-    def _classes(self, base: Type[Any]) -> List[Any]:
-        own = [kind for kind in vars(self._module).values() if isinstance(kind, type) and kind.__module__ == self._module.__name__]
-        return [kind for kind in own if issubclass(kind, base)]
+    def _make(self, kind: str, values: Dict[str, Any], filled: Dict[str, Any]) -> Any:
+        target = getattr(self._module, kind)
+        given = {name: value for name, value in values.items() if value is not None}
+        declared, state = options.as_declared(target, given), seeds.State()
+        try:
+            return target(**declared, **filled)
+        except (TypeError, AttributeError):
+            # Plug-ins for earlier versions may rely on lists for tuples, and on 1 for 1.0.
+            if repr(declared) != repr(given):
+                state.restore()
+                with suppress(TypeError, AttributeError):
+                    return target(**given, **filled)
+            raise
+
+    # What is wrong with a class or function matters only if an experiment names it.
+    def _kinds(self, base: Type[Any], details: Callable[[str, Any], Dict[str, Any]]) -> List[Dict[str, Any]]:
+        kinds = []
+        for name, value in list(vars(self._module).items()):
+            if not _is_subclass(value, base) and (base is Algorithm or name.startswith("_") or not _may_create(value, base)):
+                continue
+            is_own = isinstance(value, type) and value.__module__ == self._module.__name__
+            kind = dict(name=name, summary=_summary(name, value), is_own_class=is_own, options=[], fault=None)
+            try:
+                kinds.append({**kind, **details(name, value)})
+            except Exception as failure:
+                kinds.append({**kind, "fault": f"{self.path.name}: {failure}"})
+        return kinds
 
     def _imports(self) -> Iterator[str]:
         for module in list(sys.modules.values()):
@@ -101,7 +142,7 @@ def vectors(kind: Type[Algorithm]) -> List[List[str]]:
     """Return four lists of argument names: the server state sent to clients, the client state, all server state, and the clients' updates."""
 
     def of(method: Any) -> Tuple[List[str], List[str]]:
-        names = list(inspect.signature(method).parameters.values())[2:]
+        names = list(options.signature(method).parameters.values())[2:]
         return [p.name for p in names if p.kind is not p.KEYWORD_ONLY], [p.name for p in names if p.kind is p.KEYWORD_ONLY]
 
     (down, own), (kept, up) = of(kind.client), of(kind.server)
@@ -121,54 +162,49 @@ def vectors(kind: Type[Algorithm]) -> List[List[str]]:
     return [down, own, kept, up]
 
 
-def _summary(kind: Any) -> str:
-    lines = (vars(kind).get("__doc__") or "").strip().splitlines()
-    return str(lines[0] if lines else kind.__name__)
+def _is_subclass(value: Any, base: Type[Any]) -> bool:
+    # On Python 3.9 and 3.10, isinstance takes an alias such as list[int] for a class.
+    is_class = issubclass(type(value), type)
+    return is_class and issubclass(value, base) and value not in (base, IterableDataset)
 
 
-def _parameters(kind: Any) -> Dict[str, inspect.Parameter]:
-    return dict(inspect.signature(kind).parameters)
+# Only a call could tell what a function without a return annotation creates.
+def _may_create(value: Any, base: Type[Any]) -> bool:
+    if isinstance(value, functools.partial):
+        return _is_subclass(value.func, base) or _may_create(value.func, base)
+    try:
+        function = inspect.unwrap(value) if callable(value) else None
+        if not inspect.isfunction(function) or _is_of_library(function):
+            return False
+        result = options.resolve(function, options.signature(function).return_annotation)
+    except Exception:       # any object may be a global of the file
+        return False
+    if isinstance(result, type) and issubclass(result, (nn.Module, Dataset)):
+        return issubclass(result, base)
+    return not any(result is other for other in _OTHER_RESULTS)
 
 
-def _options(kind: Any, told: Tuple[str, ...]) -> List[List[Any]]:
-    fixed = (inspect.Parameter.VAR_POSITIONAL, inspect.Parameter.VAR_KEYWORD)
-    given = [p for p in _parameters(kind).values() if p.name not in told and p.kind not in fixed]
-    return [_option(kind, p.name, p.annotation, p.default) for p in given]
+def _is_of_library(function: Any) -> bool:
+    file = Path(function.__code__.co_filename)
+    is_standard = Path(sysconfig.get_path("stdlib")) in file.parents and "site-packages" not in file.parts
+    return is_standard or str(function.__module__).split(".")[0] in ("starling", "torch", "numpy")
 
 
-def _attributes(kind: Type[Algorithm]) -> Iterator[List[Any]]:
-    for base in reversed(kind.__mro__):
-        if issubclass(base, Algorithm) and base is not Algorithm:
-            for name, annotation in vars(base).get("__annotations__", {}).items():
-                yield _option(kind, name, annotation, getattr(kind, name, inspect.Parameter.empty))
+def _summary(name: str, kind: Any) -> str:
+    text = vars(kind).get("__doc__") if isinstance(kind, type) else kind.__doc__ if inspect.isfunction(kind) else None
+    lines = text.strip().splitlines() if isinstance(text, str) else []
+    return lines[0] if lines else name
 
 
-def _option(kind: Any, name: str, annotation: Any, default: Any) -> List[Any]:
-    """Return an option's name, value type and default, and whether it is required."""
-    required = default is inspect.Parameter.empty
-    if not required and (found := _kind_of(default)):
-        return [name, found, list(default) if isinstance(default, (list, tuple)) else default, False]
-    hint = _hint(kind, name, annotation)
-    if hint is None:
-        raise TypeError(f"{kind.__name__}: cannot infer the type of {name}; add a type annotation or a default, as in {name}: int = 1")
-    return [name, hint, None, required]
+# In `features=(64, 128)`, the word means the widths of layers.
+def _told(kind: Any) -> List[str]:
+    parameters = options.signature(kind).parameters
+    return [name for name in TOLD if name in parameters and (name != "features" or not isinstance(parameters[name].default, (list, tuple)))]
 
 
-def _kind_of(value: Any) -> Optional[str]:
-    if isinstance(value, (list, tuple)) and value:
-        first = _KINDS.get(type(value[0]))
-        return {"Integer": "Integers", "Number": "Numbers", "Text": "Words"}.get(first or "")
-    return _KINDS.get(type(value))
-
-
-def _hint(kind: Any, name: str, annotation: Any) -> Optional[str]:
-    if isinstance(annotation, str):
-        scope = vars(sys.modules[kind.__module__])
-        try:
-            annotation = eval(annotation, scope)        # what `from __future__ import annotations` has left as text
-        except NameError:
-            return None
-    parts = [part for part in typing.get_args(annotation) if not issubclass(part, type(None))]
-    if typing.get_origin(annotation) in (list, tuple):
-        return {int: "Integers", float: "Numbers", str: "Words"}.get(parts[0]) if parts else None
-    return _KINDS.get(parts[0] if len(parts) == 1 else annotation)
+def _dataset(kind: str, data: Any) -> Any:
+    if isinstance(data, DataLoader):
+        raise TypeError(f"{kind} returned a DataLoader; return its dataset, because Starling forms the batches")
+    if not hasattr(data, "__iter__") and not hasattr(data, "__getitem__"):
+        raise TypeError(f"{kind} returned a {type(data).__name__}; return a Dataset, or a pair of training and test Datasets")
+    return data

@@ -6,20 +6,19 @@ import csv
 import inspect
 import json
 import os
-import shlex
-import subprocess
-import sys
 import tempfile
-from contextlib import contextmanager
+import warnings
+from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Dict, Iterator, Optional, Set, Union
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Mapping, Optional, Set, Union
 
 import numpy as np
 import numpy.typing as npt
 
-from . import engine, samples
+from . import command, samples, tensors
 
 if TYPE_CHECKING:
+    from torch import Tensor
     from torch.utils.data import Dataset
 
 AnyPath = Union[str, "os.PathLike[str]"]
@@ -62,16 +61,13 @@ class Run:
             return dict(arrays)
 
     @property
-    def parameters(self) -> Dict[str, npt.NDArray[np.float32]]:
-        """The trained model's parameters, keyed by their PyTorch names."""
-        with open(self.path / "model.safetensors", "rb") as file:
-            head = json.loads(file.read(int.from_bytes(file.read(8), "little")))
-            data = file.read()
-        head.pop("__metadata__", None)
-        return {
-            name: np.frombuffer(data[slice(*tensor["data_offsets"])], "<f4").reshape(tensor["shape"])
-            for name, tensor in head.items()
-        }
+    def parameters(self) -> Dict[str, npt.NDArray[Any]]:
+        """The entries of the trained model's state dict as NumPy arrays, keyed by their PyTorch names. Parameters are float32."""
+        return tensors.read_arrays(self.path / "model.safetensors")
+
+    def state_dict(self) -> Dict[str, Tensor]:
+        """Return the trained model as tensors for `load_state_dict`, including buffers and every name of a tied weight."""
+        return tensors.read(self.path / "model.safetensors")
 
 
 def load(path: AnyPath) -> Run:
@@ -79,32 +75,40 @@ def load(path: AnyPath) -> Run:
     return Run(path)
 
 
-def run(experiment: AnyPath, *, out: AnyPath = "runs", **keys: Any) -> Run:
+def run(experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyPath = "runs", **keys: Any) -> Run:
     """
     Run an experiment file and return its results.
 
     Example: run("a.yaml", rounds=5, model={"kind": Net})
 
     Args:
-        experiment: The path of the experiment file.
+        experiment: The path of the experiment file, or its keys as a dict. Omit it if `keys` is the whole experiment.
         out: The directory under which the run directory is created.
-        keys: Overrides for keys of the experiment file. You can pass one of your classes in place of its name, and its file is then loaded
-            as the plug-in.
+        keys: Overrides for keys of the experiment file. You can pass one of your classes or functions in place of its name, and its file
+            is then loaded as the plug-in.
 
     Raises:
-        RuntimeError: The run failed. The engine prints the reason to standard error.
+        RuntimeError: The run failed. The message contains the reason.
+        TypeError: A value cannot be written to an experiment file, for example an instance of a module.
         ValueError: The classes are not all defined in one file.
     """
     programs: Set[str] = set()
-    sets = [f"--set={key}={json.dumps(_plain(value, programs))}" for key, value in keys.items()]
+    if "seeds" in keys:
+        raise TypeError("seeds: starling.run makes one run; call it with each seed=…, or run a study with `starling run FILE --seeds N`")
+    if not isinstance(experiment, (str, os.PathLike)):
+        experiment, keys = None, {"name": "experiment", **(experiment or {}), **keys}
+    sets = [f"--set={key}={json.dumps(_plain(key, value, programs))}" for key, value in keys.items()]
     if len(programs) > 1:
         raise ValueError(f"all classes of a run must be defined in one file, but these are in {', '.join(sorted(programs))}")
-    return Run(_call("run", *programs, os.fspath(experiment), "--out", os.fspath(out), *sets, "--quiet").splitlines()[0])
+    progress = command.Progress()
+    with _experiment_file(experiment) as path:
+        command.call(["run", *programs, path, "--out", os.fspath(out), *sets, "--json"], progress.show)
+    return Run(progress.directory)
 
 
 def join(
-    server: str, kind: Optional[type] = None, *, client: int, data: Union[AnyPath, Dataset[Any]], state: AnyPath, experiment: str = "",
-    token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
+    server: str, kind: Optional[Callable[..., Any]] = None, *, client: int, data: Union[AnyPath, Dataset[Any]], state: AnyPath,
+    experiment: str = "", token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
 ) -> str:
     """
     Join a server's experiment as an external client, and train until it ends. The samples are never sent to the server.
@@ -123,7 +127,7 @@ def join(
         The SHA-256 of the final parameters.
 
     Raises:
-        RuntimeError: The server rejected the client, or the experiment did not complete. The engine prints the reason to standard error.
+        RuntimeError: The server rejected the client, or the experiment did not complete. The message contains the reason.
     """
     line = ["--server", server, "--client-id", str(client), "--state", os.fspath(state)]
     if experiment:
@@ -133,7 +137,23 @@ def join(
     if secure is not None:
         line += ["--secure", str(secure)]
     with _stored(data) as path:
-        return _call("join", *([_file_of(kind)] if kind else []), "--data", path, *line).split()[-1]
+        output: List[str] = []
+        command.call(["join", *([_file_of(kind)] if kind else []), "--data", path, *line], output.append)
+    return "".join(output).split()[-1]
+
+
+# Paths in an experiment are relative to its file, so the file of one that consists of overrides is in the working directory.
+@contextmanager
+def _experiment_file(path: Optional[AnyPath]) -> Iterator[str]:
+    if path is not None:
+        yield os.fspath(path)
+        return
+    descriptor, empty = tempfile.mkstemp(".yaml", ".experiment-", os.curdir)
+    os.close(descriptor)
+    try:
+        yield empty
+    finally:
+        os.remove(empty)
 
 
 @contextmanager
@@ -143,36 +163,36 @@ def _stored(data: Union[AnyPath, Dataset[Any]]) -> Iterator[str]:
         return
     with tempfile.TemporaryDirectory() as folder:
         with open(Path(folder, "samples.npz"), "wb") as file:
-            samples.write(file, data)
+            arrays = samples.write(file, data)
+        for note in samples.random_notes(type(data).__name__, arrays, data):
+            warnings.warn(note)
         yield file.name
 
 
-# What the engine prints.
-def _call(*arguments: str) -> str:
-    if engine.IS_WORKER:
-        raise RuntimeError('a plug-in must not start a run while it is being imported; put the call under if __name__ == "__main__":')
-    line = [*engine.command(), *arguments]
-    done = subprocess.run(line, env={**os.environ, "STARLING_PYTHON": sys.executable}, stdout=subprocess.PIPE, text=True)
-    if done.returncode != 0:
-        raise RuntimeError(f"`starling {arguments[0]}` ended with exit code {done.returncode} (see the error above). Command: {shlex.join(line)}")
-    return done.stdout
-
-
-def _plain(value: Any, programs: Set[str]) -> Any:
-    if isinstance(value, type):
+def _plain(key: str, value: Any, programs: Set[str]) -> Any:
+    if isinstance(value, type) or inspect.isfunction(value):
         programs.add(_file_of(value))
         return value.__name__
-    if isinstance(value, dict):
-        return {key: _plain(item, programs) for key, item in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [_plain(item, programs) for item in value]
-    return os.fspath(value) if isinstance(value, os.PathLike) else value
+    if isinstance(value, Mapping):
+        return {name: _plain(f"{key}.{name}", item, programs) for name, item in value.items()}
+    if isinstance(value, (list, tuple, range)):
+        return [_plain(key, item, programs) for item in value]
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
+    if isinstance(value, (np.generic, np.ndarray)):
+        # As a Python float, np.float32(0.1) would be 0.10000000149.
+        return float(str(value)) if isinstance(value, np.floating) else value.tolist()
+    if value is None or isinstance(value, (bool, int, float, str)):
+        return value
+    raise TypeError(
+        f"{key}: an instance of {type(value).__name__} cannot be sent to the worker processes; give a class, or a function that creates it, "
+        'as in model={"kind": Net} or data={"source": load_data, "clients": 10}'
+    )
 
 
-def _file_of(kind: type) -> str:
-    try:
-        return os.path.abspath(inspect.getfile(kind))
-    except (OSError, TypeError):
-        raise ValueError(
-            f"{kind.__name__} must be defined in a file so that worker processes can import it (in a notebook, use %%writefile net.py)"
-        ) from None
+def _file_of(kind: Callable[..., Any]) -> str:
+    with suppress(OSError, TypeError):
+        file = inspect.getfile(inspect.unwrap(kind))
+        if os.path.isfile(file):
+            return os.path.abspath(file)
+    raise ValueError(f"{kind.__name__} must be defined in a file so that worker processes can import it (in a notebook, use %%writefile net.py)")

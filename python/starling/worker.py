@@ -2,6 +2,9 @@
 The Python worker process that the engine starts for a run. It reads one JSON call per line, [name, argument, …], and replies with one line.
 Vectors and samples are exchanged through shared memory. No state that could affect a result is kept between calls, and the process exits when
 its standard input is closed.
+
+A call says `is_earlier` for a run that an earlier version started. Those seeded PyTorch alone and did not follow moved parameters, and such a
+run must continue as it began.
 """
 
 from __future__ import annotations
@@ -12,18 +15,25 @@ import mmap
 import os
 import signal
 import sys
+from contextlib import suppress
 from pathlib import Path
-from typing import Any, Dict, Iterator, List, Optional, TextIO, Tuple
+from typing import IO, Any, Dict, Iterator, List, Optional, TextIO, Tuple
 
 import torch
 from torch import Tensor, nn
 
-from . import engine, samples, shared_memory
+from . import engine, samples, seeds, tensors, terminal
 from .algorithm import Algorithm, Batch, Local, Round
-from .network import Network
+from .network import Network, Traits
+from .probe import Probe
 from .program import Program, vectors
+from .shared_memory import SharedFile
 
 GATHERED = 1 << 16      # numbers
+
+
+class _EngineGone(BaseException):
+    """The engine has ended while this process was waiting for its reply."""
 
 
 class Client(Local):
@@ -55,16 +65,16 @@ class Client(Local):
         if batch.inputs is None or batch.labels is None:
             return self._worker.request(y, "gradient", batch.number)
         network = self._worker.own
-        network.flat.copy_(y)
+        network.memory.load(y)
         network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
-        return network.grad.clone()
+        return network.memory.grad.clone()
 
     def model(self, x: Tensor) -> nn.Module:
-        self._worker.own.flat.copy_(x)
+        self._worker.own.memory.load(x, lend=True)
         return self._worker.own.module.train()
 
     def vector(self) -> Tensor:
-        return self._worker.own.flat.clone()
+        return self._worker.own.memory.vector()
 
     def pack(self, v: Tensor) -> Tensor:
         return self._worker.request(v, "pack")
@@ -73,12 +83,12 @@ class Client(Local):
 class Worker:
     """Handles calls from the engine by dispatching each to the method of the same name."""
 
-    def __init__(self, program: Program, answers: TextIO) -> None:
-        self._program, self._answers = program, answers
+    def __init__(self, program: Program, calls: TextIO, answers: TextIO) -> None:
+        self._program, self._calls, self._answers = program, calls, answers
         self._network: Optional[Network] = None
         self._algorithm: Optional[Algorithm] = None
         self._memory: Optional[mmap.mmap] = None
-        self._file: Optional[int] = None
+        self._file: Optional[SharedFile] = None
         self._dim, self._vectors = 0, 2
 
     @property
@@ -99,51 +109,71 @@ class Worker:
         instructions = build.split("CPU capability usage: ")[-1].split()[0].lower()
         return f"python {sys.version.split()[0]}; torch {torch.__version__}; {instructions}"
 
-    def model(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int) -> Tuple[List[Tuple[str, List[int]]], int]:
-        self._network = self._made(kind, options, told, loss, outputs, seed=0)
+    def probe(self, model: Dict[str, Any], is_corrected: bool, buffers: str) -> Dict[str, Any]:
+        """Returns the findings about a module, and writes its buffers, if it has any, to a file."""
+        with seeds.preserved():
+            found = Probe(self._made({**model, "is_earlier": False}, seed=0), model["loss"], model["outputs"], is_corrected)
+        if found.buffers:
+            tensors.write(Path(buffers), found.buffers)
+        return found.report()
+
+    def model(self, model: Dict[str, Any], traits: Dict[str, Any], buffers: Optional[str]) -> None:
+        """Creates the module that the following calls use. `buffers` is a file with those of `model.init`."""
+        self._network = None
+        if model["is_earlier"]:
+            traits = {**traits, "draws_torch": False, "draws_python": False}
+        self._network = self._made(model, 0, Traits(**traits), buffers)
         self._dim = self._network.dim
         self._place()
-        return self._network.layout, self._network.width
 
-    def start(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int, seed: int) -> None:
+    def start(self, model: Dict[str, Any], seed: int) -> None:
         """Writes the module's initial parameters for a seed to shared memory. Buffers are the same for every seed."""
-        self._vector(0).copy_(self._made(kind, options, told, loss, outputs, seed).start)
+        self._vector(0).copy_(self._made(model, seed).start)
 
-    def use(self, kind: str, options: Dict[str, Any], dim: int) -> None:
-        algorithm: Algorithm = self._program.make(kind)
-        for name, value in options.items():
-            setattr(algorithm, name, value)
-        self._algorithm, self._dim = algorithm, dim
-        self._down, self._own, self._kept, self._up = vectors(type(algorithm))
+    def use(self, kind: str, options: Dict[str, Any], dim: int, is_earlier: bool) -> None:
+        if not is_earlier:
+            seeds.seed_all(0)
+        self._algorithm, self._dim, self._is_earlier = self._program.algorithm(kind, options), dim, is_earlier
+        self._down, self._own, self._kept, self._up = vectors(type(self._algorithm))
 
     def without_model(self) -> None:
         self._network = None
 
-    def samples(self, kind: str, options: Dict[str, Any]) -> List[int]:
+    def samples(self, kind: str, options: Dict[str, Any]) -> Tuple[str, int, List[str]]:
         """
-        Writes a dataset to a file and returns its descriptor and size. The engine opens the file by its descriptor and then closes it.
-        The random seed is fixed, so every call produces the same samples.
+        Writes a dataset to a file, and returns its path, its size and notes. The engine reads the file and then calls `close`.
+        The random seeds are fixed, so every call produces the same samples. A file that seeds `random` or NumPy itself keeps its seeds.
         """
+        self._program.random_state.restore()
         torch.manual_seed(0)
-        file = shared_memory.create("samples")
-        with os.fdopen(file, "wb", closefd=False) as stream:
-            samples.write(stream, *self._program.samples(kind, options))
-        return [file, os.fstat(file).st_size]
+        data, test = self._program.samples(kind, options)
+        notes: List[str] = []
 
-    def close(self, file: int) -> None:
-        os.close(file)
+        def write(file: IO[bytes]) -> None:
+            arrays = samples.write(file, data, test)
+            with seeds.preserved():
+                notes.extend(samples.random_notes(kind, arrays, data, test))
+
+        file = SharedFile()
+        file.write(write)
+        self._file = file
+        return file.path, os.path.getsize(file.path), notes
+
+    def close(self) -> None:
+        """Removes the file of the last `samples` or `arena` call."""
+        if self._file is not None:
+            self._file.close()
+        self._file = None
 
     # Where things lie: the model's parameters, its gradient, other vectors, then samples.
 
-    def arena(self, numbers: int, count: int) -> int:
-        """Allocates shared memory and returns the file descriptor through which the engine opens it."""
-        file = shared_memory.create("starling", 4 * numbers)
-        self._memory, self._vectors = mmap.mmap(file, 4 * numbers), count
-        if self._file is not None:
-            os.close(self._file)
+    def arena(self, numbers: int, count: int) -> str:
+        """Allocates shared memory and returns its path. The engine maps it and then calls `close`."""
+        file = SharedFile()
+        self._memory, self._vectors = file.map(4 * numbers), count
         self._file = file
         self._place()
-        return file
+        return file.path
 
     def client_samples(self, rows: int, count: int) -> Tuple[Tensor, Tensor, Tensor]:
         inputs, labels, end = self._samples(rows)
@@ -181,13 +211,17 @@ class Worker:
         return [len(z), len(losses)]
 
     def client(self, call: Dict[str, Any]) -> None:
-        torch.manual_seed(call["seed"])
+        _seed(call["seed"], self._is_earlier)
         assert self._algorithm is not None
         taken = [self._vector(2 + i) for i in range(len(self._down) + len(self._own))]
         own = dict(zip(self._own, taken[len(self._down):]))
         self._give(self._algorithm.client(Client(self, call), *taken[:len(self._down)], **own), "client", self._up + self._own)
+        if self._network is not None:
+            self._network.memory.take_back()
 
-    def server(self, *call: Any) -> None:
+    def server(self, seed: int, *call: Any) -> None:
+        if not self._is_earlier:
+            seeds.seed_all(seed)
         assert self._algorithm is not None
         taken = [self._vector(2 + i) for i in range(len(self._kept) + len(self._up))]
         means = dict(zip(self._up, taken[len(self._kept):]))
@@ -203,25 +237,28 @@ class Worker:
 
     def _ask(self, *call: Any) -> None:
         self._say(call)
-        if not sys.stdin.readline():
-            raise SystemExit
+        if not self._calls.readline():
+            raise _EngineGone
 
     def run(self) -> None:
-        for line in iter(sys.stdin.readline, ""):
+        for line in iter(self._calls.readline, ""):
             name, *arguments = json.loads(line)
             try:
                 self._say(["ok", getattr(self, name)(*arguments)])
-            except Exception as failure:
+            except (Exception, SystemExit) as failure:
                 self._say(["error", self._program.explain(failure)])
 
     def _say(self, line: Any) -> None:
         self._answers.write(json.dumps(line) + "\n")
         self._answers.flush()
 
-    def _made(self, kind: str, options: Dict[str, Any], told: Dict[str, Any], loss: str, outputs: int, seed: int) -> Network:
-        torch.manual_seed(seed)
-        module = self._program.make(kind, **options, **{name: told[name] for name in self._program.told(kind)})
-        return Network(module, loss, told["image"] or [told["features"]], outputs)
+    def _made(self, model: Dict[str, Any], seed: int, traits: Traits = Traits(), buffers: Optional[str] = None) -> Network:
+        _seed(seed, model["is_earlier"])
+        told = model["told"]
+        module = self._program.module(model["kind"], model["options"], told)
+        if buffers is not None:
+            module.load_state_dict(tensors.read(Path(buffers)), strict=False)
+        return Network(module, model["loss"], told["image"] or [told["features"]], model["outputs"], traits, model["is_earlier"])
 
     def _give(self, result: Any, method: str, names: List[str]) -> None:
         place = f"{type(self._algorithm).__name__}.{method}"
@@ -234,7 +271,7 @@ class Worker:
 
     def _place(self) -> None:
         if self._network is not None and self._memory is not None and len(self._memory) >= 8 * self._dim:
-            self._network.place(self._vector(0), self._vector(1))
+            self._network.memory.place(self._vector(0), self._vector(1))
 
     # A tensor of its own: of a slice, autograd would take a gradient that is written for a changed input.
     def _vector(self, place: int) -> Tensor:
@@ -251,6 +288,12 @@ class Worker:
         return inputs, labels, at + width + rows
 
 
+def _seed(seed: int, is_earlier: bool) -> None:
+    torch.manual_seed(seed)
+    if not is_earlier:
+        seeds.seed_python(seed)
+
+
 def _use_deterministic_algorithms() -> None:
     # In PyTorch 2 the public function imports the compiler, for one flag, which takes a second. The variable sets that flag too.
     os.environ["TORCHINDUCTOR_DETERMINISTIC"] = "1"
@@ -261,13 +304,19 @@ def main() -> None:
     signal.signal(signal.SIGINT, signal.SIG_IGN)        # Ctrl-C is the engine's
     answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(2, 1)                                       # what the user prints goes to the terminal
+    getattr(sys.stdout, "reconfigure")(line_buffering=True)
+    calls = terminal.take_over_input()
     torch.set_num_threads(1)
     _use_deterministic_algorithms()
     engine.IS_WORKER = True
     program = Program(Path(sys.argv[1]))
     try:
         program.load()
-    except Exception as failure:
-        answers.write(json.dumps(["error", program.explain(failure)]) + "\n")
+    except (Exception, SystemExit) as failure:
+        calls.readline()
+        print(json.dumps(["error", program.explain(failure)]), file=answers, flush=True)
         return
-    Worker(program, answers).run()
+    worker = Worker(program, calls, answers)
+    with suppress(_EngineGone, BrokenPipeError):
+        worker.run()
+    worker.close()

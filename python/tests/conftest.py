@@ -1,4 +1,7 @@
+import json
 import os
+import shlex
+import subprocess
 import sys
 from pathlib import Path
 
@@ -7,6 +10,16 @@ import pytest
 ROOT = Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "python"))
 os.environ.setdefault("STARLING", str(ROOT / "starling"))
+
+DIGITS = {
+    "rounds": 4,
+    "parallelism": 1,
+    "data": {"source": "digits", "clients": 8, "partition": {"kind": "dirichlet", "alpha": 0.5}},
+    "model": {"kind": "Net"},
+    "local": {"epochs": 1, "batch_size": 16, "learning_rate": 0.1},
+    "algorithm": {"name": "fedavg"},
+    "participation": {"kind": "uniform", "count": 4},
+}
 
 
 def blocks(language):
@@ -31,16 +44,64 @@ def folder(tmp_path, monkeypatch):
     return tmp_path
 
 
+def call(*arguments, cwd=None, python=sys.executable):
+    """Runs a command line to its end: exit code, and what it wrote."""
+    line = [*shlex.split(os.environ["STARLING"]), *map(str, arguments)]
+    environment = {**os.environ, "STARLING_PYTHON": str(python)}
+    done = subprocess.run(
+        line, cwd=cwd, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
+    return done.returncode, done.stdout
+
+
+def write_all(folder, experiments):
+    """Writes an experiment file for each name, with its keys in place of those of DIGITS. Returns the names of the files."""
+    for name, keys in experiments.items():
+        (folder / f"{name}.yaml").write_text(json.dumps({**DIGITS, **keys}))
+    return [f"{name}.yaml" for name in experiments]
+
+
+def run_all(folder, program, experiments):
+    """Runs many experiments in one process, because starting a worker takes longer than a run. Each Run also has its `notes`."""
+    import starling
+
+    code, output = call("run", program, *write_all(folder, experiments), "--json", cwd=folder)
+    assert code == 0, output
+    events = [json.loads(line) for line in output.splitlines() if line.startswith("{")]
+    started, finished = ([event for event in events if event["event"] == kind] for kind in ("started", "finished"))
+    runs = {name: starling.load(end["directory"]) for name, end in zip(experiments, finished)}
+    for run, start in zip(runs.values(), started):
+        run.notes = "\n".join(start.get("notes", []))
+    return runs
+
+
 @pytest.fixture
 def starling(folder):
-    """Runs a command line to its end: exit code, and what it wrote."""
-    import shlex
-    import subprocess
-
-    def call(*arguments):
-        line = [*shlex.split(os.environ["STARLING"]), *map(str, arguments)]
-        environment = {**os.environ, "STARLING_PYTHON": sys.executable}
-        done = subprocess.run(line, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
-        return done.returncode, done.stdout
-
+    """Runs a command line in the test's folder."""
     return call
+
+
+@pytest.fixture
+def plug_in(folder, monkeypatch):
+    """Loads a text as net.py in this process, as a worker does. Returns the Program."""
+    from starling.program import Program
+
+    def load(text):
+        monkeypatch.setattr(sys, "argv", ["start.py", "net.py"])
+        monkeypatch.setattr(sys, "dont_write_bytecode", True)
+        sys.modules.pop("net", None)
+        (folder / "net.py").write_text(text)
+        load.program = Program(folder / "net.py")
+        load.program.load()
+        return load.program
+
+    yield load
+    sys.modules.pop("net", None)
+
+
+def probe(program, folder, loss="cross_entropy", outputs=10, is_corrected=True, **options):
+    """What a worker finds out about the module Net for the digits."""
+    from starling.worker import Worker
+
+    told = {"features": 64, "classes": 10, "image": [1, 8, 8]}
+    model = {"kind": "Net", "options": options, "told": told, "loss": loss, "outputs": outputs, "is_earlier": False}
+    return Worker(program, None, None).probe(model, is_corrected, str(folder / "buffers.safetensors"))

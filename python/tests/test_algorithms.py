@@ -1,7 +1,7 @@
 """Algorithms in Python beside those of the engine."""
 
-import importlib
 import os
+import re
 import shlex
 import signal
 import subprocess
@@ -11,6 +11,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
+from conftest import run_all, write_all
 
 import starling as package
 
@@ -44,60 +45,60 @@ class Slow(starling.Algorithm):
 @pytest.fixture
 def algorithms(folder):
     (folder / "algorithms.py").write_text((EXAMPLES / "algorithms.py").read_text())
-    sys.modules.pop("algorithms", None)
-    importlib.invalidate_caches()
-    return importlib.import_module("algorithms")
 
 
-@pytest.mark.parametrize("name", ["FedAvg", "Scaffold", "FedSpeed", "FedProx"])
-def test_the_loss_is_that_of_the_built_in_algorithm(algorithms, name):
-    own = package.run("digits.yaml", model=LINEAR, algorithm={"name": getattr(algorithms, name)})
-    built_in = package.run("digits.yaml", model=LINEAR, algorithm={"name": name.lower(), **OPTIONS[name]})
+@pytest.fixture(scope="module")
+def runs(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("algorithms")
+    module, compression = {"kind": "Linear"}, {"up": {"kind": "top_k", "fraction": 0.1, "error_feedback": True}}
+    return run_all(folder, EXAMPLES / "algorithms.py", {
+        **{f"own-{name}": {"model": LINEAR, "algorithm": {"name": name}} for name in OPTIONS},
+        **{f"built-in-{name}": {"model": LINEAR, "algorithm": {"name": name.lower(), **OPTIONS[name]}} for name in OPTIONS},
+        "secure": {"model": LINEAR, "algorithm": {"name": "Scaffold"}, "secure_aggregation": {"range": 8}},
+        "module-own": {"model": module, "algorithm": {"name": "FedAvg"}},
+        "module-built-in": {"model": module, "algorithm": {"name": "fedavg", "weighting": "uniform"}},
+        "adam": {"rounds": 10, "model": module, "algorithm": {"name": "Adam"}, "local": {"epochs": 1, "batch_size": 16, "learning_rate": 0.01}},
+        **{f"workers-{n}": {"parallelism": n, "model": module, "algorithm": {"name": "Scaffold"}, "compression": compression} for n in (1, 3)},
+    })
+
+
+@pytest.mark.parametrize("name", OPTIONS)
+def test_the_loss_is_that_of_the_built_in_algorithm(runs, name):
+    own, built_in = runs[f"own-{name}"], runs[f"built-in-{name}"]
     assert np.allclose(own["train_loss"], built_in["train_loss"], rtol=1e-5)
     assert np.array_equal(own["bytes_up"], built_in["bytes_up"]) and np.array_equal(own["bytes_down"], built_in["bytes_down"])
 
 
-def test_a_secure_sum_of_two_vectors_has_the_loss_of_a_plain_one(algorithms):
-    plain = package.run("digits.yaml", model=LINEAR, algorithm={"name": algorithms.Scaffold})
-    secure = package.run("digits.yaml", model=LINEAR, algorithm={"name": algorithms.Scaffold}, secure_aggregation={"range": 8})
+def test_a_secure_sum_of_two_vectors_has_the_loss_of_a_plain_one(runs):
+    plain, secure = runs["own-Scaffold"], runs["secure"]
     assert np.allclose(secure["train_loss"], plain["train_loss"], rtol=1e-4) and not secure["cut"].any()
 
 
-def test_a_training_loop_of_another_project_has_the_curve_of_the_built_in_algorithm(folder):
-    (folder / "loop.py").write_text((EXAMPLES / "fedspeed.py").read_text())
-    sys.modules.pop("loop", None)
-    importlib.invalidate_caches()
-    loop = importlib.import_module("loop")
-    own, built_in = (
-        package.run(EXAMPLES.parent / "fedspeed.yaml", rounds=5, model={"kind": loop.Mlp}, algorithm=algorithm)
-        for algorithm in ({"name": loop.FedSpeedLoop}, {"name": "fedspeed", "lambda": 10, "rho": 0.05})
-    )
+def test_a_training_loop_of_another_project_has_the_curve_of_the_built_in_algorithm(folder, starling):
+    text = (EXAMPLES.parent / "fedspeed.yaml").read_text()
+    for name, algorithm in ("own", "name: FedSpeedLoop"), ("built-in", "name: fedspeed, lambda: 10, rho: 0.05"):
+        (folder / f"{name}.yaml").write_text(re.sub(r"(?m)^algorithm:.*(\n .*)*", f"algorithm: {{ {algorithm} }}", text))
+    sets = ["--set=rounds=5", "--set=parallelism=1", "--set=model={ kind: Mlp }"]
+    code, output = starling("run", EXAMPLES / "fedspeed.py", "own.yaml", "built-in.yaml", *sets, "--quiet")
+    assert code == 0, output
+    own, built_in = map(package.load, output.splitlines()[-2:])
+    assert "FedSpeedLoop" in (own.path / "experiment.yaml").read_text()
     assert np.allclose(own["train_loss"], built_in["train_loss"], rtol=1e-4)
     assert np.array_equal(own["test_accuracy"], built_in["test_accuracy"])
     assert own["test_accuracy"][-1] > 0.5 and np.array_equal(own["bytes_up"], built_in["bytes_up"])
 
 
-def test_with_a_module_of_the_file_it_is_the_same(algorithms):
+def test_with_a_module_of_the_file_it_is_the_same(runs):
     """Once the engine computes the gradients, and once the process that has the module."""
-    model = {"kind": algorithms.Linear}
-    own = package.run("digits.yaml", model=model, algorithm={"name": algorithms.FedAvg})
-    built_in = package.run("digits.yaml", model=model, algorithm={"name": "fedavg", "weighting": "uniform"})
-    assert np.allclose(own["train_loss"], built_in["train_loss"], rtol=1e-5)
+    assert np.allclose(runs["module-own"]["train_loss"], runs["module-built-in"]["train_loss"], rtol=1e-5)
 
 
-def test_a_training_loop_of_pytorch_learns(algorithms):
-    local = {"epochs": 1, "batch_size": 16, "learning_rate": 0.01}
-    run = package.run("digits.yaml", rounds=10, model={"kind": algorithms.Linear}, algorithm={"name": algorithms.Adam}, local=local)
-    assert run["test_accuracy"][-1] > 0.7
+def test_a_training_loop_of_pytorch_learns(runs):
+    assert runs["adam"]["test_accuracy"][-1] > 0.7
 
 
-def test_workers_and_compression_change_no_bit(algorithms):
-    compression = {"up": {"kind": "top_k", "fraction": 0.1, "error_feedback": True}}
-    one, three = (
-        package.run("digits.yaml", parallelism=n, model={"kind": algorithms.Linear}, algorithm={"name": algorithms.Scaffold}, compression=compression)
-        for n in (1, 3)
-    )
-    assert one.hash == three.hash
+def test_workers_and_compression_change_no_bit(runs):
+    assert runs["workers-1"].hash == runs["workers-3"].hash
 
 
 def test_the_examples_depend_on_no_chance(algorithms, starling):
@@ -105,44 +106,49 @@ def test_the_examples_depend_on_no_chance(algorithms, starling):
     assert (code, text.count("passed")) == (0, 25), text
 
 
-@pytest.mark.parametrize(
-    ("change", "code", "message"),
-    [
-        (("dc=new - ci, ci=new", "dc=new - ci"), 1, "Scaffold.client must return dict(dx=…, dc=…, ci=…)"),
-        (("dx=y - x, dc", "dx=(y - x)[:5], dc"), 1, "Scaffold.client: 'dx' has shape (5,), not (650,)"),
-        (("(self, t, x, c, *, dx, dc)", "(self, t, x, *, dx, dc)"), 2, "Scaffold.client takes c from the server, but the server state is only x;"),
-    ],
-)
-def test_a_wrong_result_is_named(folder, algorithms, starling, change, code, message):
-    text = (folder / "algorithms.py").read_text()
-    assert change[0] in text
-    (folder / "algorithms.py").write_text(text.replace(*change))
-    found, output = starling("run", "algorithms.py", "digits.yaml", "--set", "model={ kind: linear }", "--set", "algorithm={ name: Scaffold }")
-    assert (found, message in output) == (code, True), output
+WRONG = """
+class Short(Scaffold):
+    def client(self, f, x, c, *, ci):
+        return dict(dx=x, dc=c)
+
+class Narrow(Scaffold):
+    def client(self, f, x, c, *, ci):
+        return dict(dx=x[:5], dc=c, ci=ci)
+
+class Stateless(Scaffold):
+    def server(self, t, x, *, dx, dc):
+        return dict(x=x)
+"""
 
 
-@pytest.mark.parametrize(
-    ("sets", "messages"),
-    [
-        (["local.clip_norm=0.5"], ["local.clip_norm: FedAvg has its own update rule, which does not use this key; remove it"]),
-        (
-            [
-                "local.momentum=0.5", "local.weight_decay=0.5", "local.optimizer={ kind: adam }", "local.privacy={ kind: dp_sgd, clip: 1 }",
-                "topology.kind=ring",
-            ],
-            [
-                "local.momentum: FedAvg has its own update rule, which does not use this key; remove it",
-                "local.weight_decay: FedAvg has its own update rule, which does not use this key; remove it",
-                "local.optimizer: FedAvg supports only plain SGD", "local.privacy: FedAvg uses the data in ways that",
-                "topology: FedAvg uses a server, not a topology",
-            ],
-        ),
-    ],
-)
-def test_what_a_client_would_not_follow_is_refused(algorithms, starling, sets, messages):
-    options = [f"--set={key}" for key in ["model={ kind: linear }", "algorithm={ name: FedAvg }", *sets]]
-    code, output = starling("run", "algorithms.py", "digits.yaml", *options)
-    assert code == 2 and all(message in output for message in messages), output
+def test_a_wrong_result_is_named(folder, starling):
+    (folder / "wrong.py").write_text((EXAMPLES / "algorithms.py").read_text() + WRONG)
+    files = write_all(folder, {name: {"model": LINEAR, "algorithm": {"name": name}} for name in ("Short", "Narrow")})
+    code, output = starling("run", "wrong.py", *files)
+    assert code == 1 and "Short.client must return dict(dx=…, dc=…, ci=…)" in output, output
+    assert "Narrow.client: 'dx' has shape (5,), not (650,)" in output, output
+
+
+def test_what_a_client_would_not_follow_is_refused(folder, starling):
+    (folder / "wrong.py").write_text((EXAMPLES / "algorithms.py").read_text() + WRONG)
+    local = {"epochs": 1, "batch_size": 16, "learning_rate": 0.1}
+    others = {"momentum": 0.5, "weight_decay": 0.5, "optimizer": {"kind": "adam"}, "privacy": {"kind": "dp_sgd", "clip": 1}}
+    experiments = {
+        "clip": {"local": {**local, "clip_norm": 0.5}},
+        "others": {"local": {**local, **others}, "topology": {"kind": "ring"}},
+        "stateless": {"algorithm": {"name": "Stateless"}},
+    }
+    files = write_all(folder, {name: {"model": LINEAR, "algorithm": {"name": "FedAvg"}, **keys} for name, keys in experiments.items()})
+    code, output = starling("run", "wrong.py", *files)
+    messages = [
+        "local.clip_norm: FedAvg has its own update rule, which does not use this key; remove it",
+        "local.momentum: FedAvg has its own update rule, which does not use this key; remove it",
+        "local.weight_decay: FedAvg has its own update rule, which does not use this key; remove it",
+        "local.optimizer: FedAvg supports only plain SGD", "local.privacy: FedAvg uses the data in ways that",
+        "topology: FedAvg uses a server, not a topology",
+        "algorithm.name: wrong.py: Stateless.client takes c from the server, but the server state is only x;",
+    ]
+    assert code == 2 and [message for message in messages if message not in output] == [], output
 
 
 def test_an_algorithm_that_diverges_names_client_and_round(folder, starling):
@@ -180,5 +186,5 @@ def test_a_new_algorithm_runs_as_it_says(folder, starling):
     code, text = starling("new", "algorithm", "fed_mine.py")
     assert code == 0, text
     assert (folder / "fed_mine.yaml").read_text().startswith("# starling run fed_mine.py fed_mine.yaml")
-    code, text = starling(*text.strip().split("Run them with: starling ")[1].split(), "--set", "rounds=2")
+    code, text = starling(*text.strip().split("Run them with: starling ")[1].split(), "--set", "rounds=2", "--set", "parallelism=1")
     assert code == 0, text

@@ -17,11 +17,17 @@ import starling as package
 EXPERIMENT = """
 name: small
 rounds: 3
+parallelism: 1
 data: %s
 model: { kind: Linear }
 local: { epochs: 1, batch_size: 10, learning_rate: 0.1 }
 algorithm: { name: %s }
 compression: { up: { kind: top_k, fraction: 0.1, error_feedback: true } }
+"""
+
+# The server and its clients must agree that this loss is a mean.
+MEAN = """
+Linear.loss = lambda self, z, labels: F.cross_entropy(z, labels)
 """
 
 
@@ -30,7 +36,7 @@ def program(folder):
     """A file with a model and algorithms, and the samples of two clients: together, of the first alone, and of each."""
     (folder / "net.py").write_text(blocks("python")[0])
     (folder / "data.py").write_text(blocks("python")[2])
-    (folder / "own.py").write_text((Path(__file__).parents[2] / "examples" / "python" / "algorithms.py").read_text())
+    (folder / "own.py").write_text((Path(__file__).parents[2] / "examples" / "python" / "algorithms.py").read_text() + MEAN)
     for name in "net", "data", "own":
         sys.modules.pop(name, None)
     importlib.invalidate_caches()
@@ -104,7 +110,7 @@ def test_a_client_that_asks_for_secure_sums_takes_part_in_nothing_else(folder, s
     server = serve()
     code, text = starling("submit", plain, "--set", "model.kind=linear", "--server", server)
     assert code == 0, text
-    with pytest.raises(RuntimeError, match="exit code 2"):
+    with pytest.raises(RuntimeError, match="(?s)exit code 2.*has no secure_aggregation section"):
         package.join(server, client=0, data="1.npz", state="state", secure=3)
     assert "has no secure_aggregation section" in capfd.readouterr().err
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
+from conftest import DIGITS, call, probe, run_all, write_all
 
 import starling as package
 
@@ -37,6 +38,11 @@ class Late(nn.Module):
 class Gone(nn.Module):
     def forward(self, x):
         return x if len(x) <= 2 else __import__("os")._exit(7)
+
+class Stop(nn.Module):
+    def forward(self, x):
+        if len(x) > 2: breakpoint()
+        return x
 '''
 
 
@@ -48,27 +54,65 @@ def write(folder, text, name="net"):
 
 
 def test_a_module_is_trained_and_its_results_are_arrays(folder):
-    net = write(folder, NET)
-    run = package.run("digits.yaml", rounds=10, model={"kind": net.Net, "width": 16})
+    checks = 'import gc, starling, torch\nassert not starling.engine.IS_WORKER or (torch.are_deterministic_algorithms_enabled() and gc.isenabled())\n'
+    net = write(folder, checks + NET)
+    run = package.run("digits.yaml", rounds=np.int64(10), model={"kind": net.Net, "width": 16})
     assert run["test_accuracy"][-1] > 0.7
     assert run.parameters["0.weight"].shape == (16, 1, 3, 3)
     assert package.load(run.path).hash == run.hash
     assert [file.name for file in (run.path / "inputs").iterdir()] == ["net.py"]
 
 
-def test_threads_and_repetition_change_no_bit(folder, starling):
-    net = write(folder, NET)
-    one, three = (package.run("digits.yaml", parallelism=n, model={"kind": net.Net}) for n in (1, 3))
+VARIANTS = """
+import random
+import numpy as np
+
+class Noisy(Net):
+    def __init__(self, classes):
+        super().__init__(classes)
+        self[5] = Noise()
+
+class Noise(nn.Module):
+    def forward(self, x): return nn.functional.dropout(x, 0.2)
+
+class Drawing(nn.Linear):
+    def __init__(self):
+        super().__init__(64, 10)
+        self.scale = 1 + random.random()
+
+    def forward(self, x): return super().forward(x.flatten(1) * (self.scale + random.random() + np.random.rand()))
+
+class Smooth(Net):
+    def loss(self, output, labels):
+        return nn.functional.cross_entropy(output, labels.long(), reduction="sum", label_smoothing=0.5)
+"""
+
+
+@pytest.fixture(scope="module")
+def runs(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("models")
+    (folder / "net.py").write_text(NET + VARIANTS + TWO.replace("class Net", "class Two"))
+    np.savez(folder / "start.npz", params=np.random.default_rng(1).normal(0, 0.2, 65 * 24 + 250).astype("f"))
+    experiments = {f"{kind}{n}".lower(): {"model": {"kind": kind}, "parallelism": n} for kind in ("Net", "Noisy", "Drawing") for n in (1, 3)}
+    experiments["long"] = {"rounds": 20}
+    experiments["smooth"] = {"model": {"kind": "Smooth"}}
+    experiments["nodes"] = {"algorithm": {"name": "dfedsam"}, "topology": {"kind": "ring"}, "participation": {"kind": "full"}}
+    for name, keys in LAYERS.items():
+        for own, model in enumerate([{"kind": "mlp", "hidden": [24]}, {"kind": "Two"}]):
+            experiments[f"{name}{own}"] = {"model": {**model, "init": {"path": "start.npz"}}, **keys}
+    return run_all(folder, "net.py", experiments)
+
+
+def test_threads_and_repetition_change_no_bit(runs):
+    assert runs["net1"].hash == runs["net3"].hash
+    assert "identical" in call("verify", runs["net1"].path / "inputs" / "net.py", runs["net1"].path)[1]
+
+
+@pytest.mark.parametrize("kind", ["noisy", "drawing"])
+def test_random_numbers_without_a_module_of_dropout_repeat_too(runs, kind):
+    one, three = runs[f"{kind}1"], runs[f"{kind}3"]
     assert one.hash == three.hash
-    assert "identical" in starling("verify", "net.py", one.path)[1]
-
-
-def test_chance_without_a_module_of_dropout_repeats_too(folder):
-    noise = "class Noise(nn.Module):\n    def forward(self, x): return nn.functional.dropout(x, 0.2)\n"
-    net = write(folder, NET.replace("nn.Dropout(0.1)", "Noise()") + noise)
-    one, two = (package.run("digits.yaml", parallelism=n, model={"kind": net.Net}) for n in (1, 2))
-    assert one.hash == two.hash
-    assert list(one["test_loss"]) == list(two["test_loss"])
+    assert list(one["test_loss"]) == list(three["test_loss"])
 
 
 TWO = """
@@ -83,19 +127,14 @@ class Net(nn.Sequential):
         return self[2](z), z
 """
 
+LAYERS = {
+    "plain": {}, "moon": {"algorithm": {"name": "moon"}}, "ntd": {"algorithm": {"name": "fedntd"}},
+    "moved": {"local": {**DIGITS["local"], "adversarial": {"norm": "l2", "radius": 0.5, "steps": 1}}},
+}
 
-def test_layers_and_moved_inputs_are_those_of_the_built_in_model(folder, starling):
-    write(folder, TWO)
-    np.savez("start.npz", params=np.random.default_rng(1).normal(0, 0.2, 65 * 24 + 250).astype("f"))
-    moved = "0.1, adversarial: { norm: l2, radius: 0.5, steps: 1 } }"
-    changes = {"plain": ("", ""), "moon": ("fedavg", "moon"), "ntd": ("fedavg", "fedntd"), "moved": ("0.1 }", moved)}
-    for name, change in changes.items():
-        for own, model in enumerate(["mlp, hidden: [24]", "Net"]):
-            text = (folder / "digits.yaml").read_text().replace(*change).replace("Net", model + ", init: { path: start.npz }")
-            (folder / f"arm-{name}{own}.yaml").write_text(text)
-    code, text = starling("run", "net.py", *folder.glob("arm-*"), "--quiet")
-    assert code == 0, text
-    losses = np.array([[package.load(next(folder.glob(f"runs/arm-{name}{own}/*")))["train_loss"][-1] for name in changes] for own in (0, 1)])
+
+def test_layers_and_moved_inputs_are_those_of_the_built_in_model(runs):
+    losses = np.array([[runs[f"{name}{own}"]["train_loss"][-1] for name in LAYERS] for own in (0, 1)])
     assert np.allclose(*losses, rtol=1e-4)
     assert np.abs(losses[1, 1:] - losses[1, 0]).min() > 1e-3
 
@@ -109,9 +148,8 @@ def test_modules_of_two_sizes_share_the_processes_of_a_study(folder, starling):
     assert code == 0, text
 
 
-def test_a_killed_run_is_taken_up(folder, starling):
-    net = write(folder, NET)
-    whole = package.run("digits.yaml", rounds=20, model={"kind": net.Net})
+def test_a_killed_run_is_taken_up(folder, starling, runs):
+    write(folder, NET)
     line = shlex.split(os.environ["STARLING"]) + ["run", "net.py", "digits.yaml", "--set", "rounds=20", "--out", "killed"]
     line += ["--set", "output.checkpoint_seconds=0.01", "--quiet"]
     process = subprocess.Popen(line, env={**os.environ, "STARLING_PYTHON": sys.executable})
@@ -129,50 +167,72 @@ def test_a_killed_run_is_taken_up(folder, starling):
     directory = next(folder.glob("killed/*/*"))
     code, text = starling("resume", "net.py", directory)
     assert code == 0, text
-    assert package.load(directory).hash == whole.hash
+    assert package.load(directory).hash == runs["long"].hash
 
 
-def test_nodes_without_a_server_train_it_too(folder):
-    net = write(folder, NET)
-    run = package.run(
-        "digits.yaml", model={"kind": net.Net}, algorithm={"name": "dfedsam"}, topology={"kind": "ring"}, participation={"kind": "full"})
-    assert run["test_accuracy"][-1] > 0.3
+def test_nodes_without_a_server_train_it_too(runs):
+    assert runs["nodes"]["test_accuracy"][-1] > 0.3
 
 
-def test_a_loss_of_its_own_trains_and_is_measured(folder):
-    smooth = NET + '''
-    def loss(self, output, labels):
-        return nn.functional.cross_entropy(output, labels.long(), reduction="sum", label_smoothing=0.5)
-'''
-    plain, own = (package.run("digits.yaml", model={"kind": write(folder, text, name).Net}) for text, name in ((NET, "a"), (smooth, "b")))
+def test_a_loss_of_its_own_trains_and_is_measured(runs):
+    plain, own = runs["net1"], runs["smooth"]
     assert own["test_loss"][-1] > plain["test_loss"][-1] + 0.2
     assert not np.array_equal(plain["test_accuracy"], own["test_accuracy"])
 
 
 @pytest.mark.parametrize(
-    ("change", "code", "message"),
+    ("change", "message"),
     [
-        (("nn.ReLU()", "nn.Relu()"), 2, "net.py:20: AttributeError"),
-        (("super()", "super("), 2, "SyntaxError"),
-        (("nn.GroupNorm(4, width)", "nn.BatchNorm2d(width)"), 2, "training changes the buffer 1.running_mean, but buffers are not aggregated"),
-        (("classes))", "classes + 1))"), 2, "returned shape (2, 11) for a batch of two samples; expected (2, 10)"),
-        (("width: int = 8", "width=None"), 2, "cannot infer the type of width"),
-        (("import nn", "import nn\nimport nowhere"), 2, "No module named 'nowhere'"),
-        (("nn.Flatten()", "nn.Flatten(), Late()"), 1, "net.py:6: ValueError: too late\n    if len(x) > 2: raise ValueError"),
-        (("nn.Flatten()", "nn.Flatten(), Gone()"), 1, "ended within a call, with exit code 7"),
+        (("nn.ReLU()", "nn.Relu()"), "net.py:9: AttributeError"),
+        (("super()", "super("), "SyntaxError"),
+        (("nn.GroupNorm(4, width)", "nn.BatchNorm2d(width)"), "training changes the buffer 1.running_mean, but buffers are not aggregated"),
+        (("classes))", "classes + 1))"), "returned shape (2, 11) for a batch of two samples; expected (2, 10)"),
+        (("classes))", "classes).bfloat16())"), "6.weight is torch.bfloat16, but parameters must be float32; call .float() on the module, and"),
+        (("classes))", "classes).requires_grad_(False))"), "freeze it with model.parts.frozen"),
+        (("classes))", "classes, device='meta'))"), "6.weight is on the device meta, but Python models run on the CPU only"),
+        (("import nn", "import nn\nimport nowhere"), "No module named 'nowhere'"),
+        (("import nn", "import nn\nimport sys; sys.exit(0)"), "net.py:3: sys.exit(0) was called, but a plug-in must not exit"),
     ],
 )
-def test_what_is_wrong_with_a_file_is_said_with_its_line(folder, starling, change, code, message):
-    (folder / "net.py").write_text(LATE + NET.replace(*change))
-    found, output = starling("run", "net.py", "digits.yaml")
-    assert (found, message in output) == (code, True), output
-    assert "Internal error" not in output
+def test_what_is_wrong_with_a_file_is_said_with_its_line(folder, plug_in, change, message):
+    with pytest.raises((Exception, SystemExit)) as failure:
+        probe(plug_in(NET.replace(*change)), folder)
+    assert message in plug_in.program.explain(failure.value)
 
 
-def test_a_python_without_memfd_create_trains(folder, starling):
-    (folder / "net.py").write_text('import os\nvars(os).pop("memfd_create", None)\n' + NET)
+def test_a_file_that_exits_while_it_is_imported_is_bad_input(folder, starling):
+    (folder / "net.py").write_text(NET + "import argparse\np = argparse.ArgumentParser()\np.add_argument('data')\np.parse_args()\n")
     code, output = starling("run", "net.py", "digits.yaml")
-    assert code == 0 and "final hash:" in output, output
+    assert code == 2 and "net.py:14: sys.exit(2) was called" in output, output
+
+
+def test_failures_in_a_round_are_said_with_their_lines(folder, starling):
+    kinds = "Late", "Stop", "Gone"
+    functions = "".join(f"def With{kind}(classes): return Net(classes).append({kind}())\n" for kind in kinds)
+    (folder / "net.py").write_text(LATE + NET + functions)
+    code, output = starling("run", "net.py", *write_all(folder, {kind.lower(): {"model": {"kind": f"With{kind}"}} for kind in kinds}))
+    assert code == 1 and "Internal error" not in output, output
+    assert "net.py:6: ValueError: too late\n    if len(x) > 2: raise ValueError" in output
+    assert "net.py:15: RuntimeError: breakpoint() and input() need a terminal" in output
+    assert "ended within a call, with exit code 7" in output
+
+
+def test_a_wrapper_script_and_a_system_without_files_in_memory_change_no_bit(folder, runs, monkeypatch):
+    (folder / "python").write_text(f'#!/bin/sh\necho activating\n"{sys.executable}" "$@"\nexit $?\n')
+    (folder / "python").chmod(0o755)
+    (folder / "temporary").mkdir()
+    monkeypatch.setenv("TMPDIR", str(folder / "temporary"))
+    # The first of the two workers has no os.memfd_create, as with conda. The second uses temporary files, as on macOS.
+    (folder / "net.py").write_text(NET + """
+import os, pathlib, starling.shared_memory
+vars(os).pop("memfd_create", None)
+if pathlib.Path("first").exists():
+    starling.shared_memory._in_memory = lambda: print("temporary file")
+pathlib.Path("first").touch()
+""")
+    code, output = call("run", "net.py", "digits.yaml", "--set", "parallelism=2", python=folder / "python")
+    assert code == 0 and runs["net1"].hash in output and "activating" in output and "temporary file" in output, output
+    assert list(folder.glob("temporary/starling-*")) == []
 
 
 @pytest.mark.parametrize("init", ["", ", init: { path: start.npz }"])
@@ -182,12 +242,6 @@ def test_shared_memory_that_cannot_be_created_is_reported(folder, starling, init
     code, output = starling("run", "net.py", "digits.yaml", "--set", f"model={{ kind: Net{init} }}")
     assert code in (1, 2) and "cannot create shared memory: File too large" in output, output
     assert "Internal error" not in output
-
-
-def test_workers_use_deterministic_algorithms_and_collect_garbage(folder, starling):
-    (folder / "net.py").write_text("import gc, torch\nassert torch.are_deterministic_algorithms_enabled() and gc.isenabled()\n" + NET)
-    code, output = starling("plan", "net.py", "digits.yaml")
-    assert code == 0, output
 
 
 def test_an_infinite_loss_is_a_divergence(folder, starling):
@@ -214,10 +268,12 @@ def test_a_script_that_runs_itself_again_is_told_of_the_guard(folder):
     assert done.returncode == 1 and 'if __name__ == "__main__":' in done.stdout, done.stdout
 
 
-def test_a_python_without_pytorch_is_told_what_to_install(folder, starling, monkeypatch):
+@pytest.mark.parametrize(("module", "name"), [("numpy", "NumPy"), ("torch", "PyTorch")])
+def test_a_python_without_a_package_is_told_what_to_install(folder, starling, monkeypatch, module, name):
     (folder / "net.py").write_text(NET)
     (folder / "hidden").mkdir()
-    (folder / "hidden" / "torch.py").write_text("raise ModuleNotFoundError(\"No module named 'torch'\")")
+    (folder / "hidden" / f"{module}.py").write_text(f"raise ModuleNotFoundError(\"No module named '{module}'\")")
     monkeypatch.setenv("PYTHONPATH", str(folder / "hidden"))
     code, output = starling("run", "net.py", "digits.yaml")
-    assert code == 2 and "pip install numpy torch" in output, output
+    assert code == 2 and "Traceback" not in output, output
+    assert all(part in output for part in (sys.executable, f"cannot import {name}", "pip install numpy torch", "STARLING_PYTHON")), output

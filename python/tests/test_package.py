@@ -5,6 +5,8 @@ import re
 import shutil
 import subprocess
 import sys
+import tarfile
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -72,3 +74,26 @@ def test_the_package_installs_and_runs_the_example(folder, checkout, cache, sour
         wanted += re.findall(r'\.\./\.\./([^;"]+)', project.read_text())
     assert built.is_relative_to(cache) and (built / ".starling" / "tool" / "starling.dll").is_file() and len(wanted) > 500
     assert [path for path in wanted if not list(built.glob(path))] == []
+
+
+def test_an_editable_installation_uses_the_checkout(folder):
+    subprocess.run([sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", "new"], check=True)
+    python = str(folder / "new" / "bin" / "python")
+    subprocess.run([python, "-m", "pip", "install", "-q", "--no-index", "--disable-pip-version-check", "-e", ROOT / "python"], check=True)
+    found = subprocess.run([python, "-c", "import starling; print(starling.__file__)"], stdout=subprocess.PIPE, text=True, check=True)
+    assert Path(found.stdout.strip()) == ROOT.resolve() / "python" / "starling" / "__init__.py"
+    assert (folder / "new" / "bin" / "starling").is_file()
+
+
+def test_the_source_distribution_builds_the_wheel_of_the_checkout(folder):
+    def build(source, hook, into):
+        (folder / into).mkdir()
+        code = f"import wheel_of_checkout as backend; backend.{hook}({str(folder / into)!r})"
+        subprocess.run([sys.executable, "-B", "-c", code], cwd=source / "build", check=True)
+        return next((folder / into).iterdir())
+
+    with tarfile.open(build(ROOT / "python", "build_sdist", "sdist")) as archive:
+        archive.extractall("unpacked")
+    wheels = build(ROOT / "python", "build_wheel", "direct"), build(next((folder / "unpacked").iterdir()), "build_wheel", "indirect")
+    direct, indirect = ({entry.filename: entry.CRC for entry in zipfile.ZipFile(wheel).infolist()} for wheel in wheels)
+    assert direct == indirect and "starling/engine_sources/starling" in direct

@@ -16,13 +16,15 @@ def test_the_page_runs(folder):
     (folder / "net.py").write_text(net)
     (folder / "scaffold.py").write_text(f"{data}\n{scaffold}")
     (folder / "script.py").write_text(script)
-    (folder / "examples").symlink_to(ROOT / "examples")
+    # Each thread would start a worker.
+    (folder / "examples").mkdir()
+    (folder / "examples" / "quickstart.yaml").write_text((ROOT / "examples" / "quickstart.yaml").read_text() + "\nparallelism: 1\n")
     (folder / "starling").write_text(f'#!/bin/sh\nexec {os.environ["STARLING"]} "$@"\n')
     (folder / "starling").chmod(0o755)
     environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": str(ROOT / "python")}
     assert install.strip() == "pip install ./python"
     experiment = "examples/quickstart.yaml --set rounds=2 --set 'algorithm={ name: Scaffold }' --set 'data={ source: Stripes, clients: 20 }' --quiet"
     for command in (f"{run.strip()} --quiet", f"./starling run scaffold.py {experiment}", f"{sys.executable} script.py"):
-        done = subprocess.run(command, shell=True, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
-        assert done.returncode == 0, done.stdout
+        done = subprocess.run(command, shell=True, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, timeout=300)
+        assert done.returncode == 0, done.stdout + done.stderr
     assert [line.split()[0] for line in done.stdout.strip().splitlines()] == ["8", "32"]

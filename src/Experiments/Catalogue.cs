@@ -101,6 +101,18 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The files that the plug-in imports, relative to its directory. The default is none.</summary>
     internal IReadOnlyList<string> Imports { get; init; } = [];
 
+    /// <summary>The definitions of the plug-in that cannot be selected under a key, because built-in kinds have their names.</summary>
+    internal IReadOnlyList<(string Key, string Name)> Shadowed { get; init; } = [];
+
+    /// <summary>The names of the algorithms that the plug-in imports rather than defines.</summary>
+    internal IReadOnlyList<string> ImportedAlgorithms { get; init; } = [];
+
+    /// <summary>The version of the behaviour of its Python workers, for the manifest. Null if there is none to record.</summary>
+    internal int? WorkerVersion { get; init; }
+
+    /// <summary>The catalogue for stored runs whose manifest has no <see cref="WorkerVersion"/>. Null if they need no other.</summary>
+    internal Lazy<Catalogue>? Earlier { get; init; }
+
     /// <summary>Describes an exception from the plug-in, with its file and line.</summary>
     /// <param name="failure">An exception that is not a configuration error.</param>
     /// <returns>The description, or null if the plug-in is not in the stack trace.</returns>

@@ -8,4 +8,12 @@ public sealed record SafeTensor(string Name, long[] Shape, ReadOnlyMemory<float>
 {
     /// <summary>Whether the file has whole numbers, as of counters and quantised weights.</summary>
     internal bool IsInteger { get; init; }
+
+    /// <summary>The elements in their own type, which then replace <see cref="Data"/>. Null unless a reader was asked for them.</summary>
+    internal RawElements? Raw { get; init; }
 }
+
+/// <summary>The elements of a tensor that must stay exact, such as a buffer of int64 or a mask with infinities.</summary>
+/// <param name="Type">The name of their type in safetensors.</param>
+/// <param name="Bytes">The elements in row-major order, little-endian.</param>
+internal sealed record RawElements(string Type, Lazy<byte[]> Bytes);

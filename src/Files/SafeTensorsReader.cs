@@ -14,7 +14,11 @@ public static class SafeTensorsReader
     /// <summary>Reads every tensor, in the order of their bytes.</summary>
     /// <exception cref="InputException">The file is missing, damaged, or holds packed elements, such as those of 8-bit floating point, or
     /// numbers that are infinite in float32 or NaN.</exception>
-    public static IReadOnlyList<SafeTensor> Read(string path) => InputFile.Read(path, stream => Read(path, stream));
+    public static IReadOnlyList<SafeTensor> Read(string path) => Read(path, _ => false);
+
+    /// <summary>The same, but tensors for whose names <paramref name="isRaw"/> holds are read as <see cref="SafeTensor.Raw"/>.</summary>
+    internal static IReadOnlyList<SafeTensor> Read(string path, Func<string, bool> isRaw) =>
+        InputFile.Read(path, stream => Read(path, stream, isRaw));
 
     /// <summary>A text of the header's <c>__metadata__</c>; null where there is none of this name.</summary>
     /// <exception cref="InputException">The file is missing or damaged.</exception>
@@ -33,9 +37,9 @@ public static class SafeTensorsReader
         }
     });
 
-    private static List<SafeTensor> Read(string path, FileStream stream)
+    private static List<SafeTensor> Read(string path, FileStream stream, Func<string, bool> isRaw)
     {
-        var entries = Parse(path, Header(path, stream));
+        var entries = Parse(path, Header(path, stream), isRaw);
         CheckOffsets(path, entries, stream.Length - stream.Position);
         return entries.ConvertAll(entry => entry.Load(path, stream));
     }
@@ -56,13 +60,13 @@ public static class SafeTensorsReader
         return header;
     }
 
-    private static List<Entry> Parse(string path, byte[] header)
+    private static List<Entry> Parse(string path, byte[] header, Func<string, bool> isRaw)
     {
         try
         {
             using var json = JsonDocument.Parse(header);
-            return [.. json.RootElement.EnumerateObject().Where(p => p.Name != "__metadata__").Select(p => Entry.From(path, p))
-                .OrderBy(entry => entry.Begin).ThenBy(entry => entry.End)];
+            return [.. json.RootElement.EnumerateObject().Where(p => p.Name != "__metadata__")
+                .Select(p => Entry.From(path, p, isRaw(p.Name))).OrderBy(entry => entry.Begin).ThenBy(entry => entry.End)];
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {
@@ -93,16 +97,18 @@ public static class SafeTensorsReader
             throw new InputException($"{path}: {bytes - position} bytes do not belong to any tensor; the file is damaged.");
     }
 
-    private sealed record Entry(string Name, TensorType Type, long[] Shape, long Begin, long End)
+    private sealed record Entry(string Name, TensorType Type, long[] Shape, long Begin, long End, string? RawType)
     {
-        public static Entry From(string path, JsonProperty property)
+        public static Entry From(string path, JsonProperty property, bool isRaw)
         {
             var name = property.Value.GetProperty("dtype").GetString() ?? "null";
-            if (!TensorType.ByName.TryGetValue(name, out var type))
+
+            // Of raw elements only the size matters, and a complex number has that of a double.
+            if (!TensorType.ByName.TryGetValue(isRaw && name == "C64" ? "F64" : name, out var type))
                 throw new InputException($"{path}, tensor '{property.Name}': elements are {name}; save it as float32 (F32).");
             var offsets = property.Value.GetProperty("data_offsets");
             var shape = property.Value.GetProperty("shape").EnumerateArray().Select(length => length.GetInt64());
-            return new Entry(property.Name, type, [.. shape], offsets[0].GetInt64(), offsets[1].GetInt64());
+            return new Entry(property.Name, type, [.. shape], offsets[0].GetInt64(), offsets[1].GetInt64(), isRaw ? name : null);
         }
 
         public bool FitsShape()
@@ -120,6 +126,13 @@ public static class SafeTensorsReader
 
         public SafeTensor Load(string path, Stream stream)
         {
+            if (RawType is not null)
+            {
+                var raw = new byte[End - Begin];
+                stream.ReadExactly(raw);
+                return new(Name, Shape, default) { Raw = new(RawType, new(raw)) };
+            }
+
             const int piece = 1 << 16;
             var data = new float[(End - Begin) / Type.Size];
             var bytes = new byte[piece * Type.Size];

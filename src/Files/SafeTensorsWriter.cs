@@ -20,7 +20,7 @@ public static class SafeTensorsWriter
         file.Stream.Write(length);
         file.Stream.Write(header);
         foreach (var tensor in tensors)
-            file.Stream.Write(MemoryMarshal.AsBytes(tensor.Data.Span));
+            file.Stream.Write(tensor.Raw is { } raw ? raw.Bytes.Value : MemoryMarshal.AsBytes(tensor.Data.Span));
         file.Commit();
     }
 
@@ -55,17 +55,17 @@ public static class SafeTensorsWriter
 
     private static void WriteTensor(Utf8JsonWriter json, SafeTensor tensor, ref long offset)
     {
-        if (tensor.Shape.Aggregate(1L, (product, length) => checked(product * length)) != tensor.Data.Length)
+        if (tensor.Raw is null && tensor.Shape.Aggregate(1L, (product, length) => checked(product * length)) != tensor.Data.Length)
             throw new ArgumentException($"Tensor '{tensor.Name}' has {tensor.Data.Length} elements, which does not match its shape.");
         json.WriteStartObject(tensor.Name);
-        json.WriteString("dtype", "F32");
+        json.WriteString("dtype", tensor.Raw?.Type ?? "F32");
         json.WriteStartArray("shape");
         foreach (var length in tensor.Shape)
             json.WriteNumberValue(length);
         json.WriteEndArray();
         json.WriteStartArray("data_offsets");
         json.WriteNumberValue(offset);
-        json.WriteNumberValue(offset += sizeof(float) * (long)tensor.Data.Length);
+        json.WriteNumberValue(offset += tensor.Raw?.Bytes.Value.Length ?? sizeof(float) * (long)tensor.Data.Length);
         json.WriteEndArray();
         json.WriteEndObject();
     }

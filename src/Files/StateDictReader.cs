@@ -28,10 +28,11 @@ internal sealed class StateDictReader
     private readonly string _path;
     private readonly ZipArchive _archive;
     private readonly long _fileLength;
+    private readonly Func<string, bool>? _isRaw;
     private readonly Dictionary<string, Numbers> _storages = [];
 
-    private StateDictReader(string path, ZipArchive archive, long fileLength) =>
-        (_path, _archive, _fileLength) = (path, archive, fileLength);
+    private StateDictReader(string path, ZipArchive archive, long fileLength, Func<string, bool>? isRaw = null) =>
+        (_path, _archive, _fileLength, _isRaw) = (path, archive, fileLength, isRaw);
 
     /// <summary>Whether a file is an archive as PyTorch writes them.</summary>
     /// <exception cref="InputException">It is missing, unreadable or a damaged archive.</exception>
@@ -44,11 +45,13 @@ internal sealed class StateDictReader
     });
 
     /// <summary>Reads every tensor, in the order of the dictionary, as float32.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="isRaw">Selects by name the tensors that are read as <see cref="SafeTensor.Raw"/>. They need not be finite.</param>
     /// <exception cref="InputException">The file is missing or damaged, or holds anything but named tensors of finite numbers.</exception>
-    public static IReadOnlyList<SafeTensor> Read(string path) => InputFile.Read(path, stream =>
+    public static IReadOnlyList<SafeTensor> Read(string path, Func<string, bool>? isRaw = null) => InputFile.Read(path, stream =>
     {
         using var archive = new ZipArchive(stream);
-        return new StateDictReader(path, archive, stream.Length).Read();
+        return new StateDictReader(path, archive, stream.Length, isRaw).Read();
     });
 
     private List<SafeTensor> Read()
@@ -82,8 +85,8 @@ internal sealed class StateDictReader
         };
     }
 
-    private SafeTensor Finite(SafeTensor tensor) => TensorPrimitives.IsFiniteAll(tensor.Data.Span)
-        ? tensor
+    private SafeTensor Finite(SafeTensor tensor) => _isRaw?.Invoke(tensor.Name) == true ? tensor
+        : TensorPrimitives.IsFiniteAll(tensor.Data.Span) ? tensor with { Raw = null }
         : throw new InputException($"{_path}: '{tensor.Name}' contains a value that is infinite or NaN; replace it.");
 
     // ('storage', type, name of the entry, device, numbers).
@@ -99,7 +102,7 @@ internal sealed class StateDictReader
             throw new InvalidDataException($"storage '{key}' is missing");
         var (bytes, values) = (Content(entry, count * form.Size), new float[count]);
         form.ToSingles(bytes, values);
-        return _storages[key] = new(values, form.IsInteger);
+        return _storages[key] = new(values, form, _isRaw is null ? null : bytes);
     }
 
     // Storage, offset, shape, strides, and what only PyTorch needs.
@@ -125,14 +128,15 @@ internal sealed class StateDictReader
             ? storage.Values.AsMemory((int)offset, (int)length)
             : InOrder(storage.Values, (int)offset, shape, strides, (int)length))
         {
-            IsInteger = storage.AreIntegers,
+            IsInteger = storage.Type.IsInteger,
+            Raw = storage.Raw(offset, shape, strides, length),
         };
     }
 
     // The numbers of a tensor that is stored in another order, such as with channels last.
-    private static float[] InOrder(float[] values, long at, long[] shape, long[] strides, int length)
+    private static T[] InOrder<T>(T[] values, long at, long[] shape, long[] strides, int length)
     {
-        var (ordered, index) = (new float[length], new long[shape.Length]);
+        var (ordered, index) = (new T[length], new long[shape.Length]);
         for (var i = 0; i < length; i++)
         {
             ordered[i] = values[at];
@@ -163,5 +167,13 @@ internal sealed class StateDictReader
         return content;
     }
 
-    private sealed record Numbers(float[] Values, bool AreIntegers);
+    private sealed record Numbers(float[] Values, TensorType Type, byte[]? Bytes)
+    {
+        // The bytes of an element are one more axis.
+        public RawElements? Raw(long offset, long[] shape, long[] strides, long length) => Bytes is null ? null : new(
+            TensorType.ByName.First(type => ReferenceEquals(type.Value, Type)).Key,
+            new(() => InOrder(
+                Bytes, offset * Type.Size, [.. shape, Type.Size], [.. strides.Select(step => step * Type.Size), 1],
+                (int)length * Type.Size)));
+    }
 }

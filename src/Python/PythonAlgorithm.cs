@@ -89,7 +89,8 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
             process.Prepare(rule, model, server.Vectors[0].Length, First + names.Kept.Count + names.Up.Count + names.Kept.Count, others: 0);
             foreach (var (i, vector) in server.Vectors.Concat(sum.Vectors.Select(vector => factor * vector)).Index())
                 process.Write(First + i, vector);
-            process.Ask("server", ctx.Round, ctx.Participants, ctx.Clients, ctx.LearningRate);
+            var seed = (long)(ctx.Key.Stream(Purpose.Python).NextUInt64() >> 1);
+            process.Ask("server", seed, ctx.Round, ctx.Participants, ctx.Clients, ctx.LearningRate);
             var places = Enumerable.Range(process.Vectors - names.Kept.Count, names.Kept.Count);
             return new Kept([.. places.Select(i => process.Read(i, server.Vectors[0]))]);
         });

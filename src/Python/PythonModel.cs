@@ -1,17 +1,55 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 
 namespace Starling.Python;
 
-/// <summary>A class of the user's file with its options, for the data of an experiment.</summary>
-/// <param name="kind">Name of the class.</param>
+/// <summary>A class or function of the user's file with its options, for the data of an experiment.</summary>
+/// <param name="kind">Its name.</param>
 /// <param name="options">Its options.</param>
 /// <param name="task">What the experiment asks of it.</param>
-internal sealed class PythonModel(string kind, OptionValues options, ModelTask task) : IEquatable<PythonModel>
+/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
+internal sealed class PythonModel(string kind, Dictionary<string, object?> options, ModelTask task, bool isEarlier)
+    : IEquatable<PythonModel>
 {
-    private readonly string _text = JsonSerializer.Serialize(ArgumentsOf(kind, options, task));
+    /// <summary>What a worker needs in order to create the module.</summary>
+    public object Description => new
+    {
+        kind,
+        options,
+        told = new
+        {
+            features = task.Input.Features,
+            classes = task.Input.Classes,
+            image = task.Input.Image is { } image ? new[] { image.Channels, image.Height, image.Width } : null,
+        },
+        loss = task.Loss switch
+        {
+            _ when task.Input.IsText => "next_token",
+            LossKind.Logistic => "logistic",
+            LossKind.HalfSquaredError => "half_squared_error",
+            _ => "cross_entropy",
+        },
+        outputs = task.Outputs,
+        is_earlier = isEarlier,
+    };
 
-    /// <summary>What the process is told of it: class, options, what the data say, loss, number of outputs.</summary>
-    public object[] Arguments { get; } = ArgumentsOf(kind, options, task);
+    /// <summary>A text that is equal for models that compute the same.</summary>
+    public string Text { get => field ??= JsonSerializer.Serialize(Description); private init; }
+
+    /// <summary>What a worker must know about the module's loss and its use of random numbers.</summary>
+    public JsonElement Traits { get; private init; }
+
+    /// <summary>The buffers of <c>model.init</c>, which replace those of the constructor.</summary>
+    public IReadOnlyList<SafeTensor> Buffers { get; private init; } = [];
+
+    /// <summary>The width of a sample's representation, or 0 if the module returns none.</summary>
+    public int Width { get; private init; }
+
+    /// <summary>Whether splitting a batch could change its gradient.</summary>
+    public bool NeedsWholeBatch { get; private init; }
+
+    /// <summary>Whether the result of an evaluation depends on which samples are evaluated together.</summary>
+    public bool NeedsWholeEvaluation { get; private init; }
 
     /// <summary>Features of a sample.</summary>
     public int Features => task.Input.Features;
@@ -25,7 +63,7 @@ internal sealed class PythonModel(string kind, OptionValues options, ModelTask t
     /// <summary>The loss, where it has none of its own.</summary>
     public LossKind Loss => task.Loss;
 
-    public static bool operator ==(PythonModel? one, PythonModel? other) => one?._text == other?._text;
+    public static bool operator ==(PythonModel? one, PythonModel? other) => one?.Text == other?.Text;
 
     public static bool operator !=(PythonModel? one, PythonModel? other) => !(one == other);
 
@@ -33,25 +71,17 @@ internal sealed class PythonModel(string kind, OptionValues options, ModelTask t
 
     public override bool Equals(object? other) => other is PythonModel model && this == model;
 
-    public override int GetHashCode() => _text.GetHashCode(StringComparison.Ordinal);
+    public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
 
-    private static object[] ArgumentsOf(string kind, OptionValues options, ModelTask task) =>
-    [
-        kind,
-        options.ToDictionary(option => option.Name, option => option.Value),
-        new
-        {
-            features = task.Input.Features,
-            classes = task.Input.Classes,
-            image = task.Input.Image is { } image ? new[] { image.Channels, image.Height, image.Width } : null,
-        },
-        task.Loss switch
-        {
-            _ when task.Input.IsText => "next_token",
-            LossKind.Logistic => "logistic",
-            LossKind.HalfSquaredError => "half_squared_error",
-            _ => "cross_entropy",
-        },
-        task.Outputs,
-    ];
+    /// <summary>Returns the model with a worker's findings about it, and with the buffers of <c>model.init</c>.</summary>
+    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers) => new(kind, options, task, isEarlier)
+    {
+        Text = Text + findings.GetProperty("traits").GetRawText()
+            + string.Concat(buffers.Select(buffer => buffer.Name + Convert.ToHexString(SHA256.HashData(buffer.Raw!.Bytes.Value)))),
+        Traits = findings.GetProperty("traits"),
+        Buffers = buffers,
+        Width = findings.GetProperty("width").GetInt32(),
+        NeedsWholeBatch = findings.GetProperty("whole_batch").GetBoolean(),
+        NeedsWholeEvaluation = findings.GetProperty("whole_evaluation").GetBoolean(),
+    };
 }

@@ -7,15 +7,22 @@ namespace Starling.Python;
 /// <param name="program">Lends the processes.</param>
 /// <param name="model">The module.</param>
 /// <param name="dim">Number of parameters d.</param>
-/// <param name="width">Numbers of a sample's representation; 0: the module returns none.</param>
-internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim, int width) : INetwork
+internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim) : INetwork
 {
     private const int LargeModel = 1_000_000;
+
+    // Where samples affect each other, up to this many inputs and outputs are evaluated together. The activations must fit in memory.
+    private const int EvaluatedNumbers = 1 << 21;
 
     private readonly LoadedSamples _samples = new(model.Features);
 
     /// <inheritdoc/>
-    public int Capacity => model.IsText ? TokenLoss.CapacityFor(model.Features) : dim > LargeModel ? 64 : 256;
+    public int Capacity => model.NeedsWholeEvaluation ? Math.Max(Piece, EvaluatedNumbers / (model.Features + model.Outputs)) : Piece;
+
+    /// <inheritdoc/>
+    public int BatchCapacity => model.NeedsWholeBatch ? 1 << 30 : Piece;
+
+    private int Piece => model.IsText ? TokenLoss.CapacityFor(model.Features) : dim > LargeModel ? 64 : 256;
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
@@ -100,7 +107,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             into.Losses[start + i] = losses[i];
     }
 
-    private float[] RoomFor(Layer layer) => new float[_samples.Count * (layer == Layer.Outputs ? model.Outputs : width)];
+    private float[] RoomFor(Layer layer) => new float[_samples.Count * (layer == Layer.Outputs ? model.Outputs : model.Width)];
 
     private void RequireFinite(Func<PythonProcess, bool> work)
     {

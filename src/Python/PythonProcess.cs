@@ -11,11 +11,6 @@ namespace Starling.Python;
 /// </summary>
 internal sealed class PythonProcess : IDisposable
 {
-    // So that the worker's own package is found before another one of that name.
-    // PyTorch's import creates many objects that never die. Garbage collections that scan them take a third of a worker's start.
-    private const string Main = "import gc, sys; sys.path.insert(0, sys.argv.pop(1)); "
-        + "gc.disable(); from starling.worker import main; gc.freeze(); gc.enable(); main()";
-
     private readonly Process _process;
     private MemoryMappedFile? _file;
     private MemoryMappedViewAccessor? _view;
@@ -29,10 +24,9 @@ internal sealed class PythonProcess : IDisposable
     /// <exception cref="InputException">There is no Python.</exception>
     public PythonProcess(string path)
     {
-        if (!OperatingSystem.IsLinux())
-            throw new InputException($"{path}: Python plug-ins require Linux; on Windows, use the Windows Subsystem for Linux (WSL).");
-        var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named : "python3";
-        var start = new ProcessStartInfo(python, ["-c", Main, Path.Combine(AppContext.BaseDirectory, "python"), path])
+        var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named
+            : OperatingSystem.IsWindows() ? "python" : "python3";
+        var start = new ProcessStartInfo(python, [Path.Combine(AppContext.BaseDirectory, "python", "starling", "start.py"), path])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -44,6 +38,9 @@ internal sealed class PythonProcess : IDisposable
                 // torch.set_num_threads does not reach a BLAS with threads of its own.
                 ["OPENBLAS_NUM_THREADS"] = "1",
                 ["PYTHONDONTWRITEBYTECODE"] = "1",
+                // Otherwise the order of a set of strings, such as class names, differs from worker to worker.
+                ["PYTHONHASHSEED"] = Environment.GetEnvironmentVariable("PYTHONHASHSEED") ?? "0",
+                ["STARLING_HAS_TERMINAL"] = Console.IsInputRedirected ? "0" : "1",
             },
         };
         try
@@ -74,17 +71,17 @@ internal sealed class PythonProcess : IDisposable
     /// <param name="arguments">Its arguments.</param>
     /// <returns>What it gives back.</returns>
     /// <exception cref="StarlingException">It failed: the place in the user's file, and the reason.</exception>
-    public JsonElement Ask(string name, params object[] arguments) => Ask(_ => { }, name, arguments);
+    public JsonElement Ask(string name, params object?[] arguments) => Ask(_ => { }, name, arguments);
 
     /// <summary>The same for a function that asks for something before it is done.</summary>
     /// <param name="serve">Does it.</param>
-    public JsonElement Ask(Action<JsonElement> serve, string name, params object[] arguments)
+    public JsonElement Ask(Action<JsonElement> serve, string name, params object?[] arguments)
     {
         IsIdle = false;
-        Say(JsonSerializer.Serialize<object[]>([name, .. arguments]));
+        Say(JsonSerializer.Serialize<object?[]>([name, .. arguments]));
         while (true)
         {
-            using var document = JsonDocument.Parse(_process.StandardOutput.ReadLine() ?? throw Ended());
+            using var document = JsonDocument.Parse(ReadAnswer());
             var answer = document.RootElement;
             _hasAnswered = true;
             IsIdle = answer[0].GetString() is "ok" or "error";
@@ -95,17 +92,8 @@ internal sealed class PythonProcess : IDisposable
         }
     }
 
-    /// <summary>Gives it a model in place of the one that it has.</summary>
-    /// <returns>Names and shapes of the parameters, and the width of the representation.</returns>
-    public JsonElement Make(PythonModel model)
-    {
-        var made = Ask("model", model.Arguments);
-        (Model, _algorithm) = (model, null);
-        return made;
-    }
-
-    /// <summary>Ends it within a call, which fails then.</summary>
-    public void Kill() => _process.Kill();
+    /// <summary>Ends it within a call, which fails then. Python may be the child of a wrapper script.</summary>
+    public void Kill() => _process.Kill(entireProcessTree: true);
 
     /// <summary>Makes room, and sees that the process has the algorithm and the model.</summary>
     /// <param name="algorithm">The algorithm.</param>
@@ -143,19 +131,28 @@ internal sealed class PythonProcess : IDisposable
             return;
         vectors = dim == _dim ? Math.Max(vectors, Vectors) : vectors;
         var size = Math.Max(_size, ((long)vectors * dim) + others);
-        var descriptor = Ask("arena", size, vectors).GetInt32();
+        var path = Ask("arena", size, vectors).GetString()!;
         Release();
-        var memory = new FileStream(FileOf(descriptor), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, 0);
-        _file = MemoryMappedFile.CreateFromFile(
-            memory, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
-        _view = _file.CreateViewAccessor();
+        try
+        {
+            var memory = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, 0);
+            _file = MemoryMappedFile.CreateFromFile(
+                memory, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
+            _view = _file.CreateViewAccessor();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Retire();
+            throw new StarlingException(
+                $"Cannot open the memory that '{_process.StartInfo.FileName}' shares: {e.Message} STARLING_PYTHON must start Python on "
+                + "this machine, as the same user and not in a container.", e);
+        }
+
+        Ask("close");
 
         // Set last, so that after a failure the next call tries again and reports the same error.
         (Vectors, _dim, _size) = (vectors, dim, size);
     }
-
-    /// <summary>The path of a file that the process has open.</summary>
-    public string FileOf(int descriptor) => $"/proc/{_process.Id}/fd/{descriptor}";
 
     /// <summary>Lets it end after this use, since it holds memory that nobody needs any more.</summary>
     public void Retire() => IsIdle = false;
@@ -165,11 +162,18 @@ internal sealed class PythonProcess : IDisposable
         where T : unmanaged => _view!.SafeMemoryMappedViewHandle.WriteSpan((ulong)(4 * place), numbers);
 
     /// <summary>Writes a vector at its number.</summary>
-    public void Write(int vector, Vector x) => Write((long)vector * _dim, x.Values);
+    public void Write(int vector, Vector x) => Write((long)vector * _dim, x.Storage is FlatStorage ? x.Values : x.ToArray());
 
     /// <summary>A new vector with what stands at a number.</summary>
     public Vector Read(int vector, Vector like)
     {
+        if (like.Storage is not FlatStorage)
+        {
+            var values = new float[like.Length];
+            Read((long)vector * _dim, values);
+            return like.Like(values);
+        }
+
         var x = like.Empty();
         Read((long)vector * _dim, x.Writable);
         return x;
@@ -182,10 +186,36 @@ internal sealed class PythonProcess : IDisposable
     public void Dispose()
     {
         if (!IsIdle && !_process.HasExited)
-            _process.Kill();
+            Kill();
         _process.StandardInput.Dispose();
         Release();
         _process.Dispose();
+    }
+
+    // Gives it a model in place of the one that it has.
+    private void Make(PythonModel model)
+    {
+        using var file = model.Buffers.Count > 0 ? new ExchangeFile() : null;
+        if (file is not null)
+            SafeTensorsWriter.Write(file.Path, model.Buffers);
+        (Model, _algorithm) = (null, null);
+        Ask("model", model.Description, model.Traits, file?.Path);
+        Model = model;
+    }
+
+    // A wrapper script or the interpreter may print something before the worker takes over the standard output.
+    private string ReadAnswer()
+    {
+        while (_process.StandardOutput.ReadLine() is { } line)
+        {
+            var start = _hasAnswered ? 0
+                : Math.Max(line.IndexOf("[\"ok\", ", StringComparison.Ordinal), line.IndexOf("[\"error\", ", StringComparison.Ordinal));
+            if (start >= 0)
+                return line[start..];
+            Console.Error.WriteLine(line);
+        }
+
+        throw Ended();
     }
 
     private void Release()

@@ -1,17 +1,21 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
-using System.Text.Json;
 
 namespace Starling.Python;
 
 /// <summary>A user's file of Python: its classes as words of the experiment file, and the processes that compute with them.</summary>
 internal sealed class PythonProgram : IDisposable
 {
+    /// <summary>
+    /// The version of the workers' behaviour, which a run's manifest records. Workers of version 1, which is not recorded, seeded only
+    /// PyTorch, left an algorithm's <c>server</c> unseeded, and did not follow parameters that user code had moved.
+    /// </summary>
+    public const int WorkerVersion = 2;
+
     private readonly string _path;
     private readonly List<PythonProcess> _idle = [];
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
-    private readonly JsonElement _content;
-    private readonly string _signature;
+    private readonly PythonKinds _kinds;
 
     /// <summary>Starts a first process, which runs the file.</summary>
     /// <param name="path">Full path of the file.</param>
@@ -19,25 +23,35 @@ internal sealed class PythonProgram : IDisposable
     public PythonProgram(string path)
     {
         _path = path;
-        (_content, _signature) = Checked(process => (process.Ask("describe"), process.Ask("signature").GetString()!));
+        (var content, Signature) = Checked(process => (process.Ask("describe"), process.Ask("signature").GetString()!));
+        _kinds = new(this, content, isEarlier: false);
         var folder = Path.GetDirectoryName(path)!;
-        string[] imports = [.. Texts(_content.GetProperty("imports"))];
-        Source = new(Path.GetFileName(path), path, HashOf([path, .. imports.Select(name => Path.Combine(folder, name))]))
+        var imports = PythonDefinition.Texts(content.GetProperty("imports"));
+        var hash = HashOf([path, .. imports.Select(name => Path.Combine(folder, name))]);
+        var source = new ProgramSource(Path.GetFileName(path), path, hash)
         {
             Imports = imports,
+            Shadowed = _kinds.Shadowed,
+            ImportedAlgorithms = _kinds.ImportedAlgorithms,
+        };
+        Source = source with
+        {
+            WorkerVersion = WorkerVersion,
+            Earlier = new(() => new PythonKinds(this, content, isEarlier: true).AddTo(Catalogue.BuiltIn) with { Program = source }),
         };
     }
 
     /// <summary>The file, and those beside it that it reads code from.</summary>
     public ProgramSource Source { get; }
 
-    /// <summary>Adds the file's classes to what experiment files may name.</summary>
-    public Catalogue AddTo(Catalogue catalogue) => catalogue with
-    {
-        Models = [.. catalogue.Models, .. _content.GetProperty("models").EnumerateArray().Select(ModelOf)],
-        Algorithms = [.. catalogue.Algorithms, .. _content.GetProperty("algorithms").EnumerateArray().Select(AlgorithmOf)],
-        Sources = [.. catalogue.Sources, .. _content.GetProperty("sources").EnumerateArray().Select(SourceOf)],
-    };
+    /// <summary>The versions of Python and PyTorch and the instruction set, on which bit-identical results depend.</summary>
+    public string Signature { get; }
+
+    /// <summary>Adds the file's classes and functions to what experiment files may name.</summary>
+    public Catalogue AddTo(Catalogue catalogue) => _kinds.AddTo(catalogue);
+
+    /// <summary>Records that a layout is that of one of the file's modules.</summary>
+    public void Register(ParameterLayout layout, PythonModel model) => _models.Add(layout, model);
 
     /// <summary>The file's module with these parameters; null where the model is one of the engine's.</summary>
     public PythonModel? ModelOf(ParameterLayout layout) => _models.TryGetValue(layout, out var model) ? model : null;
@@ -100,96 +114,6 @@ internal sealed class PythonProgram : IDisposable
             throw new InputException(e.Message);
         }
     }
-
-    private ModelKind ModelOf(JsonElement kind) =>
-        new(kind[0].GetString()!, kind[1].GetString()!, [.. kind[2].EnumerateArray().Select(OptionOf)], (options, task) =>
-        {
-            task.RequireBias(kind[0].GetString()!);
-            var model = new PythonModel(kind[0].GetString()!, options, task);
-            var layout = new ParameterLayout();
-            var made = Checked(process => process.Make(model));
-            var width = made[1].GetInt32();
-            foreach (var parameter in made[0].EnumerateArray())
-                layout.Add(parameter[0].GetString()!, [.. parameter[1].EnumerateArray().Select(size => size.GetInt32())]);
-            _models.Add(layout, model);
-            return new(layout, Start(model, layout), "python", () => new PythonNetwork(this, model, layout.Dim, width))
-            {
-                HasInputGradients = !model.IsText,
-                Layers = width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
-                Dependencies = _signature,
-            };
-        })
-        {
-            HasOwnStart = true,
-            StaysOnHost = true,
-            ReadsText = true,
-        };
-
-    private Kind<SourceData, DataTask> SourceOf(JsonElement kind) =>
-        new PythonSource(this, kind[0].GetString()!).KindOf(kind[1].GetString()!, [.. kind[2].EnumerateArray().Select(OptionOf)]);
-
-    private AlgorithmEntry AlgorithmOf(JsonElement kind)
-    {
-        var (name, vectors) = (kind[0].GetString()!, PythonVectors.Of(kind[3]));
-        return new(
-            name, kind[1].GetString()!, "", AlgorithmKind.Federated, CompressionUse.Optional,
-            [.. kind[2].EnumerateArray().Select(OptionOf), Option.Weighting("uniform")],
-            (options, settings) => settings.Local.ClipNorm is null
-                ? new PythonRule(name, options, settings.Problem.Layout.Dim)
-                    .RuntimeOf(this, vectors, options.Choice<Weighting>("weighting"), settings)
-                : throw new InputException($"local.clip_norm: {name} has its own update rule, which does not use this key; remove it."))
-        {
-            Implementation = typeof(PythonRule),
-            HasOwnSteps = true,
-            HasWholeModel = true,
-            SummedVectors = vectors.Up.Count,
-            Passes = kind[4].GetInt32(),
-        };
-    }
-
-    // The module draws all of its parameters at once.
-    private InitialValues[] Start(PythonModel model, ParameterLayout layout)
-    {
-        var start = new float[layout.Dim];
-        return [.. layout.Slots.Select((slot, i) => (InitialValues)((random, tensor) =>
-        {
-            if (i == 0)
-            {
-                var seed = (long)(random.NextUInt64() >> 1);
-                Checked(process =>
-                {
-                    process.Prepare(model, layout.Dim, vectors: 2, others: 0);
-                    process.Ask("start", [.. model.Arguments, seed]);
-                    process.Read(0, start);
-                    return true;
-                });
-            }
-
-            start.AsSpan(slot.Offset, slot.Length).CopyTo(tensor);
-        }))];
-    }
-
-    private static Option OptionOf(JsonElement option)
-    {
-        var (name, kind, value) = (option[0].GetString()!, Enum.Parse<OptionKind>(option[1].GetString()!), option[2]);
-        return new(name, kind, "")
-        {
-            Required = option[3].GetBoolean(),
-            Nullable = !option[3].GetBoolean() && value.ValueKind == JsonValueKind.Null,
-            Default = value.ValueKind == JsonValueKind.Null ? null : kind switch
-            {
-                OptionKind.Boolean => value.GetBoolean(),
-                OptionKind.Integer => value.GetInt32(),
-                OptionKind.Number => value.GetDouble(),
-                OptionKind.Integers => new ValueList<int>([.. value.EnumerateArray().Select(item => item.GetInt32())]),
-                OptionKind.Numbers => new ValueList<double>([.. value.EnumerateArray().Select(item => item.GetDouble())]),
-                OptionKind.Words => new ValueList<string>([.. Texts(value)]),
-                _ => value.GetString(),
-            },
-        };
-    }
-
-    private static IEnumerable<string> Texts(JsonElement list) => list.EnumerateArray().Select(item => item.GetString()!);
 
     private static string HashOf(IReadOnlyList<string> files)
     {

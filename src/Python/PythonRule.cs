@@ -6,11 +6,11 @@ namespace Starling.Python;
 /// <param name="kind">Name of the class.</param>
 /// <param name="options">Its options.</param>
 /// <param name="dim">Number of parameters d.</param>
-internal sealed class PythonRule(string kind, OptionValues options, int dim)
+/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
+internal sealed class PythonRule(string kind, Dictionary<string, object?> options, int dim, bool isEarlier)
 {
     /// <summary>What the process is told of it.</summary>
-    public object[] Arguments { get; } =
-        [kind, options.Where(option => option.Name != "weighting").ToDictionary(option => option.Name, option => option.Value), dim];
+    public object[] Arguments { get; } = [kind, options, dim, isEarlier];
 
     /// <summary>Number of parameters d.</summary>
     public int Dim => dim;

@@ -4,8 +4,8 @@ namespace Starling.Python;
 
 /// <summary>A data set of the user's file, read into the arrays that partitions and hashes work on.</summary>
 /// <param name="program">Lends the process that reads it.</param>
-/// <param name="name">Name of the class.</param>
-internal sealed class PythonSource(PythonProgram program, string name)
+/// <param name="definition">The class or function.</param>
+internal sealed class PythonSource(PythonProgram program, PythonDefinition definition)
 {
     // What it took to read more than this, the process would keep.
     private const long LargeBytes = 64 << 20;
@@ -13,18 +13,13 @@ internal sealed class PythonSource(PythonProgram program, string name)
     private readonly Lock _lock = new();
     private (string Text, SourceData Data)? _last;
 
+    /// <summary>The keys that every such source has.</summary>
+    public static IReadOnlyList<Option> CommonKeys { get; } = [SourceOptions.TestFraction, .. SourceOptions.Dealt];
+
     /// <summary>The data set as a source of section <c>data</c>.</summary>
-    /// <param name="summary">What it is, in one line.</param>
-    /// <param name="options">The arguments of its constructor.</param>
-    /// <exception cref="InputException">An argument is called as a key of every source.</exception>
-    public Kind<SourceData, DataTask> KindOf(string summary, IReadOnlyList<Option> options)
-    {
-        IReadOnlyList<Option> common = [SourceOptions.TestFraction, .. SourceOptions.Dealt];
-        return options.FirstOrDefault(option => common.Any(other => other.Name == option.Name)) is { } taken
-            ? throw new InputException($"{name}: '{taken.Name}' is a built-in key of the data section; rename this argument.")
-            : new(name, summary, [.. options, .. common], (values, task) =>
-                Read(options.ToDictionary(option => option.Name, option => values[option.Name]), task));
-    }
+    public Kind<SourceData, DataTask> Kind => new(
+        definition.Name, definition.Summary, [.. definition.Options, .. CommonKeys],
+        (values, task) => Read(definition.Arguments(values), task));
 
     // Several experiments of a process read the same.
     private SourceData Read(Dictionary<string, object?> options, DataTask task)
@@ -40,12 +35,14 @@ internal sealed class PythonSource(PythonProgram program, string name)
 
     private SourceData Read(PythonProcess process, Dictionary<string, object?> options, DataTask task)
     {
-        var file = process.Ask("samples", name, options);
-        var path = process.FileOf(file[0].GetInt32());
+        var file = process.Ask("samples", definition.Name, options);
+        var path = file[0].GetString()!;
+        var hidden = definition.Hidden.Select(key =>
+            $"data.{key} is a built-in key, so the argument {key} of {definition.Name} keeps its default; rename the argument to set it.");
         try
         {
             var data = NpzSource.Kind.Create(NpzSource.Kind.Values(("path", path)), task with { PartitionOptions = OptionValues.None });
-            return data with { Notes = [.. data.Notes.Select(Named)] };
+            return data with { Notes = [.. data.Notes.Select(Named), .. PythonDefinition.Texts(file[2]), .. hidden] };
         }
         catch (InputException e)
         {
@@ -53,11 +50,11 @@ internal sealed class PythonSource(PythonProgram program, string name)
         }
         finally
         {
-            process.Ask("close", file[0].GetInt32());
+            process.Ask("close");
             if (file[1].GetInt64() > LargeBytes)
                 process.Retire();
         }
 
-        string Named(string line) => line.Replace(path, name, StringComparison.Ordinal);
+        string Named(string line) => line.Replace(path, definition.Name, StringComparison.Ordinal);
     }
 }

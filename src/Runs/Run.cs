@@ -15,7 +15,7 @@ public sealed class Run
         _folder = new(Path.GetFullPath(folder));
         Manifest = Manifest.ReadComplete(_folder);
         Rounds = MetricsCsv.Read(_folder.Metrics);
-        _model = new(() => SafeTensorsReader.Read(_folder.In("model.safetensors")));
+        _model = new(() => PlugInModule.ReadWithoutOthers(_folder.In("model.safetensors")));
         _clients = new(() => RunClient.Read(_folder.In("clients.csv")));
     }
 
@@ -28,7 +28,7 @@ public sealed class Run
     /// <summary>Statistics per client, ordered by id. With more than 100,000 clients, only participants are listed.</summary>
     public IReadOnlyList<RunClient> Clients => _clients.Value;
 
-    /// <summary>The trained model as named tensors. For a decentralised run, the average of the nodes' models.</summary>
+    /// <summary>The trained parameters as named tensors, without buffers. For a decentralised run, the average of the nodes.</summary>
     public IReadOnlyList<SafeTensor> Model => _model.Value;
 
     /// <summary>SHA-256 of the final parameters. The same experiment with the same kernel signature gives the same hash.</summary>

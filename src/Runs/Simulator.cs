@@ -43,6 +43,10 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         {
             return folder.Path;
         }
+        else if (PlugInSetup.CatalogueOf(folder, experiment.Catalogue) is { } earlier && !ReferenceEquals(earlier, experiment.Catalogue))
+        {
+            setup = Load(experiment with { Catalogue = earlier }, target);
+        }
 
         return Continue(setup, folder, observer, cancellation).Directory;
     }
@@ -130,7 +134,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             + "start `starling serve` and submit the file with `starling submit FILE`.");
 
     private static Experiment ExperimentOf(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
-        ? ExperimentFile.LoadStored(folder.Experiment, catalogue)
+        ? ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue))
         : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
 
     private static RunResult Continue(

@@ -13,6 +13,9 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary>Mutually exclusive groups of options. Exactly one group must be given, with all of its options. Empty by default.</summary>
     public IReadOnlyList<string[]> ExactlyOne { get; init; } = [];
 
+    /// <summary>Why an experiment cannot select this kind, with the remedy. The default, null, means that it can.</summary>
+    internal string? Fault { get; init; }
+
     /// <summary>Returns values for all options, using defaults for those that are not given.</summary>
     /// <param name="given">Names and values, of the types that <see cref="OptionKind"/> specifies.</param>
     /// <exception cref="InputException">There is no such option, or a number is out of its range.</exception>

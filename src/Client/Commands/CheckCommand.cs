@@ -40,6 +40,10 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
     private CheckedFile[] OwnAlgorithms(string[] sets)
     {
         var own = catalogue.Algorithms.Except(Catalogue.BuiltIn.Algorithms).ToArray();
+
+        // An imported algorithm may be a mere base class.
+        var defined = own.ExceptBy(catalogue.Program?.ImportedAlgorithms ?? [], algorithm => algorithm.Name).ToArray();
+        own = defined.Length > 0 ? defined : own;
         return own.Length > 0
             ? [.. own.Select(algorithm => SmallExperiment(algorithm, sets))]
             : throw new InputException(

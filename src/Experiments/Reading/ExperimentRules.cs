@@ -109,6 +109,13 @@ internal sealed class ExperimentRules(SectionValues file, FaultList faults)
                 "model.kind", $"only external clients can compute this model, but {source} is a local dataset; use data.source: external");
         }
 
+        if (kind.IsInPython && file.Get<string>("device") is not (null or "auto" or "cpu"))
+        {
+            faults.AddLater(
+                file.PlaceOf("device"), "device",
+                $"{kind.Name} is a Python model, which runs on the CPU only; use cpu or auto, or export it for model.kind: torchscript");
+        }
+
         if (kind.HasOwnLoss)
             CheckOwnLoss(kind.Name);
         if (kind.IsOperator)

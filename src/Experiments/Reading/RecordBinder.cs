@@ -40,7 +40,7 @@ internal static class RecordBinder
     }
 
     internal static string PascalCase(string key) =>
-        string.Concat(key.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+        string.Concat(key.Split('_').Select(word => word == "" ? "_" : char.ToUpperInvariant(word[0]) + word[1..]));
 
     internal static string SnakeCase(string property) => System.Text.Json.JsonNamingPolicy.SnakeCaseLower.ConvertName(property);
 

@@ -25,6 +25,12 @@ internal sealed class SectionReader(ValueReader values, FaultList faults)
         var reading = ReadKey(key, map, Join(path, key.Name));
         section.Keys[key.Name] = reading;
         section.Kind = section.Spec.Kinds.FirstOrDefault(kind => kind.Name == reading.Value as string);
+        if (section.Kind?.Fault is { } fault)
+        {
+            faults.Add(reading.Place, Join(path, key.Name), fault);
+            (section.Kind, section.Keys[key.Name]) = (null, reading with { Value = null });
+        }
+
         return section.Kind is not null;
     }
 

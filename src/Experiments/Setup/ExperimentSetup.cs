@@ -43,7 +43,7 @@ public static class ExperimentSetup
         CheckAttack(experiment, data.Partition.Clients);
         AlgorithmSetup.CheckSharedData(experiment, data);
         var model = ModelOf(experiment, InputShape.Of(data.Train), target);
-        experiment = PartsSetup.Resolved(experiment, model);
+        experiment = PartsSetup.Resolved(PlugInSetup.Resolved(experiment, model), model);
         var parts = PartsSetup.LayoutOf(experiment, model);
         var architecture = BilevelSetup.Extended(experiment, model, data.Partition.Clients);
         SamplePreparation.Check(data, architecture);
@@ -157,7 +157,7 @@ public static class ExperimentSetup
             "half_squared_error" => LossKind.HalfSquaredError,
             _ => LossKind.CrossEntropy,
         };
-        var architecture = new ModelTask(input, loss, target, model.Bias)
+        var architecture = new ModelTask(input, loss, target, model.Bias) { Context = PlugInSetup.ContextOf(experiment) }
             .Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
         LayerCheck.Check(experiment, architecture);
         return model.Regulariser is not { } section ? architecture : architecture with

@@ -40,7 +40,9 @@ public sealed record ExternalSetup(
             samples = samples.Normalised(Normalisation.Given(numbers, input));
         if (experiment.Data.Augment is { } changes)
             samples = samples.AugmentedBy(Augmentation.Of(changes, input));
-        var architecture = ExperimentSetup.ModelOf(experiment, input, target);
+
+        // The server has decided how the model is trained, also if an earlier version started the experiment.
+        var architecture = ExperimentSetup.ModelOf(experiment with { LaterRules = LaterRules.OfStored() }, input, target);
         architecture.Check(samples);
         var parts = PartsSetup.LayoutOf(experiment, architecture);
         RequireParameters(x0, parts?.Dim ?? architecture.Layout.Dim);

@@ -8,6 +8,8 @@ internal static class KeyNotes
     public static IEnumerable<string> Of(RunSetup setup)
     {
         var (experiment, schedule) = (setup.Experiment, setup.Experiment.Schedule);
+        foreach (var note in PlugInSetup.Notes(setup))
+            yield return note;
         if (schedule is { Kind: "rounds" } && schedule.Options.IntegerOrNull("wait_for") is { } wanted
             && MostUpdates(setup) is var updates && wanted > updates)
         {

@@ -17,7 +17,8 @@ internal static class StoredParameters
     /// <returns>Flat parameters, all of them or those of the model, as the file has them.</returns>
     /// <exception cref="InputException">It is damaged, or has parameters of another model.</exception>
     public static float[] Read(string path, ParameterLayout layout, Architecture model) =>
-        SafeTensorsReader.IsOne(path) ? Arrange(path, SafeTensorsReader.Read(path), layout, model)
+        model.Module?.ReadParameters(path) is { } own ? Arrange(path, own, layout, model)
+        : SafeTensorsReader.IsOne(path) ? Arrange(path, PlugInModule.ReadWithoutOthers(path), layout, model)
         : StateDictReader.IsOne(path) ? Arrange(path, StateDictReader.Read(path), layout, model)
         : NamedArrays(path, layout) is { } tensors ? Arrange(path, tensors, layout, model)
         : ReadArray(path, layout.Dim, model.Layout.Dim);
@@ -83,10 +84,10 @@ internal static class StoredParameters
         return parameters;
     }
 
-    private static string WithoutWrappers(string name) => string.Join('.', name.Split('.').Where(part => !_wrappers.Contains(part)));
+    internal static string WithoutWrappers(string name) => string.Join('.', name.Split('.').Where(part => !_wrappers.Contains(part)));
 
     // Null where the archive has no array that is called as a tensor of the model, or has them all in one.
-    private static SafeTensor[]? NamedArrays(string path, ParameterLayout layout)
+    internal static SafeTensor[]? NamedArrays(string path, ParameterLayout layout)
     {
         using var npz = NpzReader.Open(path, FileFormat.Parameters);
         return npz.Contains("params") || !npz.Names.Any(name => layout.Slots.Any(slot => slot.Name == WithoutWrappers(name)))

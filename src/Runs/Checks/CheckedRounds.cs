@@ -85,6 +85,8 @@ internal sealed class CheckedRounds
 
         public int Capacity => inner.Capacity;
 
+        public int BatchCapacity => inner.BatchCapacity;
+
         public void Load(Dataset data, ReadOnlySpan<int> rows)
         {
             _loaded = rows.Length;

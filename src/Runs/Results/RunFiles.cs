@@ -125,12 +125,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Hashes = new(
             setup.File.Hash, ExperimentSetup.DataHash(setup.Data), setup.Data.Partition.Sha256,
             ModelFiles.Hash(setup.Start), finalHash),
-        Packages = new SortedDictionary<string, string>(StringComparer.Ordinal)
-        {
-            [".NET"] = RuntimeInformation.FrameworkDescription,
-            ["YamlDotNet"] = VersionOf(typeof(YamlDotNet.Core.Parser)),
-            ["System.Numerics.Tensors"] = VersionOf(typeof(System.Numerics.Tensors.TensorPrimitives)),
-        },
+        Packages = Packages(),
         Classes = setup.Data.ClassNames,
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }
             ? new(by.List<double>("mean")!, by.List<double>("deviation")!)
@@ -140,6 +135,19 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Rounds = records.Count,
         WallSeconds = Seconds(records),
     };
+
+    private SortedDictionary<string, string> Packages()
+    {
+        var packages = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            [".NET"] = RuntimeInformation.FrameworkDescription,
+            ["YamlDotNet"] = VersionOf(typeof(YamlDotNet.Core.Parser)),
+            ["System.Numerics.Tensors"] = VersionOf(typeof(System.Numerics.Tensors.TensorPrimitives)),
+        };
+        if (Program?.WorkerVersion is { } version)
+            packages[PlugInSetup.WorkerPackage] = $"{version}";
+        return packages;
+    }
 
     private static string VersionOf(Type type) =>
         type.Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "unknown";

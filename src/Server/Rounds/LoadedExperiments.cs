@@ -62,8 +62,21 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FilePiece
         var hash = DataHash().Match(submission.Resolved);
         if (hash.Success)
             experiment = experiment with { Data = experiment.Data with { Sha256 = hash.Groups[1].Value } };
-        return new(id, ExperimentSetup.Load(experiment, target), store);
+        return new(id, ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target), store);
     }
+
+    // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.
+    private static Experiment WithSemantics(Experiment experiment, string resolved)
+    {
+        if (Semantics().Match(resolved) is not { Success: true, Groups: var groups })
+            return experiment;
+        var (key, version) = (groups[1].Value, int.Parse(groups[2].Value));
+        var options = experiment.Model.Options.Select(option => option.Name == key ? (key, version) : option);
+        return experiment with { Model = experiment.Model with { Options = new(options) } };
+    }
+
+    [GeneratedRegex("^  (python_semantics): ([0-9])$", RegexOptions.Multiline)]
+    private static partial Regex Semantics();
 
     [GeneratedRegex("^  sha256: \"?([0-9a-f]{64})", RegexOptions.Multiline)]
     private static partial Regex DataHash();

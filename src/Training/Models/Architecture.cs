@@ -50,6 +50,9 @@ public sealed record Architecture(
     /// <summary>Tests whether a tensor of a state dict is redundant, given all of its tensors. Null if none can be.</summary>
     internal Func<SafeTensor, IReadOnlyList<SafeTensor>, bool>? IsRedundant { get; init; }
 
+    /// <summary>What a module from a Python plug-in has beyond its parameters. Null for other models.</summary>
+    internal PlugInModule? Module { get; init; }
+
     /// <summary>A regularisation term added to the training loss, or null for none.</summary>
     public Regulariser? Regulariser { get; init; }
 
@@ -116,6 +119,9 @@ public sealed record ModelKind(
     /// <summary>Whether vectors stay in host memory regardless of <c>device</c>. The default is false.</summary>
     internal bool StaysOnHost { get; init; }
 
+    /// <summary>Whether Python workers compute it, which use no GPU. The default is false.</summary>
+    internal bool IsInPython { get; init; }
+
     /// <summary>
     /// Whether the model defines its own loss. If so, <c>model.loss</c> is ignored and no accuracy is reported. The default is false.
     /// </summary>
@@ -137,6 +143,9 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
 {
     /// <summary>Number of outputs: one per class, or one.</summary>
     public int Outputs => Networks.Loss.Outputs(Loss, Input.Classes);
+
+    /// <summary>What a module from a plug-in needs to know about the experiment. The default is a new experiment.</summary>
+    internal ModuleContext Context { get; init; } = new(LaterRules.OfNew, InitialFile: null, HasExternalClients: false);
 
     /// <summary>Creates a model.</summary>
     /// <param name="kind">The model type.</param>

@@ -6,6 +6,9 @@ public interface INetwork
     /// <summary>Maximum number of samples per call. Callers split larger sets into chunks of this size.</summary>
     int Capacity { get; }
 
+    /// <summary>Maximum number of samples per gradient. It exceeds <see cref="Capacity"/> if splitting would change the gradient.</summary>
+    internal int BatchCapacity => Capacity;
+
     /// <summary>Loads the samples that the following calls operate on.</summary>
     /// <param name="data">The dataset. With image augmentation, each step passes a new dataset.</param>
     /// <param name="rows">Indices of at most <see cref="Capacity"/> samples.</param>

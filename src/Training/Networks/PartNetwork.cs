@@ -10,6 +10,8 @@ internal sealed class PartNetwork(INetwork network, int offset, int length) : IN
 
     public int Capacity => network.Capacity;
 
+    public int BatchCapacity => network.BatchCapacity;
+
     public void Load(Dataset data, ReadOnlySpan<int> rows)
     {
         _loaded = rows.Length;

@@ -17,9 +17,9 @@ internal readonly ref struct MeanLoss(INetwork network, Dataset data, ReadOnlySp
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     public void Gradient(Vector x, Vector into, Perturbation? how = null, RandomStream? random = null, LayerTerm? term = null)
     {
-        for (var start = 0; start < _rows.Length; start += network.Capacity)
+        for (var start = 0; start < _rows.Length; start += network.BatchCapacity)
         {
-            network.Load(data, _rows[start..Math.Min(_rows.Length, start + network.Capacity)]);
+            network.Load(data, _rows[start..Math.Min(_rows.Length, start + network.BatchCapacity)]);
             if (how is not null)
                 network.Perturb(x, how, random);
             if (term is null)

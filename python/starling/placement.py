@@ -1,0 +1,136 @@
+"""Keeps a module's parameters in the memory that the engine shares, and its buffers constant."""
+
+from __future__ import annotations
+
+import sys
+from typing import Any, List, NamedTuple, Optional
+
+import torch
+from torch import Tensor, nn
+
+# Up to this many elements, a buffer is compared by value after each call. For a larger one, PyTorch's count of in-place changes is used.
+_COMPARED = 1 << 16
+
+
+class _Buffer(NamedTuple):
+    key: str
+    owner: nn.Module
+    name: str
+    tensor: Optional[Tensor]
+    version: int
+    copy: Optional[Tensor]
+
+    def has_changed(self) -> bool:
+        now = self.owner._buffers.get(self.name)
+        if self.copy is None and now is self.tensor:
+            return now is not None and now._version != self.version
+        return not are_equal(now, self.tensor if self.copy is None else self.copy)
+
+
+class Placement:
+    """
+    Makes the parameters and their gradients views into two flat vectors, so that neither needs to be copied.
+
+    `module.to(…)`, `p.data = …` and `vector_to_parameters` give parameters other memory. `settle` undoes that, unless `is_earlier` says
+    that the run was started by a version that did not.
+    """
+
+    def __init__(self, module: nn.Module, is_earlier: bool) -> None:
+        self._module, self._is_earlier, self._has_warned = module, is_earlier, False
+        self._parameters: List[Tensor] = list(module.parameters())
+        tables: List[Any] = [table for part in module.modules() for table in (part._parameters, part._buffers, part._modules)]
+        self._tables = [(table, dict(table)) for table in tables]
+        self._buffers = [
+            _Buffer(f"{prefix}.{name}".lstrip("."), part, name, tensor, 0 if tensor is None else tensor._version, _copy(tensor))
+            for prefix, part in module.named_modules()
+            for name, tensor in part._buffers.items()
+            if name not in part._non_persistent_buffers_set
+        ]
+        self._parts: List[Tensor] = []
+        self._addresses: List[int] = []
+        self._is_lent = False
+
+    def place(self, flat: Tensor, gradient: Tensor) -> None:
+        """Use these two vectors of shape (d) from now on."""
+        self.flat, self.grad, self._parts, at = flat, gradient, [], 0
+        for p in self._parameters:
+            p.grad = None
+            p.data = flat[at:at + p.numel()].view(p.shape)
+            self._parts.append(gradient[at:at + p.numel()].view(p.shape))
+            at += p.numel()
+        self._addresses = [p.data_ptr() for p in self._parameters]
+
+    def load(self, x: Tensor, lend: bool = False) -> None:
+        """Set the parameters to `x`, shape (d). With `lend`, user code gets the module and may change it in any way."""
+        if self._is_lent:
+            self.settle()
+        self._is_lent |= lend
+        self.flat.copy_(x)
+
+    def take_back(self) -> None:
+        """End the use of the module by user code."""
+        self.settle()
+        self._is_lent = False
+
+    def vector(self) -> Tensor:
+        """Return a copy of the parameters, shape (d), wherever they are."""
+        if self._is_earlier or not self._has_moved():
+            return self.flat.clone()
+        return torch.cat([p.detach().reshape(-1).to("cpu", torch.float32) for p in self._module.parameters()])
+
+    def zero_gradient(self) -> None:
+        """Prepare for a backward pass into `grad`."""
+        for p, part in zip(self._parameters, self._parts):
+            p.grad = part
+        self.grad.zero_()
+
+    def settle(self, after_backward: bool = False) -> None:
+        """Return moved parameters to their places, with their gradients if `after_backward`. Raises TypeError if a buffer has changed."""
+        name = type(self._module).__name__
+        if self._has_moved():
+            if self._is_earlier:
+                self._warn(f"the parameters of {name} were moved, as by .to(…), so this run does not keep their training")
+                return
+            if after_backward:
+                self.grad.copy_(torch.cat([(torch.zeros_like(p) if p.grad is None else p.grad).reshape(-1) for p in self._parameters]))
+            for table, content in self._tables:
+                table.clear()
+                table.update(content)
+            self.place(self.flat, self.grad)
+        for buffer in self._buffers:
+            if buffer.has_changed():
+                if not self._is_earlier:
+                    raise changing_buffer(name, buffer.key)
+                self._warn(f"training changes the buffer {buffer.key} of {name}, which this run neither aggregates nor saves")
+                return
+
+    def _has_moved(self) -> bool:
+        if [p.data_ptr() for p in self._parameters] != self._addresses:
+            return True
+        return self._is_lent and list(map(id, self._module.parameters())) != list(map(id, self._parameters))
+
+    def _warn(self, fault: str) -> None:
+        if not self._has_warned:
+            print(f"An earlier version started this run, and it continues as it began: {fault}.", file=sys.stderr)
+        self._has_warned = True
+
+
+def changing_buffer(name: str, key: str) -> TypeError:
+    """Return the error for a buffer that is not constant."""
+    return TypeError(
+        f"{name}: training changes the buffer {key}, but buffers are not aggregated; replace BatchNorm with GroupNorm, "
+        "or keep the layer in evaluation mode so that its buffers are constant"
+    )
+
+
+def are_equal(one: Optional[Tensor], other: Optional[Tensor]) -> bool:
+    """Whether two buffers have the same values. NaN equals NaN."""
+    if one is None or other is None or one.shape != other.shape or one.dtype != other.dtype or one.device != other.device:
+        return one is other
+    if one.layout != torch.strided:
+        return are_equal(one.to_dense(), other.to_dense())
+    return torch.equal(one, other) or bool(((one == other) | ((one != one) & (other != other))).all())
+
+
+def _copy(tensor: Optional[Tensor]) -> Optional[Tensor]:
+    return tensor.detach().clone() if tensor is not None and tensor.numel() <= _COMPARED else None

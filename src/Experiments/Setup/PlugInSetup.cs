@@ -1,0 +1,43 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>What an experiment records and reports about a Python plug-in.</summary>
+internal static class PlugInSetup
+{
+    /// <summary>The entry of the manifest's <c>packages</c> with <see cref="ProgramSource.WorkerVersion"/>.</summary>
+    public const string WorkerPackage = "Starling Python worker";
+
+    /// <summary>What the experiment's model needs to know about it.</summary>
+    public static ModuleContext ContextOf(Experiment experiment) =>
+        new(experiment.LaterRules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0);
+
+    /// <summary>The experiment with the options that its module has resolved.</summary>
+    public static Experiment Resolved(Experiment experiment, Architecture model) =>
+        model.Module is { } module ? experiment with { Model = experiment.Model with { Options = module.Options } } : experiment;
+
+    /// <summary>The catalogue for a stored run. If its manifest names no worker version, the plug-in behaves as it did then.</summary>
+    /// <exception cref="InputException">The manifest is damaged.</exception>
+    public static Catalogue? CatalogueOf(RunFolder folder, Catalogue? catalogue) =>
+        catalogue?.Program?.Earlier is { } earlier && !RunFolder.Lacks(folder.Manifest)
+            && Manifest.Read(folder.Manifest) is { Program: not null } manifest && !manifest.Packages.ContainsKey(WorkerPackage)
+            ? earlier.Value
+            : catalogue;
+
+    /// <summary>What the user should know about the plug-in in this experiment, one sentence each.</summary>
+    public static IEnumerable<string> Notes(RunSetup setup)
+    {
+        var (experiment, module) = (setup.Experiment, setup.Architecture.Module);
+        (string Key, string Name)[] named =
+            [("model.kind", experiment.Model.Kind), ("data.source", experiment.Data.Source), ("algorithm.name", experiment.Algorithm.Name)];
+        foreach (var (key, name) in named.Intersect(experiment.Catalogue.Program?.Shadowed ?? []))
+            yield return $"{key}: this is the built-in {name}, not {name} of {experiment.Catalogue.Program!.Name}; rename yours to use it";
+        foreach (var note in module?.Notes ?? [])
+            yield return note;
+        var decays = experiment.Local.WeightDecay > 0 || experiment.Local.Optimizer?.NumberOrNull("weight_decay") > 0;
+        var unused = module?.Unused.Where(name => setup.Problem.Layout.Slots.Any(slot => slot.Name == name)).ToArray() ?? [];
+        if (decays && unused.Length > 0)
+        {
+            yield return $"local: weight decay also shrinks parameters that get no gradient, such as {unused[0]}, whereas PyTorch's "
+                + "optimisers skip them; list them in model.parts.frozen to keep their values";
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text.Json;
+
+namespace Starling.Python;
+
+/// <summary>The classes and functions of the user's file as entries of a catalogue.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="content">A worker's description of the file.</param>
+/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
+internal sealed class PythonKinds(PythonProgram program, JsonElement content, bool isEarlier)
+{
+    private static readonly Option _weighting = Option.Weighting("uniform");
+
+    private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [PythonModule.Semantics]);
+    private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
+    private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [_weighting]);
+
+    /// <summary>The functions and imported classes that cannot be selected, because built-in kinds have their names.</summary>
+    public IReadOnlyList<(string Key, string Name)> Shadowed =>
+    [
+        .. ShadowedBy(Catalogue.BuiltIn.Models, _models, "model.kind"),
+        .. ShadowedBy(Catalogue.BuiltIn.Sources, _sources, "data.source"),
+        .. ShadowedBy(Catalogue.BuiltIn.Algorithms, _algorithms, "algorithm.name"),
+    ];
+
+    /// <summary>The names of the algorithms that the file imports.</summary>
+    public IReadOnlyList<string> ImportedAlgorithms => [.. _algorithms.Where(kind => !kind.IsOwnClass).Select(kind => kind.Name)];
+
+    /// <summary>Adds them to what experiment files may name.</summary>
+    public Catalogue AddTo(Catalogue catalogue) => catalogue with
+    {
+        Models = Joined(catalogue.Models, _models, kind => new PythonModule(program, kind, isEarlier).Kind),
+        Algorithms = Joined(catalogue.Algorithms, _algorithms, AlgorithmOf),
+        Sources = Joined(catalogue.Sources, _sources, kind => new PythonSource(program, kind).Kind),
+    };
+
+    private static PythonDefinition[] Read(JsonElement content, string list, Type section, IReadOnlyList<Option> keys) =>
+        [.. content.GetProperty(list).EnumerateArray().Select(kind => new PythonDefinition(kind, section, keys))];
+
+    private static IEnumerable<(string, string)> ShadowedBy(IEnumerable<Kind> builtIn, PythonDefinition[] own, string key) =>
+        builtIn.Select(kind => kind.Name).Intersect(own.Select(kind => kind.Name)).Select(name => (key, name));
+
+    // A function that is called `mlp` may be a mere helper, so the name keeps its meaning. With a class of that name, it is ambiguous.
+    private static T[] Joined<T>(IReadOnlyList<T> builtIn, PythonDefinition[] own, Func<PythonDefinition, T> create)
+        where T : Kind =>
+    [
+        .. builtIn.Select(kind => Array.Exists(own, other => other.IsOwnClass && other.Name == kind.Name)
+            ? WithFault(kind, $"'{kind.Name}' is both built in and a class of the plug-in; rename the class")
+            : kind),
+        .. own.Where(kind => builtIn.All(other => other.Name != kind.Name)).Select(kind => WithFault(create(kind), kind.Fault)),
+    ];
+
+    private static T WithFault<T>(T kind, string? fault)
+        where T : Kind => (T)((Kind)kind with { Fault = fault });
+
+    private AlgorithmEntry AlgorithmOf(PythonDefinition kind)
+    {
+        var vectors = kind.Fault is null ? PythonVectors.Of(kind.Content.GetProperty("vectors")) : new([], [], [], []);
+        return new(
+            kind.Name, kind.Summary, "", AlgorithmKind.Federated, CompressionUse.Optional, [.. kind.Options, _weighting],
+            (options, settings) => settings.Local.ClipNorm is null
+                ? new PythonRule(kind.Name, kind.Arguments(options), settings.Problem.Layout.Dim, isEarlier)
+                    .RuntimeOf(program, vectors, options.Choice<Weighting>(_weighting.Name), settings)
+                : throw new InputException(
+                    $"local.clip_norm: {kind.Name} has its own update rule, which does not use this key; remove it."))
+        {
+            Implementation = typeof(PythonRule),
+            HasOwnSteps = true,
+            HasWholeModel = true,
+            SummedVectors = vectors.Up.Count,
+            Passes = kind.Fault is null ? kind.Content.GetProperty("passes").GetInt32() : 1,
+        };
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text.Json;
+
+namespace Starling.Training.Models;
+
+/// <summary>What a PyTorch module from a plug-in has beyond its parameters, and what was found out about it when it was created.</summary>
+/// <param name="Options">Its options as the resolved experiment file must record them.</param>
+/// <param name="Tied">The further names of tied parameters, each with the name that the layout uses.</param>
+/// <param name="Buffers">The constant buffers of its state dict.</param>
+/// <param name="ReadParameters">
+/// Reads the file of <c>model.init</c> without buffers and tied names. Returns null if the file needs no such treatment.
+/// </param>
+internal sealed record PlugInModule(
+    OptionValues Options,
+    IReadOnlyList<(string Name, string Original)> Tied,
+    IReadOnlyList<SafeTensor> Buffers,
+    Func<string, IReadOnlyList<SafeTensor>?> ReadParameters)
+{
+    // The metadata entry of model.safetensors that lists the tensors that are not among the d parameters.
+    private const string Others = "buffers_and_tied";
+
+    /// <summary>What the user should know about the module, one sentence each.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The names of the parameters that got no gradient in a trial step.</summary>
+    public IReadOnlyList<string> Unused { get; init; } = [];
+
+    /// <summary>Writes a model as a safetensors file with every entry of its state dict.</summary>
+    /// <param name="module">The module, or null for a model that consists of its parameters.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="parameters">The tensors of the layout.</param>
+    /// <param name="metadata">The entries for the file's metadata.</param>
+    public static void Write(PlugInModule? module, string path, IReadOnlyList<SafeTensor> parameters, (string, string)[] metadata)
+    {
+        SafeTensor[] others =
+        [
+            .. from tie in module?.Tied ?? [] select parameters.First(tensor => tensor.Name == tie.Original) with { Name = tie.Name },
+            .. module?.Buffers ?? [],
+        ];
+        if (others.Length > 0)
+            metadata = [.. metadata, (Others, JsonSerializer.Serialize(others.Select(tensor => tensor.Name)))];
+        SafeTensorsWriter.Write(path, [.. parameters, .. others], metadata);
+    }
+
+    /// <summary>Reads a safetensors file without the buffers and tied names that <see cref="Write"/> added.</summary>
+    /// <exception cref="InputException">The file is missing or damaged.</exception>
+    public static IReadOnlyList<SafeTensor> ReadWithoutOthers(string path)
+    {
+        try
+        {
+            var others = JsonSerializer.Deserialize<HashSet<string>>(SafeTensorsReader.ReadMetadata(path, Others) ?? "[]") ?? [];
+            return [.. SafeTensorsReader.Read(path, others.Contains).Where(tensor => tensor.Raw is null)];
+        }
+        catch (JsonException)
+        {
+            throw new InputException($"{path}: the metadata entry '{Others}' is not a list of names; the file is damaged.");
+        }
+    }
+}
+
+/// <summary>What a module from a plug-in needs to know about its experiment.</summary>
+/// <param name="LaterRules">Whether the experiment is new or stored.</param>
+/// <param name="InitialFile">The file of <c>model.init</c>, or null.</param>
+/// <param name="HasExternalClients">Whether other machines create the module, too.</param>
+internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile, bool HasExternalClients);
