@@ -14,7 +14,8 @@ IS_WORKER = False
 
 def command() -> List[str]:
     """Returns the command that starts the engine: $STARLING if set, otherwise `starling` on the PATH, otherwise the bundled sources."""
-    if (named := shlex.split(os.environ.get("STARLING", ""))) and not _leads_here(shutil.which(named[0])):
+    # shlex would remove the backslashes of a Windows path.
+    if (named := shlex.split(os.environ.get("STARLING", "").replace(os.sep, "/"))) and not _leads_here(shutil.which(named[0])):
         return named
     for folder in os.get_exec_path():
         if (found := shutil.which("starling", path=folder)) and not _leads_here(found):
@@ -22,10 +23,14 @@ def command() -> List[str]:
     own = Path(__file__).parent / "engine_sources"
     checkout = Path(__file__).parents[2]
     if (checkout / "starling").is_file() and (checkout / "src").is_dir():
-        return [str(checkout / "starling")]
+        return _entry(checkout)
     if not own.is_dir():
         raise RuntimeError("the Starling engine is not installed: add `starling` to your PATH, or set $STARLING to its path")
-    return [str(_copy(own) / "starling")]
+    return _entry(_copy(own))
+
+
+def _entry(root: Path) -> List[str]:
+    return ["powershell", "-NoProfile", "-File", str(root / "starling.ps1")] if os.name == "nt" else [str(root / "starling")]
 
 
 # The command that pip installs is no engine, nor is what pyenv and its kin put before it.
@@ -33,7 +38,8 @@ def _leads_here(program: Optional[str]) -> bool:
     if program is None:
         return False
     with open(program, "rb") as file:
-        return b"starling.__main__" in file.read(4096) or Path(program).parent.name == "shims"
+        # On Windows, the script is at the end of a launcher.
+        return b"starling.__main__" in file.read(-1 if os.name == "nt" else 4096) or Path(program).parent.name == "shims"
 
 
 # The engine builds itself beside its sources, where a user may not write.

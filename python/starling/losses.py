@@ -30,6 +30,8 @@ class Reduction(NamedTuple):
     """Whether it grows with the batch, so that it must be divided by the batch size."""
     is_separable: bool
     """Whether it is the plain sum or mean of its values for the single samples."""
+    is_certain: bool
+    """False if the loss was zero or not finite, so that it is taken for a sum."""
 
 
 def scalar(loss: Loss) -> Loss:
@@ -97,11 +99,12 @@ def reduction(loss: Loss, z: Tensor, labels: Tensor, prepare: Callable[[int], ob
     is_sum = not ratio < 0.75
     each = _of_each_if_defined(loss, z, labels).double()
     is_random = float(loss(z, labels)) != once
-    return Reduction(is_sum, is_random or math.isclose(float(each.sum() if is_sum else each.mean()), once, rel_tol=1e-5, abs_tol=1e-12))
+    is_separable = math.isclose(float(each.sum() if is_sum else each.mean()), once, rel_tol=1e-5, abs_tol=1e-12)
+    return Reduction(is_sum, is_separable or is_random, math.isfinite(ratio))
 
 
 def _value_and_slope(loss: Loss, z: Tensor, labels: Tensor, rows: int) -> Tuple[float, Optional[float]]:
-    with torch.enable_grad():  # type: ignore[no-untyped-call]
+    with torch.enable_grad():
         leaf = z.detach().requires_grad_()
         value = loss(leaf.clone(), labels)
         slopes = torch.autograd.grad(value, leaf, allow_unused=True)[0] if value.requires_grad else None

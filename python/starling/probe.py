@@ -75,13 +75,15 @@ class Probe:
         z = 0.75 * z + 0.25 * torch.rand(z.shape, generator=self._random)
         try:
             form, is_broadcast = losses.label_form(self._network.loss, z, labels, self._loss)
-            is_sum, is_separable = losses.reduction(
+            is_sum, is_separable, is_certain = losses.reduction(
                 self._network.loss, z, losses.LABELS[form](labels), lambda times: self._network.forward(torch.cat([inputs] * times)))
         except Exception:
             if self._is_corrected:
                 raise
             return
         name = f"{self._name}.loss"
+        if not is_certain:
+            self.notes.append(f'{name} is zero or not finite for artificial samples, so it is taken for a sum; use reduction="sum".')
         if is_broadcast:
             self.corrections.append(f"{name} broadcasts outputs of shape (n, 1) against labels of shape (n), and so compares all pairs")
         if not is_sum:
@@ -127,7 +129,7 @@ class Probe:
         inputs, labels = self._samples(2)
         before = {name: p.detach().clone() for name, p in self._module.named_parameters()}
         self._module.train()
-        with torch.enable_grad():  # type: ignore[no-untyped-call]
+        with torch.enable_grad():
             z, representation = self._network.forward(inputs)
             loss = self._network.loss(z, losses.LABELS[self.traits.labels](labels))
             (loss + representation.sum()).backward()  # type: ignore[no-untyped-call]

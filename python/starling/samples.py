@@ -49,7 +49,7 @@ def _differs(data: Any, inputs: Array) -> bool:
 
 
 def _each(data: Any) -> Iterable[Any]:
-    return iter(data) if hasattr(data, "__iter__") else (data[i] for i in range(len(data)))
+    yield from data if hasattr(data, "__iter__") else (data[i] for i in range(len(data)))
 
 
 def _arrays(data: Any) -> Tuple[Array, Array]:

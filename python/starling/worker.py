@@ -215,9 +215,11 @@ class Worker:
         assert self._algorithm is not None
         taken = [self._vector(2 + i) for i in range(len(self._down) + len(self._own))]
         own = dict(zip(self._own, taken[len(self._down):]))
-        self._give(self._algorithm.client(Client(self, call), *taken[:len(self._down)], **own), "client", self._up + self._own)
-        if self._network is not None:
-            self._network.memory.take_back()
+        try:
+            self._give(self._algorithm.client(Client(self, call), *taken[:len(self._down)], **own), "client", self._up + self._own)
+        finally:
+            if self._network is not None:
+                self._network.memory.take_back()
 
     def server(self, seed: int, *call: Any) -> None:
         if not self._is_earlier:

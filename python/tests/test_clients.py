@@ -25,6 +25,12 @@ algorithm: { name: %s }
 compression: { up: { kind: top_k, fraction: 0.1, error_feedback: true } }
 """
 
+# A server without this code must save the buffer and the tied name, too.
+WHOLE = """
+        self.register_buffer("count", __import__("torch").tensor([7]))
+        self.twin = self[0].weight
+"""
+
 # The server and its clients must agree that this loss is a mean.
 MEAN = """
 Linear.loss = lambda self, z, labels: F.cross_entropy(z, labels)
@@ -34,7 +40,7 @@ Linear.loss = lambda self, z, labels: F.cross_entropy(z, labels)
 @pytest.fixture
 def program(folder):
     """A file with a model and algorithms, and the samples of two clients: together, of the first alone, and of each."""
-    (folder / "net.py").write_text(blocks("python")[0])
+    (folder / "net.py").write_text(blocks("python")[0] + WHOLE)
     (folder / "data.py").write_text(blocks("python")[2])
     (folder / "own.py").write_text((Path(__file__).parents[2] / "examples" / "python" / "algorithms.py").read_text() + MEAN)
     for name in "net", "data", "own":
@@ -79,6 +85,7 @@ def test_a_server_without_python_adds_up(folder, program, serve, starling):
     server = serve()
     code, text = starling("submit", "net.py", outside, "--set", "model.kind=Net", "--server", server)
     assert code == 0, text
+    experiment = text.split()[0]
     (folder / "client.py").write_text(blocks("python")[4].replace("http://127.0.0.1:5080", server))
     code, text = starling("submit", "own.py", "outside.yaml", "--set", "algorithm.name=Scaffold", "--server", server)
     assert code == 2 and "the server also needs the plug-in; start it with `starling serve own.py`" in text, text
@@ -87,6 +94,11 @@ def test_a_server_without_python_adds_up(folder, program, serve, starling):
         code, text = starling("join", "net.py", "--server", server, "--client-id", 1, "--data", "1.npz", "--state", "state")
         assert scripted.stdout.read().strip() == simulated.hash, text
     assert code == 0 and simulated.hash in text
+    code, text = starling("fetch", experiment, "--server", server, "--out", "downloaded")
+    assert code == 0, text
+    served = package.load(next(folder.glob("downloaded/**/manifest.json")).parent).parameters
+    assert served.keys() == simulated.parameters.keys() >= {"count", "twin", "0.weight"}
+    assert all(np.array_equal(served[name], array) for name, array in simulated.parameters.items())
 
 
 def test_a_server_with_the_file_evaluates_and_does_its_part_of_the_algorithm(folder, program, serve, starling):

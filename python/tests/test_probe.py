@@ -65,6 +65,11 @@ def test_labels_get_the_shape_of_a_single_output_where_they_would_be_broadcast(p
     assert found(plug_in, folder, loss, task=task)["traits"]["labels"] == labels
 
 
+def test_a_loss_that_tells_nothing_is_taken_for_a_sum_with_a_note(plug_in, folder):
+    report = found(plug_in, folder, "lambda z, y: (z - 9).relu().mean()")
+    assert report["traits"]["is_sum"] and "it is taken for a sum" in report["notes"][0]
+
+
 def test_a_loss_that_cannot_work_fails_before_the_first_round(plug_in, folder):
     with pytest.raises(TypeError, match="loss returned a float for 10 samples"):
         found(plug_in, folder, "lambda z, y: 1.0")

@@ -102,9 +102,7 @@ public static class SafeTensorsReader
         public static Entry From(string path, JsonProperty property, bool isRaw)
         {
             var name = property.Value.GetProperty("dtype").GetString() ?? "null";
-
-            // Of raw elements only the size matters, and a complex number has that of a double.
-            if (!TensorType.ByName.TryGetValue(isRaw && name == "C64" ? "F64" : name, out var type))
+            if ((isRaw ? RawElements.TypeOf(name) : TensorType.ByName.GetValueOrDefault(name)) is not { } type)
                 throw new InputException($"{path}, tensor '{property.Name}': elements are {name}; save it as float32 (F32).");
             var offsets = property.Value.GetProperty("data_offsets");
             var shape = property.Value.GetProperty("shape").EnumerateArray().Select(length => length.GetInt64());

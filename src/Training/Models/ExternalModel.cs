@@ -18,13 +18,13 @@ internal static partial class ExternalModel
         "external",
         "A model that only external clients run. The server knows only its parameters.",
         [Option.File("path", "The file with the names, shapes and initial values of the parameters.", FileFormat.ExternalModel)],
-        (o, _) => Read(o.Text("path")))
+        (o, _) => Read(o.Text("path"), o))
     {
         HasOwnStart = true,
         StaysOnHost = true,
     };
 
-    private static Architecture Read(string path)
+    private static Architecture Read(string path, OptionValues options)
     {
         var tensors = SafeTensorsReader.Read(path);
         if (tensors.Count == 0 || tensors.CountBy(tensor => tensor.Name).Any(name => name.Value > 1))
@@ -43,6 +43,7 @@ internal static partial class ExternalModel
         {
             Dependencies = TextOf(path, Kernels),
             ClientSection = section,
+            Module = ModuleMetadata.Read(path, layout, options),
         };
     }
 

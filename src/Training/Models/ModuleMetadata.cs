@@ -1,0 +1,71 @@
+using System.Text.Json;
+
+namespace Starling.Training.Models;
+
+/// <summary>
+/// Carries a module's buffers and tied names to a server that lacks its code, so that the server can save a whole state dict. They are in
+/// the metadata of the model's file, because earlier servers take every tensor of that file for a parameter.
+/// </summary>
+internal static class ModuleMetadata
+{
+    private const string Key = "state_dict";
+
+    // As base64, these fit in the header of a safetensors file.
+    private const int MaxBytes = 8 << 20;
+
+    private static readonly JsonSerializerOptions _strict = new()
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    /// <summary>The metadata entry, or none if the module has only parameters. Buffers of more than 8 MiB in all are left out.</summary>
+    public static IEnumerable<(string Key, string Text)> Of(PlugInModule? module)
+    {
+        if (module is null || module.Tied.Count + module.Buffers.Count == 0)
+            return [];
+        Constant[] buffers = [.. module.Buffers.Select(b => new Constant(b.Name, b.Raw!.Type, b.Shape, b.Raw.Bytes.Value))];
+        var content = new Content(module.Tied.ToDictionary(), buffers.Sum(buffer => (long)buffer.Bytes.Length) > MaxBytes ? [] : buffers);
+        return [(Key, JsonSerializer.Serialize(content, _strict))];
+    }
+
+    /// <summary>Reads the entry of a model's file. Returns null if there is none.</summary>
+    /// <exception cref="InputException">The entry does not fit the layout, or is damaged.</exception>
+    public static PlugInModule? Read(string path, ParameterLayout layout, OptionValues options)
+    {
+        if (SafeTensorsReader.ReadMetadata(path, Key) is not { } text)
+            return null;
+        if (Parse(text) is not { } content || !content.Fits([.. layout.Slots.Select(slot => slot.Name)]))
+            throw new InputException($"{path}: the metadata entry '{Key}' does not describe this model; submit the experiment again.");
+        return new(
+            options,
+            [.. content.Tied.OrderBy(tie => tie.Key, StringComparer.Ordinal).Select(tie => (tie.Key, tie.Value))],
+            [.. content.Buffers.Select(b => new SafeTensor(b.Name, b.Shape, default) { Raw = new(b.Type, new(b.Bytes)) })],
+            _ => null);
+    }
+
+    private static Content? Parse(string text)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<Content>(text, _strict);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Content(Dictionary<string, string> Tied, Constant[] Buffers)
+    {
+        public bool Fits(string[] parameters) =>
+            Tied.Values.All(parameters.Contains) && Array.TrueForAll(Buffers, b => b?.IsWhole() == true)
+            && parameters.Concat(Tied.Keys).Concat(Buffers.Select(b => b.Name)).CountBy(name => name).All(name => name.Value == 1);
+    }
+
+    private sealed record Constant(string Name, string Type, long[] Shape, byte[] Bytes)
+    {
+        public bool IsWhole() => RawElements.TypeOf(Type) is { } type && Array.TrueForAll(Shape, size => size >= 0)
+            && Shape.Aggregate((double)type.Size, (product, size) => product * size) == Bytes.Length;
+    }
+}
