@@ -133,12 +133,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             Test = setup.Data.Test?.Sha256,
         },
         HasPersonalPart = setup.HasPersonalPart,
-        Packages = new SortedDictionary<string, string>(StringComparer.Ordinal)
-        {
-            [".NET"] = RuntimeInformation.FrameworkDescription,
-            ["YamlDotNet"] = VersionOf(typeof(YamlDotNet.Core.Parser)),
-            ["System.Numerics.Tensors"] = VersionOf(typeof(System.Numerics.Tensors.TensorPrimitives)),
-        },
+        Packages = Packages(),
         Classes = setup.Data.ClassNames,
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }
             ? new(by.List<double>("mean")!, by.List<double>("deviation")!)
@@ -148,6 +143,19 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Rounds = records.Count,
         WallSeconds = Seconds(records),
     };
+
+    private SortedDictionary<string, string> Packages()
+    {
+        var packages = new SortedDictionary<string, string>(StringComparer.Ordinal)
+        {
+            [".NET"] = RuntimeInformation.FrameworkDescription,
+            ["YamlDotNet"] = VersionOf(typeof(YamlDotNet.Core.Parser)),
+            ["System.Numerics.Tensors"] = VersionOf(typeof(System.Numerics.Tensors.TensorPrimitives)),
+        };
+        if (Program?.WorkerVersion is { } version)
+            packages[PlugInSetup.WorkerPackage] = $"{version}";
+        return packages;
+    }
 
     private static string VersionOf(Type type) =>
         type.Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "unknown";
