@@ -58,6 +58,8 @@ def test_the_package_installs_and_runs_the_example(folder, checkout, cache, sour
     (folder / "script.py").write_text(SCRIPT)
     # No engine is named or on the PATH, so the package builds its own, as it does for its users.
     environment = {name: value for name, value in os.environ.items() if name not in ("STARLING", "STARLING_PYTHON")}
+    # Precompiling is half of that build, and the tool that all other tests run has it.
+    environment.update(PublishReadyToRun="false")
     environment.update(XDG_CACHE_HOME=str(cache), PATH=f"{folder}/new/bin:{Path(shutil.which('dotnet')).resolve().parent}:/usr/bin:/bin")
     _, net, _, commands, _ = (ROOT / "python" / "README.md").read_text().split("```")
     (folder / "first").mkdir()

@@ -64,10 +64,12 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             return;
         }
 
-        // Other tables in the study's own directory would no longer verify.
-        if (parsed.GetResult(_output) is { Implicit: false } && (options != new ComparisonOptions() || study.Format == 1))
-            new InputGuard([TableIn(directories[0])]).Check("--out", TableIn(parsed.GetValue(_output)!));
-        await ShowStudyAsync(parsed, await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation));
+        // Other tables in the study's own directory would no longer verify, and neither would today's in a study of format 1.
+        var (guard, table) = (new InputGuard([TableIn(directories[0])]), TableIn(parsed.GetValue(_output)!));
+        if (parsed.GetResult(_output) is { Implicit: false } && options != new ComparisonOptions())
+            guard.Check("--out", table);
+        var compared = await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation);
+        await ShowStudyAsync(parsed, compared, keepsTables: study.Format == 1 && guard.InputAt(table) is not null);
 
         static string TableIn(string folder) => Path.Combine(folder, "table.csv");
     }
@@ -77,7 +79,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         StudyFile.Read(directory)?.ReadArms(Path.GetFullPath(directory)).SelectMany(arm => arm.Runs).Select(run => run.Folder)
         ?? [directory];
 
-    private async Task ShowStudyAsync(ParseResult parsed, StudyTable table)
+    private async Task ShowStudyAsync(ParseResult parsed, StudyTable table, bool keepsTables)
     {
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, StudyCommand.Json(table));
@@ -86,7 +88,8 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetResult(_output) is not { Implicit: false })
             return;
         var place = Directory.CreateDirectory(parsed.GetValue(_output)!).FullName;
-        Study.Write(table, place);
+        if (!keepsTables)
+            Study.Write(table, place);
         LoadRuns([.. table.Comparison.Arms.SelectMany(arm => arm.Runs).Select(run => run.Folder)], null)
             ?.WriteHtml(Path.Combine(place, "comparison.html"), ComparedArms.Of(table));
     }

@@ -33,6 +33,7 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, RunO
                 var runner = new StudyRunner(folder, [trial], elsewhere, runs);
                 var run = StudyRun.Read((await runner.RunAsync(_ => { }, cancellation)).Single());
                 runs.Add(run.Folder);
+                Warn(Measure.Of([run]) is { } measure && Comparability.IsUntrained(measure, run) ? Search.Untrained : null);
                 JsonLines.Write(terminal, AnswerOf(run, runs.Count));
             }
             catch (InputException e)
@@ -49,8 +50,8 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, RunO
 
     private Experiment Load(string path, string[] sets, JsonObject values, string place)
     {
-        foreach (var warning in values.Select(value => Search.WarningOf(value.Key)).OfType<string>().Where(_warned.Add))
-            terminal.Error.WriteLine($"warning: {warning}");
+        foreach (var key in KeysOf(values))
+            Warn(Search.WarningOf(key));
         string[] tuned = [.. values.Select(value => $"{value.Key}={YamlOf(value.Value)}")];
         try
         {
@@ -62,6 +63,15 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, RunO
                 tuned.Aggregate(fault, (text, value) => text.Replace($"--set {value}: ", $"{place}: ", StringComparison.Ordinal)))]);
         }
     }
+
+    private void Warn(string? warning)
+    {
+        if (warning is not null && _warned.Add(warning))
+            terminal.Error.WriteLine($"warning: {warning}");
+    }
+
+    private static IEnumerable<string> KeysOf(JsonObject values) => values.SelectMany(value =>
+        value.Value is JsonObject section ? KeysOf(section).Select(key => $"{value.Key}.{key}") : [value.Key]);
 
     private static JsonObject Read(string line, string place)
     {

@@ -14,7 +14,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         ParseResult parsed, string[] paths, string[] sets, string[] search, int seeds, string folder, ServerConnection? server,
         CancellationToken cancellation)
     {
-        SearchedKey[] keys = [.. search.Select(SearchedKey.Parse)];
+        SearchedKey[] keys = [.. search.Select(SearchedKey.Parse).Select(key => AsMeant(key, paths[0], sets))];
         var study = await Task.Run(() => Plan(LoadArms(paths, sets, keys)), cancellation);
         foreach (var warning in study.Warnings)
             terminal.Error.WriteLine($"warning: {warning}");
@@ -88,6 +88,22 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         DiffersIn = differsIn,
     };
 
+    // KEY=[A,B] is one value if the key takes that list, and otherwise two.
+    private SearchedKey AsMeant(SearchedKey key, string path, string[] sets)
+    {
+        if (key.Unwrapped is not { } unwrapped)
+            return key;
+        try
+        {
+            _ = ExperimentFile.Load(path, [.. sets, SearchedKey.Ignored, $"{key.Key}={key.Values[0]}"], catalogue);
+            return key;
+        }
+        catch (InputException e)
+        {
+            return e.Faults.Any(fault => fault.StartsWith($"--set {key.Key}=", StringComparison.Ordinal)) ? unwrapped : key;
+        }
+    }
+
     private PlannedArm[] LoadArms(string[] paths, string[] sets, SearchedKey[] search)
     {
         var (arms, faults, recent) = (new List<PlannedArm>(), new List<string>(), new RecentSource());
@@ -96,7 +112,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             try
             {
                 var values = SearchedKey.Combinations([.. ExperimentFile.LoadSearch(path), .. search]);
-                var candidates = values.Select((one, i) => Load(path, sets, one, recent, loadsData: i == 0));
+                var triesSeeds = values.DistinctBy(one => one.GetValueOrDefault("seed")).Count() > 1;
+                var candidates = values.Select((one, i) => Load(path, sets, one, triesSeeds, recent, loadsData: i == 0));
                 arms.Add(new(NameOf(path, paths), Path.GetFileName(path), [.. candidates])
                 {
                     Untuned = Untuned(path, sets, values[0].Keys),
@@ -112,10 +129,11 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     }
 
     // The data of the first candidate are checked now, so that no fault of the last file appears hours later.
-    private Candidate Load(string path, string[] sets, IReadOnlyDictionary<string, string> values, RecentSource recent, bool loadsData)
+    private Candidate Load(
+        string path, string[] sets, IReadOnlyDictionary<string, string> values, bool triesSeeds, RecentSource recent, bool loadsData)
     {
         // A tuned seed would move the seeds that the study reports.
-        var tuned = values.Where(value => value.Key != "seed").Select(value => $"{value.Key}={value.Value}");
+        var tuned = values.Where(value => value.Key != "seed" || !triesSeeds).Select(value => $"{value.Key}={value.Value}");
         string[] assignments = [.. sets, SearchedKey.Ignored, .. tuned];
         var file = CheckedFile.Load("run", [path], assignments, catalogue, loadsData ? recent : null).Single();
         return new(values, file.Experiment with { Recent = recent });

@@ -41,8 +41,9 @@ internal static class VerifyCommand
         var runs = study.Runs == 1 ? "1 run" : $"{study.Runs} runs";
         var how = study.SameKernels ? "is bit-identical" : "agrees within 0.1 % of the training loss (other kernels computed them)";
         var diverged = study.Diverged == 0 ? "" : $", the {study.Diverged} that diverged did so again";
+        var rounds = study.Runs == 0 ? "no run was repeated" : $"every round of {runs} {how}{diverged}";
         if (study.Differing.Count == 0)
-            terminal.Out.WriteLine($"identical: every round of {runs} {how}{diverged}, and the tables match the runs.");
+            terminal.Out.WriteLine($"identical: {rounds}, and the tables match the runs.");
         return study.Differing.Count == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 

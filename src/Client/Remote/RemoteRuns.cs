@@ -7,25 +7,28 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     private volatile bool _hasAnswered;
 
     /// <summary>Runs an experiment to its end, unless its run directory is there already.</summary>
-    /// <returns>The run directory.</returns>
+    /// <returns>The run directory, or null if it diverged: a server sends no directory then.</returns>
     /// <exception cref="StarlingException">It did not come to its end; the reason is on the terminal.</exception>
-    public string Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
+    public string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
     {
         var setup = Simulator.Load(experiment);
         if (known.FindComplete(setup) is { } there)
             return there.Path;
+        if (known.Find(setup) is { } earlier && Manifest.Read(earlier.Manifest).Status == "diverged")
+            return earlier.Path;
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
         return RunAsync(experiment, observer, cancellation).GetAwaiter().GetResult();
     }
 
-    private async Task<string> RunAsync(Experiment experiment, IRunObserver observer, CancellationToken cancellation)
+    private async Task<string?> RunAsync(Experiment experiment, IRunObserver observer, CancellationToken cancellation)
     {
         var display = new Rounds(observer);
         var id = await SubmitAsync(new(experiment), cancellation);
         var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(
             id, experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
-        return display.Directory ?? throw new ServerException("The study was stopped; run the same command again to resume it.", code);
+        return code == ExitCode.Diverged ? null
+            : display.Directory ?? throw new ServerException("The study was stopped; run the same command again to resume it.", code);
     }
 
     // A server that took one run of the study comes back. If it took this one, too, and could not say so, it runs twice, to the same bits.

@@ -15,14 +15,17 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
 
     private const int MostCombinations = 10_000;
 
-    /// <summary>Reads <c>KEY=A,B,…</c> or <c>KEY=[A,B,…]</c> of the command line. A value may be a list or a mapping.</summary>
+    /// <summary>If its only value is a list, the key with the items of that list as its values; otherwise null.</summary>
+    public SearchedKey? Unwrapped => Values is [['[', .. var items, ']']] && Split(items) is var values && !values.Contains("")
+        ? new(Key, values)
+        : null;
+
+    /// <summary>Reads <c>KEY=A,B,…</c> of the command line. A value may be a list or a mapping.</summary>
     /// <exception cref="InputException">It is something else.</exception>
     public static SearchedKey Parse(string text)
     {
         var equals = text.IndexOf('=', StringComparison.Ordinal);
         var values = equals < 1 ? [] : Split(text[(equals + 1)..]);
-        if (values is [['[', .. var inner, ']']])
-            values = Split(inner);
         return values.Length > 0 && !values.Contains("") ? new(text[..equals].Trim(), values) : throw new InputException(
             $"--tune {text}: give a key and the values to try, such as local.learning_rate=0.02,0.05,0.1.");
     }

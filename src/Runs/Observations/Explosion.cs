@@ -6,7 +6,7 @@ internal static class Explosion
     private const double Growth = 1e3;
 
     // No data gives a loss of this size, so it needs no earlier evaluation to compare with.
-    private const double Absurd = 1e30;
+    private const double Absurd = 1e20;
 
     /// <summary>Whether a loss exploded.</summary>
     /// <param name="first">Its first evaluation.</param>

@@ -19,7 +19,7 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>What the study that made the runs knows about them; null if no study did.</summary>
     public ArmOrigin? Origin { get; init; }
 
-    /// <summary>Reads runs, and groups them by all keys that change a result, but for the seed.</summary>
+    /// <summary>Reads runs, and groups them by all keys that change a result, except the seed.</summary>
     /// <param name="directories">Run directories, in the order in which arms are wanted.</param>
     /// <param name="notes">Sentences on the runs that are left out.</param>
     /// <returns>The arms; none where no run is over.</returns>
@@ -29,8 +29,7 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>Groups runs in the same way.</summary>
     public static IReadOnlyList<Arm> Of(IReadOnlyList<StudyRun> runs, out IReadOnlyList<string> notes)
     {
-        var groups = runs.Where(run => run.IsOver)
-            .GroupBy(run => (GroupOf(run), run.Manifest.Program?.Sha256), (_, group) => group.ToArray()).ToArray();
+        var groups = runs.Where(run => run.IsOver).GroupBy(GroupOf).SelectMany(group => ByInputs([.. group])).ToArray();
         Arm[] arms =
         [
             .. NamesOf([.. groups.Select(group => group[0].Keys)])
@@ -41,6 +40,8 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
         [
             open > 0 ? $"Incomplete runs excluded: {open}. Finish them with `starling resume`." : null,
             repeated > 0 ? $"Duplicate runs excluded (same experiment and seed): {repeated}." : null,
+            .. arms.Where(arm => arm.Runs.DistinctBy(InputsOf).Count() > 1)
+                .Select(arm => $"The runs of {arm.Name} read different versions of an input file; check that this is intended."),
         ];
         notes = [.. found.OfType<string>()];
         return arms;
@@ -63,6 +64,14 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>An arm with the first run of each seed.</summary>
     public static Arm Of(string name, IReadOnlyList<StudyRun> runs) =>
         new(name, [.. runs.DistinctBy(run => run.Seed).OrderBy(run => run.Seed)]);
+
+    // A file may belong to a seed, as a pretrained model does. If one seed has two versions, the files make different experiments.
+    private static IEnumerable<StudyRun[]> ByInputs(StudyRun[] runs) =>
+        runs.GroupBy(run => run.Seed).Any(same => same.DistinctBy(InputsOf).Count() > 1)
+            ? runs.GroupBy(InputsOf, (_, group) => group.ToArray())
+            : [runs];
+
+    private static string InputsOf(StudyRun run) => string.Concat(run.Inputs.Values);
 
     /// <summary>The shortest names that tell experiments apart.</summary>
     /// <param name="experiments">The keys of each.</param>

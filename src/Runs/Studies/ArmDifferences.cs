@@ -8,9 +8,6 @@ internal sealed record ArmDifference(string Name, IReadOnlyList<string> Values);
 /// <summary>Finds every difference between arms that can affect a result.</summary>
 internal static class ArmDifferences
 {
-    // The dashboard compares again and again, so larger files are compared by their length. The manifest has the hash of a dataset.
-    private const long MaxHashed = 16 << 20;
-
     // The keys that select the type of a section, and with it the other keys that the section has.
     private static readonly string[] _selectors = ["kind", "name", "source"];
 
@@ -57,20 +54,11 @@ internal static class ArmDifferences
         return options.Length == 0 ? type : $"{type} ({string.Join(", ", options)})".TrimStart();
     }
 
-    // Files of the same name with different contents, such as two versions of a plug-in, do not show in the keys.
+    // Files of the same name with different contents do not show in the keys.
     private static IEnumerable<ArmDifference> Files(IReadOnlyList<Arm> arms)
     {
-        string[] folders = [.. arms.Select(arm => new RunFolder(arm.Runs[0].Folder).Inputs)];
-        var names = folders.Where(Directory.Exists).SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/')));
-        return
-            from name in names.GroupBy(name => name).Where(same => same.Count() > 1).Select(same => same.Key).Order(StringComparer.Ordinal)
-            let versions = Array.ConvertAll(folders, folder => VersionOf(new(Path.Combine(folder, name))))
-            where versions.Where(version => version != Configuration.Unset).Distinct().Count() > 1
-            select new ArmDifference(name, versions);
+        IReadOnlyDictionary<string, string>[] inputs = [.. arms.Select(arm => arm.Runs[0].Inputs)];
+        return Configuration.Contrasting(inputs).Select(name => new ArmDifference(
+            name, Array.ConvertAll(inputs, files => files.TryGetValue(name, out var hash) ? $"version {hash}" : Configuration.Unset)));
     }
-
-    private static string VersionOf(FileInfo file) => !file.Exists ? Configuration.Unset
-        : file.Length > MaxHashed ? $"{file.Length} bytes"
-        : $"SHA-256 {StudiedRun.HashOf(file.FullName)[..8]}";
 }

@@ -15,8 +15,10 @@ internal static class Comparability
     private const double MaxOffset = 0.05;
 
     private static readonly string[] _lossKeys = ["model.loss", "data.tokens"];
-    private static readonly string[] _trainingLossKeys =
-        ["model.regulariser", "evaluation.objective", "evaluation.clients", "data.loss_samples"];
+    private static readonly string[] _trainingLossKeys = ["model.regulariser", "evaluation.objective", "data.loss_samples"];
+
+    // Training losses and personal accuracies are averaged over these clients, and never over attackers.
+    private static readonly string[] _evaluatedClientKeys = ["evaluation.clients", "attack.clients", "attack.count"];
 
     // The keys that change only how the training samples are used.
     private static readonly string[] _trainingDataKeys =
@@ -42,6 +44,11 @@ internal static class Comparability
         key.Split('.')[^1] is "noise_multiplier" or "target_epsilon"
         || (_problemKeys.Any(section => Configuration.IsIn(key, section)) && !_methodKeys.Any(section => Configuration.IsIn(key, section)));
 
+    /// <summary>The keys that define the problem, differ between experiments, and were tuned by themselves or with their section.</summary>
+    public static IEnumerable<string> TunedProblemKeys(
+        IEnumerable<string> tuned, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) => Configuration.Differing(experiments)
+        .Where(key => DefinesProblem(key) && !Configuration.IsIdle(key) && tuned.Any(section => Configuration.IsIn(key, section)));
+
     /// <summary>The key that gives a measure different units in two experiments, or null.</summary>
     public static string? OtherUnit(Measure measure, IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
         (measure.IsShare ? [] : measure == Measure.TrainLoss ? [.. _lossKeys, .. _trainingLossKeys] : _lossKeys)
@@ -54,14 +61,16 @@ internal static class Comparability
     /// <param name="tuned">The keys that were tuned for either.</param>
     public static Obstacle? Between(Measure measure, StudyRun run, StudyRun baseline, IEnumerable<string> tuned)
     {
-        if (tuned.FirstOrDefault(key => DefinesProblem(key) && Configuration.Differ(key, run.Keys, baseline.Keys)) is { } problem)
+        if (run.IsDiverged || baseline.IsDiverged)
+            return null;
+        if (TunedProblemKeys(tuned, [run.Keys, baseline.Keys]).FirstOrDefault() is { } problem)
             return new("different problem", $"tuning gave them different values of {problem}; set it to one value in all arms");
         if (OtherUnit(measure, run.Keys, baseline.Keys) is { } unit)
             return new("different loss", $"{unit} changes what the loss measures; set it to one value in all arms");
         if (OtherSamples(measure, run, baseline) is { } samples)
             return samples;
         return IsUntrained(measure, run) || IsUntrained(measure, baseline)
-            ? new("untrained model", "the table scores a global model whose personal part is untrained; set evaluation.personalised")
+            ? new("untrained model", "the table scores a global model whose personal part is untrained")
             : null;
     }
 
@@ -78,26 +87,40 @@ internal static class Comparability
     /// <summary>Whether a measure scores a global model of which a part was never trained, because the clients keep it.</summary>
     public static bool IsUntrained(Measure measure, StudyRun run) => measure != Measure.PersonalAccuracy && run.HasPersonalPart;
 
+    /// <summary>
+    /// Whether two runs read the same samples but only one normalises them. Their hashes may then differ, because large values are kept in
+    /// float64 until they are normalised.
+    /// </summary>
+    public static bool OnlyNormalisationDiffers(StudyRun run, StudyRun baseline) =>
+        Configuration.Differ("data.normalise", run.Keys, baseline.Keys) && !HaveOtherTestKeys(run, baseline)
+        && !Configuration.Differ("data.train_samples", run.Keys, baseline.Keys)
+        && !Configuration.Contrasting([run.Inputs, baseline.Inputs]).Any();
+
     private static Obstacle? OtherSamples(Measure measure, StudyRun run, StudyRun baseline)
     {
         var (one, other) = (run.Manifest.Hashes, baseline.Manifest.Hashes);
-        var isSamePartition = one.Partition == other.Partition;
+        var isOfClients = measure == Measure.TrainLoss || measure == Measure.PersonalAccuracy;
+        if (isOfClients && _evaluatedClientKeys.FirstOrDefault(key => Configuration.Differ(key, run.Keys, baseline.Keys)) is { } clients)
+            return new("different clients", $"{clients} changes over which clients the {measure.Title} is averaged");
+        var isSameData = one.Partition == other.Partition && (one.Data == other.Data || OnlyNormalisationDiffers(run, baseline));
         if (measure == Measure.TrainLoss)
         {
-            return one.Data == other.Data && isSamePartition ? null : new(
+            return isSameData ? null : new(
                 "different data", "the training loss is measured on different data or partitions; give all arms one test set");
         }
 
         if (!HaveSameTestSet(run, baseline))
             return new("different test data", "their test sets differ; use the same one in all arms");
-        return measure != Measure.PersonalAccuracy || (isSamePartition && one.Data == other.Data) ? null : new(
+        return !isOfClients || isSameData ? null : new(
             "different test data", "their clients have different test samples; use the same data, partition and client_test_fraction");
     }
 
     // Runs of earlier versions have only one hash for training and test samples together, so their keys decide.
     private static bool HaveSameTestSet(StudyRun run, StudyRun baseline) =>
-        run.Manifest.Hashes.Test is { } one && baseline.Manifest.Hashes.Test is { } other ? one == other
-        : run.Manifest.Hashes.Data == baseline.Manifest.Hashes.Data || !Configuration.Differing([run.Keys, baseline.Keys]).Any(key =>
-            key == "evaluation.split"
-            || (Configuration.IsIn(key, "data") && !_trainingDataKeys.Any(section => Configuration.IsIn(key, section))));
+        run.Manifest.Hashes.Test is { } one && baseline.Manifest.Hashes.Test is { } other
+            ? one == other || OnlyNormalisationDiffers(run, baseline)
+            : run.Manifest.Hashes.Data == baseline.Manifest.Hashes.Data || !HaveOtherTestKeys(run, baseline);
+
+    private static bool HaveOtherTestKeys(StudyRun run, StudyRun baseline) => Configuration.Differing([run.Keys, baseline.Keys]).Any(key =>
+        key == "evaluation.split" || (Configuration.IsIn(key, "data") && !_trainingDataKeys.Any(part => Configuration.IsIn(key, part))));
 }

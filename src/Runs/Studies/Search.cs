@@ -29,6 +29,10 @@ internal sealed record Found(IReadOnlyDictionary<string, string> Chosen, IReadOn
 /// </summary>
 internal static class Search
 {
+    /// <summary>The warning for trials whose global model has an untrained part.</summary>
+    public const string Untrained =
+        "tuning scores a global model whose personal part is untrained. Set evaluation.personalised to score the clients' models.";
+
     private const ulong SeedOffset = 1_000_000;
 
     /// <summary>
@@ -47,6 +51,17 @@ internal static class Search
         .. candidates.DistinctBy(one =>
             Configuration.GroupOf(KeysOf(one.Experiment with { Name = "arm" }).Select(key => (key.Key, key.Value)))),
     ];
+
+    /// <summary>What makes the search of an arm misleading, one sentence each.</summary>
+    public static IEnumerable<string> WarningsOf(PlannedArm arm)
+    {
+        string[] tuned = [.. arm.Candidates[0].Values.Keys];
+        var inside = Comparability.TunedProblemKeys(
+            tuned.Where(key => !Comparability.DefinesProblem(key)), [.. arm.Distinct.Select(one => KeysOf(one.Experiment))]);
+        var isUntrained = arm.Distinct.Any(one => one.Experiment is { Evaluation.Personalised: false, Model.Parts: { } parts }
+            && parts["personal"] is not null);
+        return tuned.Concat(inside).Select(WarningOf).Append(isUntrained ? $"{arm.File}: {Untrained}" : null).OfType<string>();
+    }
 
     /// <summary>The warning for a key that should not be tuned, or null.</summary>
     public static string? WarningOf(string key) =>
@@ -111,7 +126,7 @@ internal static class Search
     private static IEnumerable<string> NotesOn(Found found, bool isPrivate)
     {
         if (found.Unranked is { } unit)
-            yield return $"{unit} changes what the loss measures, so its values cannot be ranked; the file's value was kept.";
+            yield return $"{unit} changes what the loss measures, so its values cannot be ranked, and only one was considered.";
         foreach (var (key, value) in found.Chosen.Where(chosen => WarningOf(chosen.Key) is null))
         {
             if (EndOf(found, key) is var (end, further))

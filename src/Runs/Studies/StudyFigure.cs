@@ -160,17 +160,13 @@ internal sealed class StudyFigure
         _shapes.Add(new Dot(new(x.At(_unit * row.Difference!.Mean), y), 2.6, colour));
     }
 
+    // Names often differ only at their end, so the middle is cut.
     private static string Shortened(string name)
     {
-        var length = name.Length;
-        while (length > 1 && FigureFont.WidthOf(name[..length]) > MostOfName)
-            length--;
-        if (length == name.Length)
-            return name;
-
-        // Names often differ only at their end, so the middle is cut.
-        var (head, tail) = (name[..((length - 1) / 2)], name[^((length - 1) / 2)..]);
-        return string.Concat($"{head}…{tail}".EnumerateRunes().Where(letter => letter != Rune.ReplacementChar));
+        var (letters, text) = (name.EnumerateRunes().ToArray(), name);
+        for (var kept = letters.Length / 2; kept >= 0 && FigureFont.WidthOf(text) > MostOfName; kept--)
+            text = $"{string.Concat(letters[..kept])}…{string.Concat(letters[^kept..])}";
+        return text;
     }
 
     private void Say(double x, double y, string text, Anchor anchor = Anchor.Start, string colour = Ink, bool isBold = false) =>

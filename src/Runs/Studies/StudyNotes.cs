@@ -78,8 +78,10 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         Arm[] untrained = [.. comparison.Arms.Where(arm => Comparability.IsUntrained(comparison.Measure, arm.Runs[0]))];
         if (untrained.Length > 0)
         {
-            yield return $"The result of {Names(untrained)} is not that of the clients' models. To score those, set "
-                + "evaluation: { personalised: true, client_test_fraction: 0.2 } in all arms.";
+            var tuning = untrained.Any(arm => arm.Origin?.TunedKeys.Count > 0) ? ", and neither are the results of its tuning" : "";
+            yield return $"The result of {Names(untrained)} is not that of the clients' models{tuning}. " + (comparison.Measure.IsShare
+                ? "To score those, set evaluation: { personalised: true, client_test_fraction: 0.2 } in all arms."
+                : "Studies do not score personal losses. With evaluation.personalised, they are in each run's personal.csv.");
         }
         else if (comparison.Measure != Measure.PersonalAccuracy && comparison.Arms.Any(arm => arm.Runs[0].Has(Measure.PersonalAccuracy)))
         {
@@ -87,13 +89,22 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
         }
 
         if (comparison.Arms.Any(arm => Configuration.Differ("evaluation.every", arm.Keys, Baseline.Keys)))
-            yield return "Rounds that one arm did not evaluate are not scored in the others.";
+            yield return "The arms are scored on the rounds that all of them evaluated, if there are any.";
+        if (!comparison.Measure.IsShare && comparison.Arms.Any(arm => arm.Runs[0].Manifest.Program is not null
+            && Configuration.Differ("model", arm.Keys, Baseline.Keys)))
+        {
+            yield return "The models differ. If a plug-in's model defines its own loss, check that all arms use the same one.";
+        }
+
         var others = comparison.Arms.Where((_, i) => i > 0 && comparison.Seeds.Count > 0 && comparison.Rows[i].Obstacle is null)
             .Where(arm => comparison.RunsOf(arm).Zip(comparison.RunsOf(Baseline))
-                .Any(pair => pair.First.Manifest.Hashes.Data != pair.Second.Manifest.Hashes.Data)).ToArray();
+                .Any(pair => HasOtherData(pair.First, pair.Second))).ToArray();
         if (others.Length > 0)
             yield return $"The data of {Names(others)} differs from that of {Baseline.Name}, so this is not a fair test of the algorithms.";
     }
+
+    private static bool HasOtherData(StudyRun run, StudyRun baseline) => !run.IsDiverged && !baseline.IsDiverged
+        && run.Manifest.Hashes.Data != baseline.Manifest.Hashes.Data && !Comparability.OnlyNormalisationDiffers(run, baseline);
 
     private IEnumerable<string> Doubts()
     {

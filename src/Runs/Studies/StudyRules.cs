@@ -9,8 +9,7 @@ internal static class StudyRules
     /// <summary>What will limit the conclusions of a study that can run.</summary>
     public static IEnumerable<string> WarningsOf(IReadOnlyList<PlannedArm> arms) =>
     [
-        .. arms.Where(arm => arm.Candidates.Count > 1).SelectMany(arm => arm.Candidates[0].Values.Keys)
-            .Select(Search.WarningOf).OfType<string>(),
+        .. arms.Where(arm => arm.Candidates.Count > 1).SelectMany(Search.WarningsOf),
         .. from arm in arms
            where arm.Distinct.Count < arm.Candidates.Count
            select $"{arm.File}: several of the {arm.Candidates.Count} tuning candidates are the same experiment, so the choice is among "
@@ -64,7 +63,9 @@ internal static class StudyRules
     private static IEnumerable<string> OtherTests(IReadOnlyList<PlannedArm> arms)
     {
         var seed = arms[0].Experiment.Seed;
-        var tests = arms.Select(arm => ExperimentSetup.LoadData(arm.Experiment with { Seed = seed }).Test?.Sha256).ToArray();
+        var tests = arms.Select(arm => arm.Experiment)
+            .Select(experiment => experiment with { Seed = seed, Data = experiment.Data with { Normalise = null, Sha256 = null } })
+            .Select(experiment => ExperimentSetup.LoadData(experiment).Test?.Sha256).ToArray();
         return arms.Zip(tests).Where(arm => arm.Second != tests[0])
             .Select(arm => $"{arm.First.File}: data: the test set differs from that of {arms[0].File}, so they will not be compared; "
                 + "use the same one in both.");

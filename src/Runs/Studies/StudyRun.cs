@@ -59,7 +59,12 @@ internal sealed class StudyRun
     public bool Stops => Configuration.ValueOf("evaluation.stop_at_accuracy", Keys) != Configuration.Unset;
 
     /// <summary>Whether clients keep a part of the model to themselves. The manifests of earlier versions do not say.</summary>
-    public bool HasPersonalPart => Manifest.HasPersonalPart || Keys.ContainsKey("model.parts.personal");
+    public bool HasPersonalPart => Manifest.HasPersonalPart || Keys.ContainsKey("model.parts.personal")
+        || (Manifest.Hashes.Test is null && Keys.GetValueOrDefault("model.parts.shared", "\"*\"") != "\"*\""
+            && !Keys.ContainsKey("model.parts.adapters.rank") && !Keys.ContainsKey("model.parts.frozen"));
+
+    /// <summary>A short hash of each file that the run read, by name. Empty for a run on a server.</summary>
+    public IReadOnlyDictionary<string, string> Inputs => field ??= InputVersions.In(new RunFolder(Folder).Inputs);
 
     /// <summary>Whether the run has come to its end, good or bad.</summary>
     public bool IsOver => IsDiverged || Manifest.Hashes.Final is not null;
@@ -86,6 +91,25 @@ internal sealed class StudyRun
         return Of(id, manifest, experiment, Array.ConvertAll(_columns, name => records.Select(record =>
             (known.TryGetValue(name, out var column) ? column.Of(record) : record.ExtraOf(name)) is { } value
                 ? Convert.ToDouble(value, CultureInfo.InvariantCulture) : (double?)null).ToArray()));
+    }
+
+    /// <summary>A run that diverged on a server, which writes no manifest for it.</summary>
+    public static StudyRun Diverged(string id, string experiment, IReadOnlyList<RoundRecord> records)
+    {
+        var seed = Configuration.Of(experiment).Where(key => key.Name == "seed").Select(key => key.Value).FirstOrDefault("0");
+        var manifest = new Manifest
+        {
+            Name = id,
+            Seed = ulong.Parse(seed, CultureInfo.InvariantCulture),
+            Status = "diverged",
+            Version = "",
+            KernelSignature = new("", null),
+            Hashes = new("", "", "", "", Final: null),
+            Packages = new Dictionary<string, string>(),
+            Rounds = records.Count,
+            WallSeconds = 0,
+        };
+        return Of(id, manifest, experiment, records);
     }
 
     private static StudyRun Of(string folder, Manifest manifest, string experiment, double?[][] numbers) => new(

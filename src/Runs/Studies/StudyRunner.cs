@@ -10,8 +10,8 @@ internal sealed record PlannedRun(string Arm, Experiment Experiment);
 /// <param name="known">Those that the study's folder has.</param>
 /// <param name="observer">Is told of every round.</param>
 /// <param name="cancellation">Stops the run.</param>
-/// <returns>The run directory.</returns>
-internal delegate string RunOne(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation);
+/// <returns>The run directory, or null if the run diverged and left none. It is then repeated in this process.</returns>
+internal delegate string? RunOne(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation);
 
 /// <summary>
 /// Runs experiments side by side in one process: as many at once as there are cores, each on one thread, and the last ones on those that

@@ -20,8 +20,8 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
     /// <exception cref="InputException">The path is not a study, or the study is incomplete.</exception>
     public static StudyVerification Run(string path, int? most, Catalogue? catalogue, CancellationToken cancellation)
     {
-        if (most < 1)
-            throw new InputException($"--runs: expected an integer >= 1, got {most}.");
+        if (most < 0)
+            throw new InputException($"--runs: expected an integer >= 0, got {most}.");
         if (Directory.Exists(path))
             return VerifyFolder(Path.GetFullPath(path), most, catalogue, cancellation);
         var folder = Directory.CreateTempSubdirectory("starling-study-");

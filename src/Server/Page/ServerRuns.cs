@@ -84,11 +84,13 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     public async Task<StudyRun?> Studied(string id)
     {
         var info = await control.Get(id);
-        if (info.Status.Phase != ExperimentPhase.Complete || await File(id, "manifest.json") is not { } manifest)
+        var manifest = info.Status.Phase == ExperimentPhase.Complete ? await File(id, "manifest.json") : null;
+        if (manifest is null && info.Status.Phase != ExperimentPhase.Diverged)
             return null;
-        var rounds = await control.Rounds(id, 1, int.MaxValue);
-        return StudyRun.Of(
-            id, Manifest.Parse(manifest, "manifest.json"), TextOf(info.Submission), [.. rounds.Select(commit => commit.Record)]);
+        RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue)).Select(commit => commit.Record)];
+        return manifest is null
+            ? StudyRun.Diverged(id, TextOf(info.Submission), rounds)
+            : StudyRun.Of(id, Manifest.Parse(manifest, "manifest.json"), TextOf(info.Submission), rounds);
     }
 
     private async Task<byte[]?> File(string id, string name)

@@ -146,6 +146,7 @@ public sealed class StudyCommandTests : IDisposable
     [InlineData("4 tuning runs", "tune: { model.hidden: [[8], [8, 8]] }", "local.clip_norm=null,1")]
     [InlineData("1 arm", "", "local.learning_rate=0.1,0.10,1e-1")]
     [InlineData("1 arm", "", "seed=1,2,3")]
+    [InlineData("1 arm", "", "model.hidden=[8,4]")]
     public async Task ListsAndMappings_CanBeTuned_AndRepeatedValuesCountOnce(string plan, string section, string tune)
     {
         var (code, text, error) = await Captured.RunAsync(

@@ -10,6 +10,8 @@ public sealed class ServedFolder : IAsyncLifetime
 
     public string Url => _server.GrpcUrl.GetLeftPart(UriPartial.Authority);
 
+    public Uri HttpUrl => _server.HttpUrl;
+
     public string Data => In("data");
 
     public async Task InitializeAsync() => _server = await StarlingServer.StartAsync(new()

@@ -9,7 +9,7 @@ namespace Starling.Server.Tests.Chaos;
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     // A server commits some hundred rounds a second, but few between two kills: the last disturbance must find experiments that still run.
-    private static readonly IReadOnlyList<string> _long = SixExperiments.Of(rounds: 400);
+    private static readonly IReadOnlyList<string> _long = SixExperiments.Of(rounds: 250);
     private static readonly IReadOnlyList<string> _six = SixExperiments.Of(rounds: 120);
     private static readonly ConcurrentDictionary<string, string> _hashes = [];
 

@@ -2,7 +2,7 @@
 "use strict";
 
 const VERDICT = 3; // its place among the columns
-const SIGNS = { better: "▲ ", worse: "▼ " };
+const ARROWS = { better: "▲ ", worse: "▼ " };
 
 // How much more each one reached than the baseline, with its interval; the line across is no difference.
 function intervalOf({ difference, low, high }, ends) {
@@ -25,7 +25,7 @@ function verdictOf({ headings, arms, notes, caption }, marks) {
   const heads = ["experiment", "verdict", ...order.slice(1).map(i => headings[i])].toSpliced(4, 0, "interval");
   const made = table(heads, arms.map(arm => {
     const cells = order.map(i => element("td", arm.cells[i] || "–"));
-    const verdict = element("td", (SIGNS[arm.verdict] ?? "") + (arm.cells[VERDICT] || "–"), { class: `verdict ${arm.verdict}` });
+    const verdict = element("td", (ARROWS[arm.verdict] ?? "") + (arm.cells[VERDICT] || "–"), { class: `verdict ${arm.verdict}` });
     return [arm.cells[0], verdict, ...cells.slice(1).toSpliced(2, 0, element("td", "", {}, intervalOf(arm, ends)))];
   }));
   [...made.tBodies[0].rows].forEach((row, i) => {

@@ -48,7 +48,8 @@ public sealed class ComparabilityTests : IDisposable
         foreach (var arm in arms)
             File.WriteAllText(Path.Combine(Directory.CreateDirectory(new RunFolder(arm.Runs[0].Folder).Inputs).FullName, "net.py"), arm.Name);
 
-        Assert.Equal("net.py differs: SHA-256 ca978112 in a, SHA-256 3e23e816 in b.", new StudyTable(new(arms, new())).Notes[0]);
+        Assert.Equal("net.py differs: version ca978112 in a, version 3e23e816 in b.", new StudyTable(new(arms, new())).Notes[0]);
+        Assert.Equal(2, Starling.Reports.Studies.Arm.Of([arms[0].Runs[0], arms[1].Runs[0]], out _).Count);
     }
 
     [Theory]
@@ -110,6 +111,31 @@ public sealed class ComparabilityTests : IDisposable
         Arm[] sameTest = [Arm("a", 0.5, change: Tested("1", "x")), Arm("b", 0.7, change: Tested("2", "x"))];
         Arm[] fewerSamples = [Arm("a", 0.5), Arm("b", 0.7, "data:\n  train_samples: 9\n", Tested("2", null))];
         Assert.All([sameTest, fewerSamples], arms => Assert.Equal("better", new ArmComparison(arms, new()).Rows[1].Verdict));
+    }
+
+    [Fact]
+    public void NormalisingLargeValues_ChangesTheHashButNotTheTestSet()
+    {
+        var normalised = Arm("b", 0.7, "data:\n  normalise: true\n", manifest => manifest with { Hashes = manifest.Hashes with { Data = "2", Test = "y" } });
+
+        var table = new StudyTable(new([Arm("a", 0.5, change: manifest => manifest with { Hashes = manifest.Hashes with { Test = "x" } }), normalised], new()));
+
+        Assert.Equal("better", table.Comparison.Rows[1].Verdict);
+        Assert.DoesNotContain("not a fair test", table.Markdown());
+    }
+
+    [Fact]
+    public void TrainingLossesOfOtherClients_AreNotComparable() => AssertIncomparable(
+        "different clients", Arm("a", 0.5, "data:\n  source: text\n"), Arm("b", 0.7, "data:\n  source: text\nattack:\n  count: 2\n"));
+
+    [Fact]
+    public void ATunedSection_IsCheckedKeyByKey()
+    {
+        Arm Tuned(string name, double result, string privacy) =>
+            Arm(name, result, $"local:\n  privacy:\n    {privacy}\n") with { Origin = new(0.05, ["local.privacy"]) };
+
+        AssertIncomparable("different problem", Tuned("a", 0.5, "noise_multiplier: 2"), Tuned("b", 0.7, "noise_multiplier: 1"));
+        Assert.Equal("better", new ArmComparison([Tuned("a", 0.5, "clip: 2"), Tuned("b", 0.7, "clip: 1")], new()).Rows[1].Verdict);
     }
 
     [Fact]

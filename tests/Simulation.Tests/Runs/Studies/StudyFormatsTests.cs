@@ -5,7 +5,10 @@ namespace Starling.Simulation.Tests.Runs.Studies;
 public sealed class StudyFormatsTests : IDisposable
 {
     private static readonly string[] _names =
-        ["fedavg", "fedprox-μ0.1", "[old] fedavgm", "lr<1", "=1+1", "*a*_b_|\"c\"", "gru\u0308n 中", "50%_&#{}$~^\\", "two\nlines"];
+    [
+        "fedavg", "fedprox-μ0.1", "[old] fedavgm", "lr<1", "=1+1", "*a*_b_|\"c\"", "gru\u0308n 中", "50%_&#{}$~^\\", "two\nlines",
+        "fedprox-learning-rate-0.01-学习率衰减对照实验",
+    ];
 
     private readonly StudyFolder _folder = new();
 
