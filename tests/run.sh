@@ -64,6 +64,17 @@ build() {
   echo "build in $((SECONDS - begin)) s"
 }
 
+# Tests write and flush many small files, which costs a fifth of their CPU time on a disk. An explicit TMPDIR is respected.
+use_memory_for_temporary_files() {
+  local free_kib
+  free_kib=$(df --output=avail /dev/shm 2>/dev/null | tail -n 1) || return 0
+  [[ -z ${TMPDIR-} && -w /dev/shm ]] && ((free_kib >= 8 << 20)) && ! grep -q ' /dev/shm .*noexec' /proc/mounts || return 0
+  in_memory=$(mktemp -d /dev/shm/starling.XXXX)
+  # PostgreSQL runs as another user.
+  chmod 1777 "$in_memory"
+  export TMPDIR=$in_memory
+}
+
 # Prints one line for a finished job, and keeps its counts for the totals. Its log is shown if something failed.
 report() {
   local name=$1 passed=$2 failed=$3 skipped=$4 seconds=$5 reasons=${6-} line
@@ -173,7 +184,7 @@ fi
 declare -A selections=([fast]='Category!=Slow&Category!=Integration' [quick]='Category!=Slow' [slow]='Category=Slow' [all]='')
 logs=.starling/tests/${suite:-all}
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+trap 'rm -rf "$scratch" ${in_memory:+"$in_memory"}' EXIT
 rm -rf "$logs"
 mkdir -p "$logs"
 export STARLING_PYTHON=/usr/bin/python3
@@ -189,6 +200,7 @@ if [[ $with_python == true ]] && ! has_current_python; then
   say "tests with the current PyTorch are skipped. To run them, put micromamba on the PATH or name a Python in STARLING_TEST_PYTHON."
 fi
 build
+use_memory_for_temporary_files
 begin=$SECONDS
 run_suite "${selections[${suite:-all}]}"
 echo "tests in $((SECONDS - begin)) s"
