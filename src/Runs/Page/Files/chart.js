@@ -17,7 +17,8 @@ class Chart {
     this.plotted = element("div");
     this.empty = element("p");
     this.note = element("p");
-    this.details = numbers(kind.title, () => numbersOf(this));
+    // The table can be opened before the first curves have arrived.
+    this.details = numbers(kind.title, () => this.view ? numbersOf(this) : "");
     this.details.append(this.note);
     this.figure.append(element("div", "", { class: "head" }, this.heading, this.said, ...tools.map(tool => tool(this))), this.plotted, this.empty, this.details);
     parent.append(this.figure);
