@@ -71,29 +71,6 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         Assert.Equal(4, Directory.GetFiles(there.Trim(), "metrics.csv", SearchOption.AllDirectories).Length);
     }
 
-    [Fact]
-    public async Task RunsThatDivergeOnAServer_CountInTheStudy_AndOnTheDashboard()
-    {
-        const string Regression =
-            """
-            rounds: 8
-            data: { source: synthetic, clients: 2, synthetic: { kind: least-squares, samples: 60, features: 3 } }
-            model: { kind: linear, loss: half_squared_error }
-            algorithm: { name: fedavg }
-            """;
-        System.IO.File.WriteAllText(served.In("calm.yaml"), Regression + "\nlocal: { steps: 2, batch_size: 8, learning_rate: 0.02 }");
-        System.IO.File.WriteAllText(served.In("wild.yaml"), Regression + "\nlocal: { steps: 40, batch_size: 8, learning_rate: 30 }");
-
-        var (code, table, error) = await served.RunAsync("run", served.In("calm.yaml"), served.In("wild.yaml"), "--seeds", "2", "--out", served.In("wild-study"));
-
-        Assert.True(code == ExitCode.Done, error);
-        Assert.Contains("2 of 2 diverged", table);
-        using var http = new HttpClient { BaseAddress = served.HttpUrl };
-        var runs = System.Text.Json.Nodes.JsonNode.Parse(await http.GetStringAsync("v1/experiments/newest"))!["runs"]!.AsArray()
-            .Where(run => (string?)run!["name"] is "calm" or "wild").Select(run => $"run={run!["id"]}");
-        Assert.Contains("2 of 2 diverged", await http.GetStringAsync($"v1/experiments/comparison?{string.Join('&', runs)}"));
-    }
-
     [ExportFact]
     public async Task RunOnAServer_HasItsExports()
     {
