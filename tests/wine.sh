@@ -47,7 +47,7 @@ check_server() {
   local url=http://127.0.0.1:5380 attempt
   timeout 300 wine "$home/tool/starling.exe" serve --urls "$url,http://127.0.0.1:5381" --data server </dev/null >server.log 2>&1 &
   for ((attempt = 0; attempt < 60; attempt++)); do
-    if grep -q '^HTTP: ' server.log; then break; fi
+    if grep -qs '^HTTP: ' server.log; then break; fi
     kill -0 $! 2>/dev/null || fail "the server ended: $(<server.log)"
     sleep 1
   done
