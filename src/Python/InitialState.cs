@@ -10,8 +10,6 @@ namespace Starling.Python;
 internal sealed class InitialState(
     ParameterLayout layout, IReadOnlyList<(string Name, string Original)> tied, IReadOnlyList<SafeTensor> buffers)
 {
-    private const int Shown = 5;
-
     private readonly HashSet<string> _buffers = [.. buffers.Select(buffer => buffer.Name)];
 
     // A file may have the prefixes of DataParallel or torch.compile where the module has none, or the other way round.
@@ -68,8 +66,7 @@ internal sealed class InitialState(
         return parameters;
     }
 
-    private static string List(IReadOnlyCollection<string> names) =>
-        string.Join(", ", names.Take(Shown).Select(name => $"'{name}'")) + (names.Count > Shown ? $", … ({names.Count} in all)" : "");
+    private static string List(IEnumerable<string> names) => Names.List([.. names], "in all");
 
     private void Check(string path, SafeTensor[] given, ModuleContext context)
     {

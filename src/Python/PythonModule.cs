@@ -50,7 +50,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         var model = plain.With(found, given);
         var corrections = PythonDefinition.Texts(found.GetProperty("corrections"));
         if (isCorrected && corrections.Length > 0)
-            options = new(options.Select(option => option.Name == Semantics.Name ? (option.Name, Corrected) : option));
+            options = options.With(Semantics.Name, Corrected);
         program.Register(layout, model);
         return new(layout, Start(model, layout), "python", () => new PythonNetwork(program, model, layout.Dim))
         {

@@ -79,7 +79,7 @@ internal sealed class MlflowRun
             file.Dispose();
         foreach (var path in Directory.GetFiles(_run.Path).Where(IsArtifact))
         {
-            using var source = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var source = SharedFile.OpenRead(path);
             using var copy = new AtomicFile(In("artifacts", Path.GetFileName(path)), In("artifact.tmp"));
             source.CopyTo(copy.Stream);
             copy.Commit(toDisk: false);

@@ -59,7 +59,7 @@ internal sealed record StudyFile
         var path = Path.Combine(folder, Name);
         if (!File.Exists(path))
             return null;
-        var content = File.ReadAllBytes(path);
+        var content = SharedFile.ReadAllBytes(path);
         if (DocumentVersion.IsNewer(content, NewestFormat))
             throw new InputException($"{path}: a newer version of Starling wrote this study; upgrade Starling to read it.");
         string cause;

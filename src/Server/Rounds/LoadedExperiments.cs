@@ -70,9 +70,8 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FilePiece
     {
         if (Semantics().Match(resolved) is not { Success: true, Groups: var groups })
             return experiment;
-        var (key, version) = (groups[1].Value, int.Parse(groups[2].Value));
-        var options = experiment.Model.Options.Select(option => option.Name == key ? (key, version) : option);
-        return experiment with { Model = experiment.Model with { Options = new(options) } };
+        var options = experiment.Model.Options.With(groups[1].Value, int.Parse(groups[2].Value));
+        return experiment with { Model = experiment.Model with { Options = options } };
     }
 
     [GeneratedRegex("^  (python_semantics): ([0-9])$", RegexOptions.Multiline)]
