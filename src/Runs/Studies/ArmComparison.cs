@@ -88,8 +88,8 @@ internal sealed class ArmComparison
     public IReadOnlyList<StudyRun> RunsOf(Arm arm) =>
         Seeds.Count == 0 ? arm.Runs : [.. arm.Runs.Where(run => Seeds.Contains(run.Seed))];
 
-    /// <summary>Whether a run has no result: a value was not finite, or losses are compared and its loss exploded.</summary>
-    public bool HasDiverged(StudyRun run) => run.IsDiverged || (run.HasExploded && !Measure.IsShare && !Options.AsFormat1);
+    /// <summary>Whether a run has no result in this comparison.</summary>
+    public bool HasDiverged(StudyRun run) => Options.AsFormat1 ? run.IsDiverged : run.DivergesIn(Measure);
 
     /// <summary>What an arm spent, averaged over its runs; null if unknown.</summary>
     public double? Spent(Arm arm, Budget budget)

@@ -97,7 +97,7 @@ internal static class Search
     public static (Measure? Measure, double?[] Results) ResultsOf(IReadOnlyList<StudyRun> runs)
     {
         var measure = Measure.Of(runs);
-        return (measure, [.. runs.Select(run => measure is null || run.IsDiverged || (run.HasExploded && !measure.IsShare) ? null
+        return (measure, [.. runs.Select(run => measure is null || run.DivergesIn(measure) ? null
             : new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Of(run, runs.Where(IsPeerOf(run)))?.Value)]);
 
         static Func<StudyRun, bool> IsPeerOf(StudyRun run) => other => !other.IsDiverged && other.Rounds == run.Rounds;

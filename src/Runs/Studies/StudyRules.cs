@@ -3,8 +3,14 @@ namespace Starling.Reports.Studies;
 /// <summary>What must hold between the arms of a study.</summary>
 internal static class StudyRules
 {
-    /// <summary>All faults; none if the study can run.</summary>
-    public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms) => Repeated(arms);
+    /// <summary>One fault for each group of arms that differ only in their names, or in keys that do not affect the result.</summary>
+    public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms) =>
+        from alike in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => TextOf(arm.Experiment))
+        where alike.Count() > 1
+        from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
+        where same.Count() > 1
+        select $"{string.Join(", ", same.Select(arm => arm.File))}: these files describe the same experiment; remove "
+            + $"{(same.Count() == 2 ? "one" : "all but one")}.";
 
     /// <summary>What will limit the conclusions of a study that can run.</summary>
     public static IEnumerable<string> WarningsOf(IReadOnlyList<PlannedArm> arms) =>
@@ -17,7 +23,7 @@ internal static class StudyRules
         .. OtherTests(arms),
     ];
 
-    /// <summary>What keeps arms from going on with a study that their folder has; none where nothing does.</summary>
+    /// <summary>The reasons why these arms cannot resume the study in their directory, if there are any.</summary>
     /// <param name="arms">The arms.</param>
     /// <param name="former">The study.</param>
     /// <param name="folder">Its folder.</param>
@@ -47,15 +53,6 @@ internal static class StudyRules
     /// <summary>SHA-256 of all that an arm may run, but for the seed, lower-case hexadecimal.</summary>
     public static string HashOf(PlannedArm arm) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
         string.Join('\n', arm.Candidates.Select(one => TextOf(one.Experiment))))));
-
-    // But for its name, and what changes no bit of it.
-    private static IEnumerable<string> Repeated(IReadOnlyList<PlannedArm> arms) =>
-        from alike in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => TextOf(arm.Experiment))
-        where alike.Count() > 1
-        from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
-        where same.Count() > 1
-        select $"{string.Join(", ", same.Select(arm => arm.File))}: these files describe the same experiment; remove "
-            + $"{(same.Count() == 2 ? "one" : "all but one")}.";
 
     private static string TextOf(Experiment experiment) =>
         new ResolvedFile(experiment with { Name = "arm", Seed = 1, Parallelism = 1, MaxMemory = null }).Text;

@@ -128,6 +128,9 @@ internal sealed class StudyRun
         where point.Item is (not null, not null)
         select new Evaluation(point.Index + 1, point.Item.First!.Value, point.Item.Second!.Value);
 
+    /// <summary>Whether the run has no result: a value was not finite, or the measure is a loss and its loss exploded.</summary>
+    public bool DivergesIn(Measure measure) => IsDiverged || (!measure.IsShare && HasExploded);
+
     /// <summary>Whether this run had the round of another run's evaluation at the same cost, but did not evaluate it.</summary>
     public bool Skips(Evaluation other, Measure measure, Budget budget) =>
         other.Round <= Rounds && _spent[budget][other.Round - 1] == other.Spent && _values[measure.Column][other.Round - 1] is null;

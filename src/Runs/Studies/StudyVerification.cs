@@ -61,7 +61,7 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
             Diverged = runs.Count(run => run.Run.IsDiverged),
             Notes =
             [
-                .. Corrections(stored, new(arms, new())),
+                .. stored.Options.AsFormat1 ? Corrections(stored, new(arms, new())) : [],
                 .. runs.Zip(results).DistinctBy(run => run.First.Arm).SelectMany(run => run.Second.Notes.Select(note =>
                     note.Replace(run.First.Run.Folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))).Distinct(),
             ],
@@ -88,8 +88,6 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
 
     private static IEnumerable<string> Corrections(ArmComparison stored, ArmComparison today)
     {
-        if (!stored.Options.AsFormat1)
-            yield break;
         const string remedy = "`starling compare` on the study directory prints the corrected table.";
         var numbers = new StudyNumbers(today);
         foreach (var (then, now) in stored.Rows.Zip(today.Rows))
