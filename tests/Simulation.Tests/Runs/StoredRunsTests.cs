@@ -11,7 +11,10 @@ public sealed class StoredRunsTests : IDisposable
     public static TheoryData<string, string> Runs()
     {
         var runs = new TheoryData<string, string>();
-        foreach (var hashes in ((string[])["fb81eb63", "6918131", "f680bdb3"]).Select(version => SourceTree.Path($"tests/stored/{version}/final-hashes.csv")))
+
+        // 4ece789c has only a study, which EarlierRunsTests verifies.
+        var versions = Directory.GetDirectories(SourceTree.Path("tests/stored")).Where(folder => Path.GetFileName(folder) != "4ece789c");
+        foreach (var hashes in versions.Order().Select(folder => Path.Combine(folder, "final-hashes.csv")))
         {
             foreach (var cells in File.ReadLines(hashes).Skip(1).Select(line => line.Split(',')))
                 runs.Add(Path.GetRelativePath(SourceTree.Root, Path.Combine(Path.GetDirectoryName(hashes)!, cells[0])), cells[1]);
