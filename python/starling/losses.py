@@ -35,7 +35,7 @@ class Reduction(NamedTuple):
 
 
 def scalar(loss: Loss) -> Loss:
-    """Wrap a module's loss so that it returns one number. Per-sample losses (`reduction="none"`) are added up."""
+    """Wrap a module's loss so that it returns one number. Per-sample losses (`reduction="none"`) are summed."""
 
     def total(z: Tensor, labels: Tensor) -> Tensor:
         value = loss(z, labels)

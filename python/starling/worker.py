@@ -165,7 +165,7 @@ class Worker:
             self._file.close()
         self._file = None
 
-    # Where things lie: the model's parameters, its gradient, other vectors, then samples.
+    # The layout of shared memory: the model's parameters, its gradient, other vectors, then samples.
 
     def arena(self, numbers: int, count: int) -> str:
         """Allocates shared memory and returns its path. The engine maps it and then calls `close`."""

@@ -4,8 +4,7 @@ using System.Net.Http.Headers;
 namespace Starling.Training.Data.Catalogue;
 
 /// <summary>
-/// Downloads a file to a temporary name, goes on where an earlier attempt stopped, checks length and SHA-256, and only then gives it its
-/// name.
+/// Downloads a file to a temporary name, resuming an earlier attempt, and renames it once its length and SHA-256 match.
 /// </summary>
 internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? progress = null) : IDisposable
 {

@@ -23,7 +23,7 @@ internal sealed record TokenisedText(ushort[] Tokens, IReadOnlyList<TextPart> Fi
     /// <summary>What tokens are called in messages.</summary>
     public string Unit => Characters is null ? "bytes" : "characters";
 
-    /// <summary>Where the file of <c>data.test_path</c> lies in the tokens, or null if there is none.</summary>
+    /// <summary>The range of tokens that came from <c>data.test_path</c>, or null if it is not set.</summary>
     public TextPart? Test { get; private init; }
 
     /// <summary>Notes for the user on how the files were read.</summary>
