@@ -73,7 +73,7 @@ internal sealed class AlgorithmCost
     private static double Run(RunSetup setup, Action afterSkipped)
     {
         var workers = new Workers(1, setup.Architecture, setup.Data.Train);
-        var rounds = IRounds.Of(setup, workers);
+        var rounds = RoundEngine.InProcess(setup, workers);
         for (var round = 1; round <= Skipped; round++)
             rounds.Run(round, CancellationToken.None);
         afterSkipped();

@@ -1,7 +1,8 @@
 namespace Starling.Rounds;
 
-/// <summary>What a run with a server has reached, with the clients' own models where the algorithm has them.</summary>
-internal sealed class ClientModels(FederatedServer server, FederatedRuntime runtime, StateRows rows) : IModels
+/// <summary>The server's model, and the clients' personal models if the algorithm has them.</summary>
+/// <param name="stateOf">Returns a client's state, or null for the initial state.</param>
+internal sealed class ClientModels(RunSetup setup, FederatedServer server, Func<int, object?> stateOf) : IModels
 {
     public Vector Model => server.Model;
 
@@ -9,5 +10,10 @@ internal sealed class ClientModels(FederatedServer server, FederatedRuntime runt
 
     public double? StateNumber(string name, int round) => server.StateNumber(name, round);
 
-    public Vector? PersonalModel(int client) => runtime.PersonalModel(runtime.KeepsClientState ? rows.Get(client) : null, client);
+    public Vector? PersonalModel(int client) => setup.IsExternal(client) ? null : setup.Federated.PersonalModel(stateOf(client), client);
+
+    /// <summary>Returns a client's personal part of the model, or null if there is none or an external client keeps it.</summary>
+    public float[]? PersonalPart(int client) => setup.HasPersonalPart && !setup.IsExternal(client)
+        ? setup.Federated.PersonalPart(stateOf(client) ?? setup.Runtime.InitRow(client))
+        : null;
 }

@@ -28,7 +28,7 @@ internal sealed class PersonalEvaluation
     {
         var (tests, common) = (_setup.Data.ClientTests!, models.Model);
         var results = new PersonalResults(Room(), Room());
-        _workers.ForEach(Portions.Of(_clients, _setup.Data.Partition.Count, _workers.Networks.Count), (client, objective) =>
+        _workers.ForEach(_clients, _setup.Data.Partition.Count, (client, objective) =>
         {
             using var scope = new VectorScope();
             var place = Array.BinarySearch(_clients, client);

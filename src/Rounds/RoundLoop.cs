@@ -11,11 +11,11 @@ internal sealed class RoundLoop
     {
         var workers = new Workers(setup.Experiment.Parallelism!.Value, setup.Architecture, setup.Data.Train);
         _evaluation = new RoundEvaluation(setup, workers);
-        Rounds = IRounds.Of(setup, workers);
+        Rounds = RoundEngine.InProcess(setup, workers);
     }
 
     /// <summary>The state after the last round.</summary>
-    public IRounds Rounds { get; }
+    public RoundEngine Rounds { get; }
 
     /// <summary>Whether the run has finished.</summary>
     public bool IsOver(IRoundLedger ledger) => ledger.Records.Count > 0 && _evaluation.IsLast(ledger.Records[^1]);
@@ -76,7 +76,7 @@ internal interface IRoundLedger
     /// <param name="record">The round's record. Its wall time is not final yet.</param>
     /// <param name="details">The round's row of <see cref="EvaluationFile"/>, or null.</param>
     /// <param name="last">Whether this is the last round.</param>
-    void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, IRounds rounds, bool last)
+    void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last)
     {
     }
 
@@ -84,7 +84,7 @@ internal interface IRoundLedger
     void Record(RoundRecord record);
 
     /// <summary>Called when the run stops early. Saves the last committed round.</summary>
-    void Interrupted(IRounds rounds)
+    void Interrupted(RoundEngine rounds)
     {
     }
 }

@@ -31,3 +31,22 @@ internal sealed record SecureOutcome(double? Cut)
     private static int? PlaceOf(int client, SecureCourse course) =>
         Array.BinarySearch(course.Clients, client) is >= 0 and var at ? at : null;
 }
+
+/// <summary>The external clients that left a secure aggregation after they had sent their keys.</summary>
+/// <param name="Count">How many dropped out, including those whose masked update is in the sum.</param>
+/// <param name="Unsummed">The traffic of the clients that are not in the sum, in ascending order.</param>
+internal sealed record SecureDropouts(int Count, (int Client, long BytesUp, long BytesDown)[] Unsummed)
+{
+    /// <summary>Adds the dropouts and their traffic to a round.</summary>
+    public RoundOutcome AddTo(RoundOutcome outcome)
+    {
+        (int Client, long Bytes)[] received =
+            [.. outcome.Receivers.Zip(outcome.BytesDown).Concat(Unsummed.Select(one => (one.Client, one.BytesDown))).Order()];
+        return outcome with
+        {
+            Receivers = Array.ConvertAll(received, message => message.Client),
+            BytesDown = Array.ConvertAll(received, message => message.Bytes),
+            Secure = outcome.Secure! with { Silent = Count, Unsummed = Array.ConvertAll(Unsummed, one => (one.Client, one.BytesUp)) },
+        };
+    }
+}

@@ -6,11 +6,20 @@ namespace Starling.Rounds;
 /// <param name="Values">Its numbers in row-major order; NaN where a client did not take part.</param>
 internal sealed record StateArray(string Name, int[] Shape, double[] Values);
 
-/// <summary>Asks an algorithm what it keeps beside its parameters: of the server, of every client, and of every local step.</summary>
-internal sealed class StateReport(RunSetup setup, Workers workers, FederatedServer server, StateRows rows)
+/// <summary>Collects the values that an algorithm reports for the server, for every client and for every local step.</summary>
+internal sealed class StateReport(RunSetup setup, Workers workers, FederatedServer server, Func<int, object?> stateOf)
 {
+    /// <summary>Estimates the numbers per round from the initial states, without the values that local steps report.</summary>
+    public static long EstimateNumbers(RunSetup setup)
+    {
+        var server = FederatedServer.Of(setup);
+        var f = setup.ObjectiveOf(new Workers(1, setup.Architecture, setup.Data.Train).Objective, client: 0);
+        return server.Report(round: 1).Sum(value => (long)value.Numbers.Length)
+            + server.Report(null, client: 0, f, round: 1).Sum(value => value.IsMean ? 1 : (long)value.Numbers.Length * setup.Clients);
+    }
+
     /// <summary>The arrays of a round that is committed.</summary>
-    public IReadOnlyList<StateArray> Of(int round, RoundOutcome outcome) =>
+    public IReadOnlyList<StateArray> Collect(int round, RoundOutcome outcome) =>
     [
         .. server.Report(round).Select(value => new StateArray(value.Name, value.IsRow ? [value.Numbers.Length] : [], value.Numbers)),
         .. setup.Privacy?.After(round) is { } loss ? (StateArray[])[new("epsilon", [], [loss.Epsilon])] : [],
@@ -22,11 +31,8 @@ internal sealed class StateReport(RunSetup setup, Workers workers, FederatedServ
     {
         var values = new IReadOnlyList<StateValue>[setup.Clients];
         int[] clients = [.. Enumerable.Range(0, setup.Clients)];
-        workers.ForEach(Portions.Of(clients, setup.Data.Partition.Count, workers.Networks.Count), (client, objective) =>
-        {
-            var row = setup.Federated.KeepsClientState ? rows.Get(client) : null;
-            values[client] = server.Report(row, client, setup.ObjectiveOf(objective, client), round);
-        });
+        workers.ForEach(clients, setup.Data.Partition.Count, (client, objective) =>
+            values[client] = server.Report(stateOf(client), client, setup.ObjectiveOf(objective, client), round));
         for (var i = 0; i < values[0].Count; i++)
         {
             var first = values[0][i];

@@ -22,14 +22,13 @@ internal sealed class WholeModels(ModelParts parts, IModels shared, Func<int, fl
 
     public Vector this[int node] => PersonalModel(node)!;
 
-    /// <summary>The models of a run with a server: the same where there are no parts.</summary>
-    /// <param name="runtime">The algorithm.</param>
-    /// <param name="shared">What it has reached.</param>
-    /// <param name="rows">The clients' states; null where they are elsewhere.</param>
-    public static IModels Of(FederatedRuntime runtime, IModels shared, StateRows? rows = null) =>
-        runtime.Settings.Problem.Parts is { } parts
-            ? new WholeModels(parts, shared, i => parts.HasPersonal && rows is not null ? runtime.PersonalPart(rows.Get(i)) : null)
-            : shared;
+    /// <summary>The models of a run with a server.</summary>
+    /// <param name="stateOf">Returns a client's state, or null for the initial state.</param>
+    public static IModels OfClients(RunSetup setup, FederatedServer server, Func<int, object?> stateOf)
+    {
+        var shared = new ClientModels(setup, server, stateOf);
+        return setup.Problem.Parts is { } parts ? new WholeModels(parts, shared, shared.PersonalPart) : shared;
+    }
 
     /// <summary>The models of a run without a server.</summary>
     /// <param name="setup">The experiment.</param>

@@ -17,12 +17,14 @@ internal sealed class Workers(int count, Architecture architecture, Dataset trai
     /// <summary>The local problems of clients on a network of their own, for a thread that works beside these.</summary>
     internal ClientObjective NewObjective() => On(architecture.CreateNetwork());
 
-    /// <summary>Does a piece of work per client or node, in parallel.</summary>
-    /// <param name="portions">Clients or nodes as <see cref="Portions"/> divides them up for so many threads.</param>
+    /// <summary>Runs one work item per client or node, in parallel.</summary>
+    /// <param name="clients">The clients or nodes, in ascending order.</param>
+    /// <param name="samples">Returns a client's number of samples. Clients with more samples start earlier.</param>
     /// <param name="work">Gets the client and the thread's objective. Called for every client, even if one fails.</param>
     /// <exception cref="Exception">The failure of the lowest client, so that it does not depend on the number of threads.</exception>
-    internal void ForEach(IReadOnlyList<ArraySegment<int>> portions, Action<int, ClientObjective> work)
+    internal void ForEach(int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
     {
+        var portions = Portions.Of(clients, samples, count);
         var failures = new SortedDictionary<int, Exception>();
         var objectives = Array.ConvertAll(_networks, On);
         ThreadTeam.Share(count, portions.Count, (thread, portion) =>

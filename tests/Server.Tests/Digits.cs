@@ -5,9 +5,9 @@ namespace Starling.Server.Tests;
 /// <summary>Small experiments on digits, and what they give in one process.</summary>
 internal static class Digits
 {
-    /// <summary>All of the catalogue that work in rounds.</summary>
+    /// <summary>All of the catalogue that need no asynchronous schedule.</summary>
     public static TheoryData<string> Algorithms =>
-        [.. AlgorithmCatalogue.All.Where(entry => entry is { NeedsSingleUploads: false, IsAsynchronous: false }).Select(entry => entry.Name)];
+        [.. AlgorithmCatalogue.All.Where(entry => !entry.NeedsSingleUploads).Select(entry => entry.Name)];
 
     /// <summary>An experiment file.</summary>
     public static string Of(string algorithm, int rounds = 4, string more = "")

@@ -89,12 +89,18 @@ internal sealed class TestSilo : IAsyncDisposable
     }
 
     /// <summary>Stores an experiment that no aggregator takes up, so that a test makes its rounds.</summary>
-    public async Task<CommittedRun> LoadByHand(string id, string yaml)
+    public async Task<ManualRounds> LoadByHand(string id, string yaml)
     {
         Store.SetStatus(id, new(ExperimentPhase.Cancelled, "", null));
         Store.Add(id, new(yaml, id, ExperimentFile.Parse(yaml, "test.yaml").Rounds, DateTimeOffset.UnixEpoch, []));
-        return CommittedRun.Load(await Resources.LoadAsync(id), Store, Resources.ReplyFiles, _ => { });
+        return new((await Resources.LoadAsync(id)).Setup, id, Resources.ReplyFiles);
     }
+
+    /// <summary>Loads an experiment's committed rounds, as its aggregator does.</summary>
+    /// <param name="log">Receives a line for each damaged record.</param>
+    /// <param name="store">Replaces the silo's store.</param>
+    public async Task<CommittedRun> Load(string id, ILogger log, ExperimentStore? store = null) =>
+        CommittedRun.Load(await Resources.LoadAsync(id), new(id, Resources with { Store = store ?? Store }, Grains, log));
 
     /// <summary>Waits until an experiment has made so many rounds, and says how many it has made then.</summary>
     public async Task<int> Reach(string id, int rounds)

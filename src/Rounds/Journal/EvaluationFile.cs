@@ -59,7 +59,7 @@ internal sealed class EvaluationFile : IGrowingFile
                 .. personal is null ? [] : PersonalFiles.Row(personal),
             ];
 
-    public void Append(int round, RoundOutcome outcome, IRounds rounds, double[]? details) =>
+    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details) =>
         _growing.Append(details is null || _sparse is null ? details : _sparse.Shorten(details));
 
     public void Flush() => _growing.Flush();

@@ -8,7 +8,7 @@ internal interface IGrowingFile : IDisposable
     /// <param name="outcome">What it did.</param>
     /// <param name="rounds">The state after it.</param>
     /// <param name="details">Its row of <see cref="EvaluationFile"/>, or null.</param>
-    void Append(int round, RoundOutcome outcome, IRounds rounds, double[]? details);
+    void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details);
 
     /// <summary>Brings all rounds to the disk. Other files may do the same on other threads.</summary>
     void Flush();
@@ -24,4 +24,11 @@ internal interface IGrowingFile : IDisposable
     void PackInterim(RunFolder to, IReadOnlyList<RoundRecord> records)
     {
     }
+}
+
+/// <summary>A growing file whose rounds a server encodes and stores, and appends when the run is complete.</summary>
+internal interface IEncodedOutput : IGrowingFile
+{
+    /// <summary>Adds an encoded round.</summary>
+    void Append(ReadOnlySpan<byte> round);
 }

@@ -12,11 +12,10 @@ internal abstract class RoundClock
     /// <summary>What clients did so far; null without a server.</summary>
     public virtual ClientSchedule? Schedule => null;
 
-    /// <summary>
-    /// The clock of an experiment before round 1; null where it has none, or where its rounds follow from simulated time.
-    /// </summary>
-    public static RoundClock? Of(RunSetup setup) =>
-        setup.Time is not { TakesAll: true } time ? null : setup.IsGossip ? new NodeClock(setup, time) : new ServerClock(setup, time);
+    /// <summary>Creates an experiment's clock. Returns null if time is not simulated, or if a schedule drives the rounds.</summary>
+    public static RoundClock? Of(RunSetup setup) => setup is not { Time: { TakesAll: true } time, NewExchanges: null } ? null
+        : setup.IsGossip ? new NodeClock(setup, time)
+        : new ServerClock(setup, time);
 
     /// <summary>The next round with its timing.</summary>
     /// <param name="outcome">What the round did.</param>

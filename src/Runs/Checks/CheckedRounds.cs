@@ -8,7 +8,7 @@ namespace Starling.Reports.Checks;
 internal sealed class CheckedRounds
 {
     private readonly RunSetup _setup;
-    private readonly IRounds _rounds;
+    private readonly RoundEngine _rounds;
     private readonly GradientCount _count = new();
     private readonly Dictionary<int, int> _calls = [];
 
@@ -17,7 +17,7 @@ internal sealed class CheckedRounds
         var setup = Simulator.Load(experiment with { Parallelism = threads });
         var create = setup.Architecture.CreateNetwork;
         _setup = setup with { Architecture = setup.Architecture with { CreateNetwork = () => new CountedNetwork(create(), _count) } };
-        _rounds = IRounds.Of(_setup, new Workers(threads, _setup.Architecture, _setup.Data.Train));
+        _rounds = RoundEngine.InProcess(_setup, new Workers(threads, _setup.Architecture, _setup.Data.Train));
     }
 
     /// <summary>Gradients of one sample computed so far.</summary>

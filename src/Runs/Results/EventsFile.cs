@@ -31,7 +31,7 @@ internal sealed class EventsFile : IGrowingFile
     }
 
     // At once, since every call writes to the file, and from memory that the next round uses again.
-    public void Append(int round, RoundOutcome outcome, IRounds rounds, double[]? details)
+    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details)
     {
         var timing = outcome.Timing!;
         var length = timing.Updates.Count * _names.Length;

@@ -23,7 +23,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
     /// <summary>Begins a run, or reads the checkpoint of the one that the folder holds.</summary>
     /// <param name="rounds">Takes up the checkpoint's state.</param>
     /// <exception cref="InputException">The checkpoint is damaged or belongs to another experiment.</exception>
-    public RunLedger(RunFolder folder, RunSetup setup, IRounds rounds)
+    public RunLedger(RunFolder folder, RunSetup setup, RoundEngine rounds)
     {
         (_folder, _setup) = (folder, setup);
         _extra = [.. ExtraColumns.Of(setup).Select(column => column.Name)];
@@ -52,7 +52,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         _files.Add(EvaluationFile.Open(_folder, _setup, _records));
     }
 
-    public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, IRounds rounds, bool last)
+    public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last)
     {
         Totals.Add(outcome);
         _updates += outcome.Participants.Length;
@@ -69,15 +69,15 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         _metrics!.Append(record);
     }
 
-    public void Interrupted(IRounds rounds)
+    public void Interrupted(RoundEngine rounds)
     {
-        if (_records.Count > 0 && rounds.CanSave)
+        if (_records.Count > 0 && rounds.IsConsistent)
             Save(_records[^1], rounds);
     }
 
     /// <summary>The run so far.</summary>
-    public RunSoFar SoFar(IRounds rounds) =>
-        new(_setup, rounds.Models, _records, Totals, Participants(rounds.Chosen), rounds.Schedule);
+    public RunSoFar SoFar(RoundEngine rounds) =>
+        new(_setup, rounds.Models, _records, Totals, Participants(rounds.Selected), rounds.Schedule);
 
     // By its number from 1 on. Those of all rounds are there where they followed from the run.
     private Func<int, int[]> Participants(IReadOnlyList<int[]>? chosen)
@@ -119,7 +119,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         return round => participants[round - 1];
     }
 
-    private void Save(RoundRecord record, IRounds rounds)
+    private void Save(RoundRecord record, RoundEngine rounds)
     {
         // The disk takes them together. All are waited for, also after a fault: they are closed next.
         Task.WhenAll(_files.OfType<IGrowingFile>().Select(file => Task.Run(file.Flush)).Append(Task.Run(_metrics!.Flush)))
@@ -134,7 +134,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         _sinceCheckpoint.Restart();
     }
 
-    private void TakeUp(CheckpointReader checkpoint, IRounds rounds)
+    private void TakeUp(CheckpointReader checkpoint, RoundEngine rounds)
     {
         // Earlier versions wrote the hash of the whole file, and had fewer keys to write into it: what the run's own file says is as good.
         if (checkpoint.ReadString() is var hash && hash != _setup.File.HashWithoutRounds && hash != _setup.File.Hash

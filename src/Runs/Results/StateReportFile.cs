@@ -4,17 +4,20 @@ namespace Starling.Reports.Results;
 /// state.npz: what the algorithm keeps beside its parameters, after every round. Rounds grow one behind the other in a file beside the
 /// checkpoint, and are packed at the end; where an array has no value in a round, there is NaN.
 /// </summary>
-internal sealed class StateReportFile : IGrowingFile
+internal sealed class StateReportFile : IEncodedOutput
 {
     private readonly FileStream _file;
 
     private StateReportFile(FileStream file) => _file = file;
 
+    /// <summary>Whether an experiment has this file.</summary>
+    public static bool IsWritten(RunSetup setup) => setup.Experiment.Output.State && !setup.IsGossip;
+
     /// <summary>Opens the growing file behind the given number of rounds; null where the experiment or its algorithm has none.</summary>
     /// <exception cref="InputException">The file holds fewer rounds.</exception>
     public static StateReportFile? Open(RunFolder folder, RunSetup setup, int rounds)
     {
-        if (!setup.Experiment.Output.State || setup.IsGossip)
+        if (!IsWritten(setup))
             return null;
         var file = new FileStream(folder.GrowingState, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
         var opened = new StateReportFile(file);
@@ -28,10 +31,22 @@ internal sealed class StateReportFile : IGrowingFile
         return opened;
     }
 
-    public void Append(int round, RoundOutcome outcome, IRounds rounds, double[]? details)
+    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details) =>
+        Write(_file, rounds.Report(round, outcome));
+
+    /// <summary>Encodes a round's arrays as the growing file stores them.</summary>
+    public static byte[] Encode(IReadOnlyList<StateArray> arrays)
     {
-        var arrays = rounds.Report(round, outcome);
-        using var writer = new BinaryWriter(_file, Encoding.UTF8, leaveOpen: true);
+        using var round = new MemoryStream();
+        Write(round, arrays);
+        return round.ToArray();
+    }
+
+    public void Append(ReadOnlySpan<byte> round) => _file.Write(round);
+
+    private static void Write(Stream to, IReadOnlyList<StateArray> arrays)
+    {
+        using var writer = new BinaryWriter(to, Encoding.UTF8, leaveOpen: true);
         writer.Write(arrays.Count);
         foreach (var (name, shape, values) in arrays)
         {

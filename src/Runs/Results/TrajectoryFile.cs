@@ -4,7 +4,7 @@ namespace Starling.Reports.Results;
 /// trajectory.npz: the parameters after every round, shape [T][d], decentralised [T][N][d]. It grows beside the checkpoint and is
 /// packed at the end.
 /// </summary>
-internal sealed class TrajectoryFile : IGrowingFile
+internal sealed class TrajectoryFile : IEncodedOutput
 {
     private readonly NpyAppender<float> _growing;
     private readonly float[] _row;
@@ -20,14 +20,25 @@ internal sealed class TrajectoryFile : IGrowingFile
         return new(new NpyAppender<float>(folder.GrowingTrajectory, setup.IsGossip ? [setup.Clients, d] : [d], rounds), d);
     }
 
-    public void Append(int round, RoundOutcome outcome, IRounds rounds, double[]? details)
+    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details)
     {
-        foreach (var x in rounds.Models.NodeModels is { Count: > 0 } nodes ? nodes : [rounds.Models.Model])
+        foreach (var x in RowsOf(rounds.Models))
         {
             x.Storage.CopyToHost(_row);
             _growing.Append(_row);
         }
     }
+
+    /// <summary>Encodes a round's parameters as float32.</summary>
+    public static byte[] Encode(IModels models)
+    {
+        using var round = new MemoryStream();
+        foreach (var x in RowsOf(models))
+            round.Write(MemoryMarshal.AsBytes<float>(x.ToArray()));
+        return round.ToArray();
+    }
+
+    public void Append(ReadOnlySpan<byte> round) => _growing.Append(MemoryMarshal.Cast<byte, float>(round));
 
     public void Flush() => _growing.Flush();
 
@@ -41,4 +52,6 @@ internal sealed class TrajectoryFile : IGrowingFile
     }
 
     public void Dispose() => _growing.Dispose();
+
+    private static IReadOnlyList<Vector> RowsOf(IModels models) => models.NodeModels is { Count: > 0 } nodes ? nodes : [models.Model];
 }

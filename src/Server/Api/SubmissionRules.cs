@@ -41,45 +41,20 @@ internal static class SubmissionRules
         List<string> faults = [];
         if (experiment.Device != "auto" && Kind(experiment.Device) != Kind(target.Device))
             faults.Add($"device: this server runs on {target.Device}; use auto or {Kind(target.Device)}.");
-        (string Key, bool IsSet)[] files = [("trajectory", experiment.Output.Trajectory), ("state", experiment.Output.State)];
-        foreach (var (key, isSet) in files)
-        {
-            if (isSet)
-            {
-                faults.Add(
-                    $"output.{key}: a server does not store this per-round output; remove the key, or use `starling run` "
-                    + "without --server.");
-            }
-        }
-
-        if (experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name).IsAsynchronous)
-            faults.Add("algorithm.name: a server does not support asynchronous pairwise gossip; use `starling run` without --server.");
-        if (experiment.Participation.Kind == "difficulty")
+        var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
+        var hasExternalClients = experiment.Data.ExternalClients > 0;
+        if (hasExternalClients && experiment.Output.State && algorithm.Kind != AlgorithmKind.Gossip)
+            faults.Add("output.state: external clients keep their states private, so the server cannot report them; remove this key.");
+        if (hasExternalClients && algorithm.IsAsynchronous)
         {
             faults.Add(
-                "participation.kind: a server does not support selecting clients by difficulty; use `starling run` without --server.");
-        }
-
-        if (experiment.Evaluation.Personalised && experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name).HasPersonalModels)
-        {
-            faults.Add(
-                $"evaluation.personalised: a server cannot evaluate the personal models of {experiment.Algorithm.Name}, because they stay "
-                + "on the clients; use `starling run` without --server.");
+                $"data.external_clients: {algorithm.Name} exchanges models in simulated time, which external nodes cannot "
+                + "follow; remove this key, or use a synchronous algorithm.");
         }
 
         if (faults.Count > 0)
             throw new InputException(faults);
     }
-
-    /// <summary>Checks what only the model tells.</summary>
-    /// <returns>The same experiment.</returns>
-    /// <exception cref="InputException">A server does not support it.</exception>
-    public static RunSetup Checked(RunSetup setup) =>
-        setup is { HasPersonalPart: true, IsGossip: false, Experiment.Evaluation.Personalised: true }
-            ? throw new InputException(
-                "evaluation.personalised: a server cannot evaluate personal parameters, because they stay on the clients; "
-                + "use `starling run` without --server.")
-            : setup;
 
     private static ApiProblem TooMuch(string message) => new(ProblemKind.Limit, message);
 

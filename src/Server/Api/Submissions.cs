@@ -22,7 +22,7 @@ internal sealed class Submissions(
     public Task<(string Name, string Text)[]> Plan(IncomingFiles files, CancellationToken cancellation) => Alone(
         () =>
         {
-            var setup = SubmissionRules.Checked(Load(files));
+            var setup = Load(files);
             return PlanRows.Of(setup, RunPlan.Of(setup)).ToArray();
         },
         cancellation);
@@ -103,7 +103,7 @@ internal sealed class Submissions(
         return new(files.Text, experiment.Name, experiment.Rounds, time.GetUtcNow(), [])
         {
             Resolved = setup.File.Text,
-            Version = experiment.SecureAggregation is null ? null : Submission.WithSecureSums,
+            Version = Submission.VersionFor(setup),
             Algorithm = experiment.Algorithm.Name,
             Program = options.Catalogue.Program?.Sha256,
             Clients = setup.Clients,
@@ -163,7 +163,9 @@ internal sealed class Submissions(
             var experiment = ExperimentFile.ParseSubmitted(files.Text, files.Folder, options.Catalogue);
             var target = silo.Trainers.First.Target;
             SubmissionRules.Check(experiment, target);
-            return ExperimentSetup.Load(experiment, target);
+            var setup = ExperimentSetup.Load(experiment, target);
+            RoundOutputs.CheckSize(setup);
+            return setup;
         }
         catch (InputException e)
         {

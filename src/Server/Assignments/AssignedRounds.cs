@@ -10,15 +10,15 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
     private readonly OtherSilos _others = new(setup.Federated.Sums, silo, grains, log);
     private readonly int _blocks = new Blocks(setup.Clients).Count;
 
-    /// <summary>Whether an experiment's next round may be done this way.</summary>
-    public static bool CanDo(RunSetup setup, ClusterView cluster) =>
-        setup is { IsGossip: false, HasExternalClients: false } && cluster.AllKnow(typeof(IAssignmentGrain));
+    /// <summary>Whether an experiment's next synchronous round runs as assignments instead of client grains.</summary>
+    public static bool AreUsed(RunSetup setup, SiloResources silo) => !silo.Options.UsesClientGrains
+        && setup is { IsGossip: false, HasExternalClients: false } && silo.Cluster.AllKnow(typeof(IAssignmentGrain));
 
     /// <summary>Has the participants of a round work.</summary>
     /// <param name="message">The broadcast; recycled.</param>
     /// <param name="orders">One per block that has participants, ascending.</param>
     /// <returns>One result per <see cref="Branch"/>.</returns>
-    public async Task<BlockResult[]> Do(BroadcastMessage message, BlockOrder[] orders, CancellationToken cancellation)
+    public async Task<BlockResult[]> Run(BroadcastMessage message, BlockOrder[] orders, CancellationToken cancellation)
     {
         Payload.Join(message.Payloads, isDirect: true);
         var work = new Work[_blocks];

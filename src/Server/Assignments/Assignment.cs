@@ -8,7 +8,7 @@ internal sealed class Assignment
 {
     private readonly BroadcastMessage _message;
     private readonly BlockOrder[] _branches;
-    private readonly BlockReduction[] _reductions;
+    private readonly Reduction[] _reductions;
     private readonly LoadedExperiment _experiment;
     private readonly RunSetup _setup;
     private readonly int _threads;
@@ -27,8 +27,8 @@ internal sealed class Assignment
         (_experiment, _threads) = (experiment, silo.Trainers.ThreadsOf(setup));
         (_message, _branches, _silo, _blocks) = (order.Message!, order.Blocks, silo, new(setup.Clients));
         _states = silo.Store.AddsTogether && !experiment.IsLarge ? new(silo.Store, experiment.Id, _message.Round) : null;
-        _reductions = Array.ConvertAll(_branches, branch => new BlockReduction(
-            setup.Federated, _message.Round, Array.ConvertAll(branch.Participants, who => who.Client), setup.Clients));
+        _reductions = Array.ConvertAll(_branches, branch => new Reduction(
+            setup, new(_message.Round, Array.ConvertAll(branch.Participants, who => who.Client))));
         _participants = [.. _branches.SelectMany((branch, number) => branch.Participants.Select(who => (who, number)))];
         _clients = Array.ConvertAll(_participants, participant => participant.Who.Client);
         _results = new ClientResult[_clients.Length];
@@ -82,7 +82,7 @@ internal sealed class Assignment
         {
             var result = SimulatedClient.Work(experiment, order, objective, _states, cancellation);
             _results[place] = result with { Message = null };
-            _reductions[branch].Add(_setup.UploadOf(client, result.Samples, _message.Round, result.Message!.Buffer));
+            _reductions[branch].Add(client, result.Samples, result.Message!.Buffer);
         }
         catch (Exception e)
         {

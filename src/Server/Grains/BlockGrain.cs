@@ -88,7 +88,7 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
         {
             try
             {
-                report = await new BlockSum(await silo.LoadAsync(order.At.Experiment), silo, GrainFactory).Add(report);
+                report = await new BlockSums(await silo.LoadAsync(order.At.Experiment), silo, GrainFactory).Add(report);
             }
             catch (Exception e)
             {
@@ -103,88 +103,6 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
         // The block is done: release the broadcast.
         (_order, _report) = (order with { Message = null }, report);
         await Aggregator.Completed(report);
-    }
-}
-
-/// <summary>
-/// Aggregates the uploads of a block in ascending order of client ID. Uploads of external clients are read from their files one at a time,
-/// and a large sum is itself written to a file, so memory use does not grow with the number of clients.
-/// </summary>
-internal sealed class BlockSum(LoadedExperiment experiment, SiloResources silo, IGrainFactory grains)
-{
-    private readonly FederatedRuntime _runtime = experiment.Setup.Federated;
-    private readonly List<ClientResult> _lost = [];
-    private object? _sum;
-
-    /// <summary>Replaces the uploads in a block's result with their sum. Clients whose upload cannot be read count as failures.</summary>
-    public async Task<BlockResult> Add(BlockResult block)
-    {
-        var sum = Array.TrueForAll(block.Results, result => result.Stored is null)
-            ? await Task.Run(() => InMemory(block))
-            : await FromFiles(block);
-        return block with
-        {
-            Sum = sum,
-            Results =
-            [
-                .. block.Results.Where(result => !_lost.Exists(lost => lost.Client == result.Client))
-                    .Select(result => result with { Message = null }),
-            ],
-            Failures = [.. block.Failures, .. _lost],
-        };
-    }
-
-    private PartialSum? InMemory(BlockResult block)
-    {
-        foreach (var result in block.Results.Where(result => result.Secure is null))
-            Add(result, result.Message!.Buffer);
-        return _sum is null ? null : new(_runtime.Sums, _sum);
-    }
-
-    private async Task<PartialSum?> FromFiles(BlockResult block)
-    {
-        await silo.Uploads.WaitAsync();
-        try
-        {
-            foreach (var result in block.Results)
-            {
-                if (await Upload(result) is { } upload)
-                    await Task.Run(() => Add(result, upload));
-            }
-
-            if (_sum is null)
-                return null;
-            var sum = new PartialSum(_runtime.Sums, _sum);
-            if (experiment.IsLarge)
-                await Task.Run(() => sum.MoveTo(silo.ReplyFiles.NewSum(block.At, $"{block.Block}")));
-            return sum;
-        }
-        finally
-        {
-            silo.Uploads.Release();
-        }
-    }
-
-    private void Add(ClientResult result, WireBuffer upload)
-    {
-        var round = result.At.Round;
-        _sum = _runtime.Add(_sum, experiment.Setup.UploadOf(result.Client, result.Samples, round, upload), round);
-        upload.Recycle();
-    }
-
-    private async Task<WireBuffer?> Upload(ClientResult result)
-    {
-        if (result.Stored is not { } stored)
-            return result.Message!.Buffer;
-        try
-        {
-            return (await stored.Read(grains, silo.Parcels)).Buffer;
-        }
-        catch (Exception e)
-        {
-            _lost.Add(result with { Failure = new(FailureKind.Dropped, $"The server lost its reply: {e.Message}") });
-            return null;
-        }
     }
 }
 

@@ -5,22 +5,31 @@ internal sealed class ExternalNode(
     LoadedExperiment experiment, ExperimentStore store, RemoteEnd remote, IGrainFactory grains, Parcels parcels, ClientOrder order)
     : INodeWork
 {
+    private ClientResult? _result;
+
     /// <summary>The reason why the node was dropped, or empty if it was not.</summary>
     public string Failure { get; private set; } = "";
 
-    public async Task<Payload?> Send(int phase) =>
-        await Do(RemoteWork.Send, phase, [], false) is { Message: { } message } ? await message.Read(grains, parcels) : null;
+    public async Task<Payload?> Send(Wave wave) =>
+        await Do(RemoteWork.Send, wave.TaskOf(order.Who.Client).Phase, [], false) is { Message: { } message }
+            ? await message.Read(grains, parcels)
+            : null;
 
-    public async Task<MixResult?> Mix(int phase, InboxMessage[] inbox)
+    public async Task<bool> Mix(Wave wave, InboxMessage[] inbox)
     {
+        var phase = wave.TaskOf(order.Who.Client).Phase;
         var isLast = phase == experiment.Setup.Gossip.Phases - 1;
         if (await Do(RemoteWork.Mix, phase, inbox, isLast && IsModelWanted) is not { } reply)
-            return null;
+            return false;
         var model = reply.Message is null ? null : await reply.Message.Read(grains, parcels);
         if (model is not null)
             await Task.Run(() => store.SetClient(experiment.Id, order.Who.Client, order.At.Round, model.Buffer));
-        return new(reply.Samples, isLast ? reply.Digest : [], order.WantsModel ? model : null, reply.IsForeign);
+        _result = new(
+            order.At, order.Who.Client, reply.Samples, order.WantsModel ? model : null, 0, 0, reply.Digest, null, null, reply.IsForeign);
+        return true;
     }
+
+    public Task<ClientResult> Finish() => Task.FromResult(_result!);
 
     // A node absent from the evaluated round keeps its previous parameters.
     private bool IsModelWanted => order.WantsModel || experiment.Setup.Participation is not FullParticipation;

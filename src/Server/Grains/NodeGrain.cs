@@ -55,28 +55,27 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     private async Task<ClientResult?> Exchange(ClientOrder order, LoadedExperiment experiment, INodeWork work)
     {
         var (at, node) = (order.At, order.Who.Client);
-        var (up, down, last) = (0L, 0L, new MixResult(0, [], null));
-        var lengths = new int[experiment.Setup.Gossip.Phases];
-        for (var phase = 0; phase < lengths.Length; phase++)
+        var plan = experiment.Gossip.At(at.Round, order.Absent);
+        var (up, down, lengths) = (0L, 0L, plan.HasPhases ? new int[plan.Waves.Length] : null);
+        foreach (var (number, wave) in plan.Waves.Index().Where(wave => Array.BinarySearch(wave.Item.Nodes, node) >= 0))
         {
-            var plan = experiment.Gossip.At(at.Round, phase, order.Absent);
-            if (await work.Send(phase) is not { } message)
+            if (await work.Send(wave) is not { } message)
                 return null;
-            (_sent[phase], lengths[phase]) = (message, message.Length);
-            var others = plan.Outbound(node).Where(to => to != node).ToArray();
-            await Task.WhenAll(others.Select(to => Deliver(order, phase, to)));
-            _mailbox.Put(new(at, phase, node, message));
-            var edges = plan.Inbound(node);
-            var messages = await _mailbox.Take(at, phase, [.. edges.Select(edge => edge.From)]);
+            if (wave.Inbound(node) is not { Count: > 0 } edges)
+                continue;
+            _sent[number] = message;
+            lengths?[number] = message.Length;
+            await Task.WhenAll(wave.Receivers(node).Select(to => Deliver(order, number, to)));
+            _mailbox.Put(new(at, number, node, message));
+            var messages = await _mailbox.Take(at, number, [.. edges.Select(edge => edge.From)]);
             InboxMessage[] inbox = [.. edges.Zip(messages, (edge, inbound) => new InboxMessage(edge.From, edge.Weight, inbound))];
-            if (await work.Mix(phase, inbox) is not { } mixed)
+            if (!await work.Mix(wave, inbox))
                 return null;
-            last = mixed;
-            up += (long)message.Length * others.Length;
+            up += (long)message.Length * wave.Receivers(node).Count();
             down += inbox.Where(inbound => inbound.From != node).Sum(inbound => (long)inbound.Message.Length);
         }
 
-        return new(at, node, last.Samples, last.Model, up, down, last.Digest, null, null, last.IsForeign, lengths);
+        return await work.Finish() with { BytesUp = up, BytesDown = down, Lengths = lengths };
     }
 
     // This node was lost after its work, so nobody orders it again. The block of the one that waits still takes a result.

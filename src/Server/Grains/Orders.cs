@@ -11,8 +11,9 @@ internal sealed record BroadcastMessage(
     [property: Id(0)] int Round, [property: Id(1)] Payload Dense, [property: Id(2)] Payload? Delta, [property: Id(3)] int Follows)
 {
     /// <summary>Creates the broadcast of a round. Its full and delta forms are sent together.</summary>
-    public static BroadcastMessage Of(int round, WireBuffer dense, WireBuffer? delta, int follows)
+    public static BroadcastMessage From(Broadcast broadcast)
     {
+        var (round, dense, delta, follows) = broadcast;
         var message = new BroadcastMessage(round, new(dense), delta is null ? null : new(delta), follows);
         Payload.Join(message.Payloads);
         return message;
@@ -57,7 +58,20 @@ internal sealed record BlockOrder(
     [property: Id(3)] BroadcastMessage? Message,
     [property: Id(4)] bool WantsModels,
     [property: Id(5)] double DeadlineSeconds,
-    [property: Id(6)] int[] Absent);
+    [property: Id(6)] int[] Absent)
+{
+    /// <summary>Creates the requests of a round, one for each block that has participants, without the broadcast.</summary>
+    public static BlockOrder[] Split(RunSetup setup, RoundAddress at, Participant[] participants, int[] absent)
+    {
+        var (blocks, experiment) = (new Blocks(setup.Clients), setup.Experiment);
+        var wantsModels = experiment.Output.Trajectory || RoundEvaluation.IsDue(experiment, at.Round);
+        return
+        [
+            .. participants.GroupBy(who => blocks.Of(who.Client)).Select(block =>
+                new BlockOrder(at, block.Key, [.. block], null, wantsModels, experiment.Federation.RoundDeadlineSeconds, absent)),
+        ];
+    }
+}
 
 /// <summary>A request for one silo to run a round. It contains one copy of the broadcast and the requests for the silo's blocks.</summary>
 /// <param name="Message">The broadcast, or null in a decentralised experiment.</param>

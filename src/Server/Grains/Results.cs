@@ -12,8 +12,9 @@ namespace Starling.Server.Grains;
 /// <param name="Stored">The file of an external client's upload; else null.</param>
 /// <param name="IsForeign">Whether the client's kernel signature differs from the server's.</param>
 /// <param name="Lengths">For a node, the encoded size in bytes of its message to each neighbour, by phase; otherwise null.</param>
-/// <param name="ErrorNorm">For a DiceSGD client, the norm of the error that it has not yet fed back; otherwise null.</param>
+/// <param name="ErrorNorm">A copy of the report <c>error_norm</c>, for silos whose version has no <paramref name="Reports"/>.</param>
 /// <param name="Secure">For an external client in secure aggregation, its keys, which replace the upload; otherwise null.</param>
+/// <param name="Reports">The values that its local training reported, or null if there are none.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.ClientResult")]
@@ -30,10 +31,35 @@ internal sealed record ClientResult(
     [property: Id(9)] bool IsForeign = false,
     [property: Id(10)] int[]? Lengths = null,
     [property: Id(11)] double? ErrorNorm = null,
-    [property: Id(12)] SecureReply? Secure = null)
+    [property: Id(12)] SecureReply? Secure = null,
+    [property: Id(13)] NamedReport[]? Reports = null)
 {
+    public static ClientResult From(RoundAddress at, ClientUpdate update)
+    {
+        var (client, up, down, digest, _) = update.Reply;
+        return new(at, client, update.Samples, new(update.Message), up, down, digest, null)
+        {
+            Reports = update.Reply.Reports?.Select(report => new NamedReport(report.Key, [.. report.Value.Numbers], report.Value.IsRow))
+                .ToArray(),
+            ErrorNorm = update.Reply.Reports?.GetValueOrDefault(ExtraColumns.ErrorNorm.Name)?.Numbers[0],
+        };
+    }
+
     public static ClientResult Of(ClientOrder order, WorkFailure failure) => new(order.At, order.Who.Client, 0, null, 0, 0, [], failure);
+
+    public RoundReply ToReply() => new(Client, BytesUp, BytesDown, Digest, Lengths)
+    {
+        Reports = (Reports ?? (ErrorNorm is { } norm ? [new(ExtraColumns.ErrorNorm.Name, [norm], false)] : null))
+            ?.ToDictionary(report => report.Name, report => new ClientReport([.. report.Numbers], report.IsRow)),
+        HasOtherKernels = IsForeign,
+    };
 }
+
+/// <summary>A <see cref="ClientReport"/> with its name.</summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("starling.NamedReport")]
+internal sealed record NamedReport([property: Id(0)] string Name, [property: Id(1)] double[] Numbers, [property: Id(2)] bool IsRow);
 
 /// <summary>Why a client has no result.</summary>
 /// <param name="Round">For <see cref="FailureKind.Damaged"/>, the round whose state is damaged.</param>
@@ -44,8 +70,9 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
 {
     public static WorkFailure Of(Exception e) => e switch
     {
+        WorkFailedException { Failure: var failure } => failure,
         DivergedException => new(FailureKind.Diverged, e.Message),
-        StorageException { Key: { Table: Table.Commit or Table.Server or Table.Client } row } =>
+        StorageException { Key: { Table: Table.Commit or Table.Server or Table.Client or Table.Output } row } =>
             new(FailureKind.Damaged, e.Message, row.Round),
         _ when IsTransient(e) => new(FailureKind.Interrupted, e.Message),
         StarlingException => new(FailureKind.Failed, e.Message),
@@ -62,6 +89,20 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
         StorageException.IsUnavailable(e)
         || e is OrleansException or OperationCanceledException or OtherProgramException or NewerVersionException
             or InvalidOperationException { Source: "Orleans.Runtime" };
+}
+
+/// <summary>Carries a client's failure from an executor to the aggregator.</summary>
+internal sealed class WorkFailedException(WorkFailure failure) : Exception(failure.Reason)
+{
+    public WorkFailure Failure => failure;
+
+    /// <summary>Throws the failure of the lowest client that failed for another reason than being dropped, if there is one.</summary>
+    public static void ThrowIfFatal(IEnumerable<BlockResult> blocks)
+    {
+        var fatal = blocks.SelectMany(block => block.Failures).Where(result => result.Failure!.Kind != FailureKind.Dropped);
+        if (fatal.MinBy(result => result.Client) is { } lowest)
+            throw new WorkFailedException(lowest.Failure!);
+    }
 }
 
 /// <summary>Types of failure, classified by their consequence.</summary>

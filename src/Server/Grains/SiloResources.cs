@@ -8,7 +8,7 @@ namespace Starling.Server.Grains;
 /// <param name="Parcels">Chunked transfer of payloads that are too large for messages between silos.</param>
 internal sealed record SiloResources(
     ExperimentStore Store, FilePieces Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
-    ReplyFiles ReplyFiles, Parcels Parcels, Delivery Delivery, ClusterView Cluster, TimeProvider Time)
+    ReplyFiles ReplyFiles, Parcels Parcels, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options)
 {
     /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);
@@ -30,3 +30,7 @@ internal sealed record SiloResources(
         return (trainers, await LoadAsync(first, trainers));
     }
 }
+
+/// <summary>How the aggregators on a silo run their clients.</summary>
+/// <param name="UsesClientGrains">Whether every simulated client runs as its own grain, even where assignments could be used.</param>
+internal sealed record ExecutionOptions(bool UsesClientGrains);

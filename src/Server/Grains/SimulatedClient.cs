@@ -10,15 +10,10 @@ internal static class SimulatedClient
     public static ClientResult Work(
         LoadedExperiment experiment, ClientOrder order, ClientObjective objective, StateBatch? batch, CancellationToken cancellation)
     {
-        var (setup, client) = (experiment.Setup, order.Who.Client);
-        var reply = setup.Federated.Local(
-            experiment.States.Of(order.Who), order.Message!.ToBroadcast(), client, setup.ObjectiveOf(objective, client), cancellation);
-        if (reply.Row is { } row)
-            experiment.States.Store(client, order.At.Round, row, order.Block == ClientOrder.Scheduled ? order.Who.StateRound : null, batch);
-        var samples = setup.Data.Partition.Count(client);
-        return new(order.At, client, samples, new(reply.Message), reply.Message.Length, reply.BytesDown, reply.Digest, null)
-        {
-            ErrorNorm = reply.Reports?.GetValueOrDefault("error_norm")?.Numbers[0],
-        };
+        var (who, broadcast) = (order.Who, order.Message!.ToBroadcast());
+        var update = ClientStep.Train(experiment.Setup, who.Client, experiment.States.Of(who), broadcast, objective, cancellation);
+        if (update.State is { } state)
+            experiment.States.Store(who.Client, order.At.Round, state, order.Block == ClientOrder.Scheduled ? who.StateRound : null, batch);
+        return ClientResult.From(order.At, update);
     }
 }

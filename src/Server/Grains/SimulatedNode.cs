@@ -1,52 +1,47 @@
 namespace Starling.Server.Grains;
 
-/// <summary>The work of one simulated node in a round. Its state is stored after the last phase.</summary>
+/// <summary>The work of one simulated node in a round. Its state is stored at the end.</summary>
 internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers trainers, ClientOrder order) : INodeWork
 {
-    private readonly GossipRuntime _runtime = experiment.Setup.Gossip;
-    private readonly int _samples = experiment.Setup.Data.Partition.Count(order.Who.Client);
-    private object? _row;
+    private readonly RunSetup _setup = experiment.Setup;
+    private readonly int _node = order.Who.Client, _samples = experiment.Setup.Data.Partition.Count(order.Who.Client);
+    private object? _state;
+    private byte[] _digest = [];
 
-    public Task<Payload?> Send(int phase) => trainers.Run<Payload?>(experiment, _samples, objective =>
+    public Task<Payload?> Send(Wave wave) => trainers.Run<Payload?>(experiment, _samples, objective =>
     {
-        var reply = _runtime.Send(_row ?? experiment.States.Of(order.Who), Of(objective), TaskOf(phase));
-        _row = reply.Row;
-        return new Payload(reply.Message);
+        (_state, var message, _) = ClientStep.Send(_setup, wave, _node, _state ?? experiment.States.Of(order.Who), objective, default);
+        return new Payload(message);
     });
 
-    public Task<MixResult?> Mix(int phase, InboxMessage[] inbox) => trainers.Run<MixResult?>(experiment, _samples, objective =>
+    public Task<bool> Mix(Wave wave, InboxMessage[] inbox) => trainers.Run(experiment, _samples, objective =>
     {
-        var messages = inbox.Select(message => new Inbound<WireBuffer>(message.From, message.Weight, message.Message.Buffer)).ToArray();
-        (_row, var digest) = _runtime.Mix(_row!, messages, Of(objective), TaskOf(phase));
-        if (phase < _runtime.Phases - 1)
-            return new(_samples, digest, null);
-        experiment.States.Store(order.Who.Client, order.At.Round, _row);
-        return new(_samples, digest, order.WantsModel ? Payload.Of(_runtime.Model(_row)) : null);
+        var messages = Array.ConvertAll(inbox, message => new Inbound<WireBuffer>(message.From, message.Weight, message.Message.Buffer));
+        (_state, _digest) = ClientStep.Mix(_setup, wave, _node, _state!, messages, objective, default);
+        return true;
     });
 
-    private ClientObjective Of(ClientObjective objective) => experiment.Setup.ObjectiveOf(objective, order.Who.Client);
-
-    private NodeTask TaskOf(int phase) => new(order.At.Round, phase, order.Who.Client, CancellationToken.None);
+    public Task<ClientResult> Finish() => trainers.Run(experiment, _samples, _ =>
+    {
+        experiment.States.Store(_node, order.At.Round, _state!);
+        var model = order.WantsModel ? Payload.Of(_setup.Gossip.Model(_state!)) : null;
+        var digest = _digest.Length > 0 ? _digest : _setup.Gossip.Rows.Digest(_state!);
+        return new ClientResult(order.At, _node, _samples, model, 0, 0, digest, null);
+    });
 }
 
-/// <summary>The work of one node in a round: in each phase, it sends a message and then mixes the messages that it received.</summary>
+/// <summary>The work of one node in a round: in each of its waves, it sends a message and then mixes those that it received.</summary>
 internal interface INodeWork
 {
     /// <summary>Runs the local work that precedes a mixing step.</summary>
-    /// <param name="phase">The phase, 0-based. Phases are called in order.</param>
     /// <returns>The message for each neighbour, or null if the node was dropped.</returns>
-    Task<Payload?> Send(int phase);
+    Task<Payload?> Send(Wave wave);
 
     /// <summary>Mixes the received messages.</summary>
-    /// <param name="phase">Phase, 0-based.</param>
     /// <param name="inbox">The messages in ascending order of sender, including the node's own.</param>
-    /// <returns>The result, or null if the node was dropped.</returns>
-    Task<MixResult?> Mix(int phase, InboxMessage[] inbox);
-}
+    /// <returns>False if the node was dropped.</returns>
+    Task<bool> Mix(Wave wave, InboxMessage[] inbox);
 
-/// <summary>The result of a mixing step.</summary>
-/// <param name="Samples">Number of the node's samples n_i.</param>
-/// <param name="Digest">Fingerprint of the state after the last phase. Empty in earlier phases.</param>
-/// <param name="Model">The parameters x_i (4d bytes) after the last phase, if requested; otherwise null.</param>
-/// <param name="IsForeign">Whether the node's kernel signature differs from the server's.</param>
-internal sealed record MixResult(int Samples, byte[] Digest, Payload? Model, bool IsForeign = false);
+    /// <summary>Returns the node's result after its last wave, without its traffic.</summary>
+    Task<ClientResult> Finish();
+}

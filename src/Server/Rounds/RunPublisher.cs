@@ -14,6 +14,7 @@ internal static class RunPublisher
             EventsFile.Write(folder, timings, records);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
         new MetricsCsv(folder.Metrics, records, [.. ExtraColumns.Of(setup).Select(column => column.Name)]).Dispose();
+        run.Outputs.Write(folder, records);
         var result = files.Complete(soFar);
         var paths = Directory.EnumerateFiles(folder.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
         silo.Store.SetRunFiles(id, [.. paths.Select((path, number) =>
@@ -74,7 +75,7 @@ internal static class RunPublisher
         }
 
         RoundRecord[] records = [.. run.Commits.Select(commit => commit.Record)];
-        var schedule = run.Scheduled?.Schedule ?? clock?.Schedule;
-        return (new(setup, run.Models, records, totals, round => run.Commits[round - 1].Participants, schedule), timings);
+        var schedule = run.Engine.Schedule;
+        return (new(setup, run.Engine.Models, records, totals, round => run.Commits[round - 1].Participants, schedule), timings);
     }
 }

@@ -32,23 +32,13 @@ internal sealed record SumEnd(BlockResult Block, (int Replies, int Needed)? TooF
         return new(new(at, 0, sum, [.. Simulated(local), .. external], failures), null, attempt.Ring);
     }
 
-    /// <summary>The closed round, with the bytes of those who gave keys and are not in the sum.</summary>
-    public RoundOutcome Counted(RoundOutcome outcome)
-    {
-        Seat[] unsummed = [.. Ring.Where(seat => Array.BinarySearch(outcome.Participants, seat.Client) < 0).OrderBy(seat => seat.Client)];
-        (int Client, long Bytes)[] received =
-            [.. outcome.Receivers.Zip(outcome.BytesDown).Concat(unsummed.Select(seat => (seat.Client, seat.BytesDown))).Order()];
-        return outcome with
-        {
-            Receivers = Array.ConvertAll(received, message => message.Client),
-            BytesDown = Array.ConvertAll(received, message => message.Bytes),
-            Secure = outcome.Secure! with
-            {
-                Silent = Silent(Ring).Count(),
-                Unsummed = Array.ConvertAll(unsummed, seat => (seat.Client, seat.BytesUp)),
-            },
-        };
-    }
+    /// <summary>The clients that sent keys and then dropped out or were left out of the sum.</summary>
+    public SecureDropouts Dropouts => new(
+        Silent(Ring).Count(),
+        [
+            .. Ring.ExceptBy(Block.Results.Select(result => result.Client), seat => seat.Client).OrderBy(seat => seat.Client)
+                .Select(seat => (seat.Client, seat.BytesUp, seat.BytesDown)),
+        ]);
 
     private static IEnumerable<ClientResult> Simulated(IEnumerable<BlockResult> local) =>
         local.SelectMany(block => block.Results).Where(result => result.Secure is null);

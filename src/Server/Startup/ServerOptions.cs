@@ -54,6 +54,12 @@ public sealed record ServerOptions
     /// <summary>Whether the Orleans dashboard is served to administrators, at <c>/dashboard</c> under <see cref="HttpUrl"/>.</summary>
     public bool HasDashboard { get; init; }
 
+    /// <summary>
+    /// Whether every simulated client runs as its own Orleans grain. By default, the clients of a synchronous round are batched into one
+    /// assignment per silo, which is faster. The results are bit-identical. Set it on every server of a cluster.
+    /// </summary>
+    public bool UsesClientGrains { get; init; }
+
     /// <summary>Maximum number of files attached to an experiment.</summary>
     public int MaxAttachments { get; init; } = 64;
 

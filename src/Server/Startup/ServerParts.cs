@@ -20,6 +20,7 @@ internal static class ServerParts
         builder.WebHost.UseKestrel(kestrel => Listening.Configure(kestrel, options, identity));
         builder.UseOrleans(silo =>
         {
+            silo.Services.AddSingleton(new ExecutionOptions(options.UsesClientGrains));
             silo.Join(options, identity).AddStarling(options.Data, options.Devices, options.Database, options.Catalogue);
             if (options.HasDashboard)
                 silo.AddDashboard(dashboard => dashboard.HideTrace = true);

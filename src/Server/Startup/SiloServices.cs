@@ -25,6 +25,7 @@ internal static class SiloServices
         ThreadPool.SetMinThreads(Math.Max(workers, Environment.ProcessorCount + SpareThreads), ports);
         var services = silo.Services;
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton(new ExecutionOptions(UsesClientGrains: false));
         services.AddMetrics();
 
         // Lets these exception types cross silo boundaries. Any other arrives as an error of the serializer, which fails an experiment.

@@ -31,10 +31,26 @@ internal sealed record Commit(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UnsummedClient[]? Unsummed { get; init; }
 
+    /// <summary>The clients that reported their loss for client selection, or null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int[]? Scored { get; init; }
+
+    /// <summary>Creates the commit of an evaluated round.</summary>
+    public static Commit From(RunSetup setup, RoundRecord record, double[]? details, RoundOutcome outcome, bool mixedKernels) =>
+        new(record, outcome.Participants, outcome.BytesUp, outcome.BytesDown, outcome.Dropped, mixedKernels, details)
+        {
+            Receivers = ReferenceEquals(outcome.Receivers, outcome.Participants) ? null : outcome.Receivers,
+            Updates = RoundEngine.IsAsynchronous(setup) ? [.. outcome.Timing!.Updates] : null,
+            Lengths = setup.Time is null ? null : outcome.Lengths,
+            Unsummed = outcome.Secure?.Unsummed.Select(one => new UnsummedClient(one.Client, one.BytesUp)).ToArray(),
+            Scored = outcome.Scored.Length > 0 ? outcome.Scored : null,
+        };
+
     /// <summary>What the round did, without its timing.</summary>
     public RoundOutcome ToOutcome() => new(Participants, BytesUp, BytesDown, Record.StateHash)
     {
         Receivers = Receivers ?? Participants,
+        Scored = Scored ?? [],
         Lengths = Lengths,
         Secure = Unsummed is null ? null : new(null) { Unsummed = Array.ConvertAll(Unsummed, one => (one.Client, one.BytesUp)) },
     };
@@ -43,11 +59,6 @@ internal sealed record Commit(
 /// <summary>A client that gave keys for a secure sum and is not in it.</summary>
 /// <param name="BytesUp">Bytes that it sent.</param>
 internal sealed record UnsummedClient(int Client, long BytesUp);
-
-/// <summary>A client that was left out of a round.</summary>
-/// <param name="Client">Client, 0-based.</param>
-/// <param name="Reason">Why.</param>
-internal sealed record DroppedClient(int Client, string Reason);
 
 /// <summary>A committed round as it is stored.</summary>
 /// <param name="Version">Version of the row's format; 0 in rows without one, whose format is <see cref="LineCommit"/>.</param>

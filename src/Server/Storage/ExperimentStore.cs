@@ -181,6 +181,18 @@ internal sealed class ExperimentStore(IRowStore rows)
         return last == 0 ? null : rows.Read(new(id, Table.Client, client, last));
     }
 
+    /// <summary>A round's part of an output file.</summary>
+    /// <exception cref="StorageException">The record is damaged or missing.</exception>
+    public WireBuffer Output(string id, int file, int round) => Require(new(id, Table.Output, file, round));
+
+    public void SetOutput(string id, int file, int round, ReadOnlySpan<byte> part) => rows.Write(new(id, Table.Output, file, round), part);
+
+    public void DeleteOutputs(string id, int file)
+    {
+        foreach (var round in rows.Rounds(id, Table.Output, file))
+            rows.Delete(new(id, Table.Output, file, round));
+    }
+
     public SumRows SecureSums(string id) => new(rows, id);
 
     /// <summary>The files of a complete run, or null.</summary>
@@ -212,7 +224,7 @@ internal sealed class ExperimentStore(IRowStore rows)
             return null;
         try
         {
-            return DocumentVersion.IsNewer(row.Bytes, key.Table == Table.Submission ? Storage.Submission.WithSecureSums : 1)
+            return DocumentVersion.IsNewer(row.Bytes, key.Table == Table.Submission ? Storage.Submission.Newest : 1)
                 ? throw new NewerVersionException(key)
                 : JsonSerializer.Deserialize<T>(row.Bytes, _json);
         }

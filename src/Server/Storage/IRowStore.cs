@@ -98,4 +98,7 @@ internal enum Table
 
     /// <summary>The secure sum of a round that is not committed yet: <see cref="SumRows"/>.</summary>
     SecureSum,
+
+    /// <summary>A round's part of trajectory.npz or state.npz, until the run is complete.</summary>
+    Output,
 }

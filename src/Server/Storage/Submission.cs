@@ -7,8 +7,8 @@ namespace Starling.Server.Storage;
 /// <param name="Inputs">The files that it refers to.</param>
 internal sealed record Submission(string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
-    /// <summary>The newest <see cref="Version"/>: that of experiments with secure sums, which earlier servers must leave alone.</summary>
-    public const int WithSecureSums = 2;
+    /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
+    public const int Newest = 3;
 
     /// <summary>Version of the document; null, and not written, for 1.</summary>
     [JsonPropertyOrder(-1)]
@@ -34,6 +34,21 @@ internal sealed record Submission(string Text, string Name, int Rounds, DateTime
 
     /// <summary>How the data were read where that is a choice, such as which labels became which classes; a sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>
+    /// Returns the lowest <see cref="Version"/> whose servers run an experiment correctly. Earlier servers in the cluster leave it alone.
+    /// </summary>
+    public static int? VersionFor(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
+        var readsClientStates =
+            experiment.Evaluation.Personalised && (algorithm.HasPersonalModels || setup is { HasPersonalPart: true, IsGossip: false });
+        return readsClientStates || algorithm.IsAsynchronous || setup.Participation is ILossParticipation
+            || experiment.Output.Trajectory || experiment.Output.State ? 3
+            : experiment.SecureAggregation is not null ? 2
+            : null;
+    }
 }
 
 /// <summary>A file kept in pieces.</summary>

@@ -100,11 +100,16 @@ public sealed class HostileSubmissionTests(ServerFixture server) : IClassFixture
 
     [Theory]
     [InlineData("device: cuda:3", "device: this server runs on cpu")]
-    [InlineData("output: { trajectory: true }", "output.trajectory: a server does not store")]
     [InlineData("rounds2: 3\nlearning: 1", "experiment.yaml:")]
     [InlineData("max_memory: -1", "max_memory")]
     public async Task WhatAServerDoesNotOffer_IsRefused(string line, string why) =>
         await IsRefused(StatusCode.InvalidArgument, why, new SubmitRequest { Header = new() { Experiment = Digits.Of("fedavg", more: line) } });
+
+    // The model has 64·16 + 16 + 16·10 + 10 = 1,210 parameters, and 2³⁰ / 4,840 = 221,847.
+    [Fact]
+    public async Task ATrajectoryBeyondTheSizeLimit_IsRejected_WithTheRoundsThatFit() => await IsRefused(
+        StatusCode.InvalidArgument, "output.trajectory: the per-round outputs would take 4.51 GiB, but a server stores at most 1 GiB; use at most 221847 rounds",
+        new SubmitRequest { Header = new() { Experiment = Digits.Of("fedavg", rounds: 1_000_000, more: "output: { trajectory: true }") } });
 
     [Fact]
     public async Task AllFaultsOfAFile_AreTold()

@@ -5,14 +5,16 @@ namespace Starling.Server.Tests.Api;
 public sealed class SubmissionRulesTests
 {
     [Theory]
-    [InlineData("ad_psgd")]
-    [InlineData("dadao")]
-    public void NodesThatDoNotWait_AreForOneProcess(string algorithm)
+    [InlineData("ad_psgd", "", "data.external_clients: ad_psgd exchanges models in simulated time")]
+    [InlineData("dadao", "", "data.external_clients: dadao exchanges models in simulated time")]
+    [InlineData("scaffold", "output: { state: true }", "output.state: external clients keep their states private")]
+    public void WhatNeedsSimulatedClients_IsRejectedWithExternalOnes(string algorithm, string more, string message)
     {
-        var experiment = ExperimentFile.Parse(Digits.Of(algorithm), "test.yaml");
+        var simulated = ExperimentFile.Parse(Digits.Of(algorithm, more: more), "test.yaml");
+        var external = simulated with { Data = simulated.Data with { ExternalClients = 1 } };
 
-        Assert.Equal(
-            "algorithm.name: a server does not support asynchronous pairwise gossip; use `starling run` without --server.",
-            Assert.Throws<InputException>(() => SubmissionRules.Check(experiment, ComputeTarget.Host)).Message);
+        SubmissionRules.Check(simulated, ComputeTarget.Host);
+        Assert.StartsWith(
+            message, Assert.Throws<InputException>(() => SubmissionRules.Check(external, ComputeTarget.Host)).Message, StringComparison.Ordinal);
     }
 }

@@ -71,13 +71,11 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
         await using var cut = await _one.StartAnother(
             Path.Combine(_folder.FullName, "cut"), silo => silo.Services.AddSingleton<IRowStore>(new NoStates(_one.Of<IRowStore>())));
         var (yaml, here) = (Digits.Of("scaffold"), cut.Resources.Cluster.Here);
-        var id = _one.Submit(yaml);
-        _one.Store.SetStatus(id, new(ExperimentPhase.Cancelled, "", null));
-        var run = CommittedRun.Load(await cut.Resources.LoadAsync(id), cut.Store, cut.Resources.ReplyFiles, _ => { });
+        var run = await cut.LoadByHand("held", yaml);
         Participant[] first = [run.Participants()[0]];
 
         var failure = await Assert.ThrowsAsync<OrleansException>(() =>
-            cut.Grains.GetGrain<IAssignmentGrain>(here).Do(new(run.Open(first), run.Orders(new(id, 1, 1), first))));
+            cut.Grains.GetGrain<IAssignmentGrain>(here).Do(new(run.Open(first), run.Orders(first))));
 
         Assert.Contains("no room", failure.Message, StringComparison.Ordinal);
     }
@@ -102,8 +100,8 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
         var run = await _one.LoadByHand("held", yaml);
         Participant[] participants = [.. run.Participants()[..(count - 1)], new(count - 1, StateRound: 1)];
 
-        var results = await new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, NullLogger.Instance)
-            .Do(run.Open(participants)!, run.Orders(new("held", 1, 1), participants), default);
+        var results = await new AssignedRounds(run.Setup, _one.Resources, _one.Grains, NullLogger.Instance)
+            .Run(run.Open(participants), run.Orders(participants), default);
 
         var failure = Assert.Single(results.SelectMany(branch => branch.Failures));
         Assert.Equal((count - 1, FailureKind.Damaged), (failure.Client, failure.Failure!.Kind));

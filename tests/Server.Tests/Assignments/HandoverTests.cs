@@ -112,7 +112,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         await _one.Meet(_other);
         var yaml = Digits.Of(algorithm, rounds: 2).Replace("clients: 6", "clients: 45").Replace("count: 4", "count: 45");
         var run = await _one.LoadByHand("held", yaml);
-        var rounds = new AssignedRounds(run.Experiment.Setup, _one.Resources, _one.Grains, _lines);
+        var rounds = new AssignedRounds(run.Setup, _one.Resources, _one.Grains, _lines);
         var (late, early) = isAggregatorLate ? (_one, _other) : (_other, _one);
         var ordered = new TaskCompletionSource();
         _log.Before = call => Task.FromResult(call.Argument is SiloOrder && ordered.TrySetResult());
@@ -129,8 +129,8 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         async Task<(string Hash, int Branches)> Next()
         {
             var participants = run.Participants();
-            var results = await rounds.Do(run.Open(participants)!, run.Orders(new("held", run.NextRound, 1), participants), default);
-            return (run.Finish(results).Commit.Record.StateHash, results.Length);
+            var results = await rounds.Run(run.Open(participants), run.Orders(participants), default);
+            return (run.Close(results), results.Length);
         }
     }
 

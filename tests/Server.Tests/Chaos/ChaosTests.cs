@@ -23,6 +23,10 @@ public sealed class ChaosTests(ITestOutputHelper output)
     public Task ADatabase_IsRestarted_AndABackupRunsToTheEndToo() =>
         AssertSame(new() { Experiments = _long, DatabaseStops = 2, WithBackup = true, Pauses = 1, Seed = 3, IsOnPostgres = true });
 
+    [Fact]
+    public Task ExperimentsThatReadClientStates_SurviveKills() =>
+        AssertSame(new() { Experiments = StateReadingExperiments.Of(rounds: 120), Kills = 5, Seed = 7 });
+
     [SmallDiskFact]
     public Task ADisk_IsFull() => AssertSame(new() { Experiments = _long, FullDisks = 3, Seed = 4 });
 

@@ -52,7 +52,8 @@ public sealed class PartsTableTests : IDisposable
         var yaml = Text(AlgorithmCatalogue.All.Named("fedavg"), "personal: '*'");
 
         Assert.True(await Serves(host, yaml, InProcess(yaml)!, []));
-        Assert.Null(Loaded($"{yaml}evaluation: {{ personalised: true, client_test_fraction: 0.2 }}", forServer: true));
+        yaml += "evaluation: { personalised: true, client_test_fraction: 0.2 }";
+        Assert.True(await Serves(host, yaml, InProcess(yaml)!, []));
     }
 
     private static string Line(string name, IEnumerable<string> cells) => $"{name,-20}{string.Concat(cells.Select(cell => $"{cell,-12}"))}";
@@ -77,7 +78,7 @@ public sealed class PartsTableTests : IDisposable
         {
             var setup = ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host);
             if (forServer)
-                SubmissionRules.Check(SubmissionRules.Checked(setup).Experiment, ComputeTarget.Host);
+                SubmissionRules.Check(setup.Experiment, ComputeTarget.Host);
             return setup;
         }
         catch (InputException)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Starling.Server.Tests.Hostile;
 using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
@@ -83,16 +84,16 @@ public sealed class CommitWriterTests
     {
         var (database, yaml) = (SharedPostgres.NewDatabase(), Digits.Of("fedavg", rounds: 200, more: "evaluation: { every: 0 }"));
         await using var silo = await TestSilo.StartOnDatabase(database);
-        var (id, rows, damaged) = (silo.Submit(yaml), silo.Of<IRowStore>(), new List<StorageException>());
+        var (id, rows, damaged) = (silo.Submit(yaml), silo.Of<IRowStore>(), new RejectionLog());
         var status = await silo.End(id);
         var before = rows.Rounds(id, Table.Server).SkipLast(1).LastOrDefault();
         rows.Delete(new(id, Table.Server, 0, 200));
 
-        var run = CommittedRun.Load(await silo.Resources.LoadAsync(id), silo.Store, silo.Resources.ReplyFiles, damaged.Add);
+        var run = await silo.Load(id, damaged);
 
         Assert.Equal(Digits.InProcess(yaml).FinalHash, status.FinalHash);
         Assert.Equal((before + 1, before), (run.NextRound, silo.Store.RoundsDone(id)));
-        Assert.Equal(200, Assert.Single(damaged).Key.Round);
+        Assert.Equal(200, Assert.IsType<StorageException>(Assert.Single(damaged.Exceptions)).Key.Round);
     }
 
     private static async Task Add(CommitWriter writer, int round)

@@ -1,3 +1,4 @@
+using Starling.Server.Tests.Hostile;
 using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
@@ -7,9 +8,13 @@ public sealed class CommittedRunTests : IDisposable
 {
     private const int All = 40;
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
-    private readonly List<StorageException> _damaged = [];
+    private readonly RejectionLog _damaged = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose()
+    {
+        _damaged.Dispose();
+        _folder.Delete(recursive: true);
+    }
 
     [Fact]
     public async Task RoundsOfAnother_AreNotTakenBack()
@@ -37,12 +42,11 @@ public sealed class CommittedRunTests : IDisposable
         var run = await Load(silo, id, new(new LateRows(new FileRowStore(Path.Combine(_folder.FullName, "experiments")), 20)));
 
         Assert.Equal(All + 1, run.NextRound);
-        Assert.Empty(_damaged);
+        Assert.Empty(_damaged.Lines);
         Assert.Equal(All, silo.Store.RoundsDone(id));
     }
 
-    private async Task<CommittedRun> Load(TestSilo silo, string id, ExperimentStore store) =>
-        CommittedRun.Load(await silo.Resources.LoadAsync(id), store, silo.Resources.ReplyFiles, _damaged.Add);
+    private Task<CommittedRun> Load(TestSilo silo, string id, ExperimentStore store) => silo.Load(id, _damaged, store);
 
     // Whoever asks for the first time learns of a few rounds only, as if the others were made right after that.
     private sealed class LateRows(IRowStore rows, int known) : ForwardingRows(rows)

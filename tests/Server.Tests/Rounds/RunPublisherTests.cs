@@ -1,5 +1,6 @@
 using System.Text;
 using Starling.Reports.Views;
+using Starling.Server.Tests.Hostile;
 using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
@@ -58,6 +59,11 @@ public sealed class RunPublisherTests : IDisposable
         Assert.NotEmpty(views.Timeline);
     }
 
-    private static async Task<CommittedRun> LoadAsync(TestSilo silo, string id) =>
-        CommittedRun.Load(await silo.Resources.LoadAsync(id), silo.Store, silo.Resources.ReplyFiles, damage => throw damage);
+    private static async Task<CommittedRun> LoadAsync(TestSilo silo, string id)
+    {
+        using var damaged = new RejectionLog();
+        var run = await silo.Load(id, damaged);
+        Assert.Empty(damaged.Lines);
+        return run;
+    }
 }

@@ -204,7 +204,7 @@ public sealed class SecureRunTests : IDisposable
 
         public List<RoundOutcome> Outcomes { get; } = [];
 
-        public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, IRounds rounds, bool last) => Outcomes.Add(outcome);
+        public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last) => Outcomes.Add(outcome);
 
         public void Record(RoundRecord record) => _records.Add(record);
     }

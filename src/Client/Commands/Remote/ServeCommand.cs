@@ -40,6 +40,10 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
     {
         Description = "Serve the Orleans dashboard to administrators at /dashboard on the HTTP port. Set it on every server of a cluster.",
     };
+    private readonly Option<bool> _clientGrains = new("--client-grains")
+    {
+        Description = "Run every simulated client as its own Orleans grain: slower, same results. Set it on every server of a cluster.",
+    };
     private readonly Option<LogLevel> _level = new("--log-level")
     {
         Description = "Minimum log level: debug, information, warning or error.",
@@ -54,7 +58,8 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         "starling serve",
         "starling serve --data /var/lib/starling --urls https://0.0.0.0:5080,https://0.0.0.0:5081 --cert server.pem --key server.key")
     {
-        _storage.All, _urls, _insecure, _certificate, _key, _devices, _hosts, _reflection, _dashboard, _level, _json, _cluster.All,
+        _storage.All, _urls, _insecure, _certificate, _key, _devices, _hosts, _reflection, _dashboard, _clientGrains, _level, _json,
+        _cluster.All,
     }.Does(ExecuteAsync);
 
     private async Task ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
@@ -89,6 +94,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
             Devices = parsed.GetValue(_devices)!,
             HasReflection = parsed.GetValue(_reflection),
             HasDashboard = parsed.GetValue(_dashboard),
+            UsesClientGrains = parsed.GetValue(_clientGrains),
             LogLevel = parsed.GetValue(_level),
             LogsJson = parsed.GetValue(_json),
         };

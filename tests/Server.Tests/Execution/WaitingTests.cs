@@ -1,6 +1,6 @@
 using Xunit;
 
-namespace Starling.Server.Tests.Rounds;
+namespace Starling.Server.Tests.Execution;
 
 public sealed class WaitingTests
 {

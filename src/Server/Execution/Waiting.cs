@@ -1,4 +1,4 @@
-namespace Starling.Server.Rounds;
+namespace Starling.Server.Execution;
 
 /// <summary>What an experiment waits for, as a message for users. Not thread-safe.</summary>
 internal sealed class Waiting

@@ -1,4 +1,4 @@
-namespace Starling.Server.Rounds;
+namespace Starling.Server.Execution;
 
 /// <summary>The current round: its orders, and the blocks' reports.</summary>
 /// <param name="message">The broadcast; null with nodes.</param>
@@ -10,8 +10,15 @@ internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IRea
 
     // Blocks whose reports are being fetched from another silo.
     private readonly HashSet<int> _coming = [];
+    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public RoundAddress At { get; } = at;
+
+    /// <summary>Whether the requests have been sent, so that a block without one has lost it.</summary>
+    public bool IsSent { get; set; }
+
+    /// <summary>Completes when the round <see cref="IsComplete"/>.</summary>
+    public Task Completion => IsComplete ? Task.CompletedTask : _completion.Task;
 
     public long Begun { get; } = begun;
 
@@ -32,6 +39,8 @@ internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IRea
     {
         if (result.At == At)
             _results.TryAdd(result.Block, result);
+        if (IsComplete)
+            _completion.TrySetResult();
     }
 
     /// <summary>Adds a block's report, after fetching what of it lies on another silo. Blocks repeat their reports meanwhile.</summary>
@@ -48,24 +57,5 @@ internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IRea
         {
             _coming.Remove(result.Block);
         }
-    }
-}
-
-/// <summary>
-/// Numbers the attempts at rounds. The numbers are based on the time, so that they also increase when rounds are rolled back, and after a
-/// failover to a silo that does not know the previous ones. A clock that runs behind delays such a silo, but changes no result. Not
-/// thread-safe.
-/// </summary>
-internal sealed class Attempts(TimeProvider time)
-{
-    private static readonly DateTimeOffset _zero = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private (int Round, int Number) _last;
-
-    /// <summary>The number of an attempt that begins now: seconds, incremented where a round is retried within one.</summary>
-    public int Next(int round)
-    {
-        var least = round > _last.Round ? _last.Number : _last.Number + 1;
-        _last = (round, Math.Max(least, (int)(time.GetUtcNow() - _zero).TotalSeconds));
-        return _last.Number;
     }
 }

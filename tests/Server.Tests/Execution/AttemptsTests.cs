@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace Starling.Server.Tests.Rounds;
+namespace Starling.Server.Tests.Execution;
 
 public sealed class AttemptsTests
 {

@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 
-namespace Starling.Rounds.Timing;
+namespace Starling.Rounds;
 
 /// <summary>
-/// The work of clients under an event schedule. What a client starts from is fixed when it is dispatched, so its work may be done at any
-/// time before its result is due: other threads do the next few pieces, in the order in which they are due, while this one adds up.
+/// Trains the clients of an asynchronous schedule. A client's starting point is fixed when it is dispatched, so it can train at any time
+/// before its result is due. Other threads train the next few clients that are due while the calling thread aggregates.
 /// </summary>
 /// <param name="workers">The threads.</param>
 /// <param name="start">A client's work with a version of the model, which is then done on any thread.</param>
-internal sealed class WorkAhead(Workers workers, Func<int, int, Func<ClientObjective, LocalReply>> start)
+internal sealed class WorkAhead(Workers workers, Func<int, int, Func<ClientObjective, ClientUpdate>> start)
 {
     private const int PerThread = 4;
 
@@ -33,7 +33,7 @@ internal sealed class WorkAhead(Workers workers, Func<int, int, Func<ClientObjec
     }
 
     /// <summary>Takes a client's result. It is made now, if it was not before; where its work failed, this is where it shows.</summary>
-    public LocalReply Take(int client)
+    public ClientUpdate Take(int client)
     {
         var piece = Remove(client)!;
         LookAhead();
@@ -88,17 +88,17 @@ internal sealed class WorkAhead(Workers workers, Func<int, int, Func<ClientObjec
 
     private sealed class Piece(int client, int version)
     {
-        private readonly TaskCompletionSource<LocalReply> _reply = new();
+        private readonly TaskCompletionSource<ClientUpdate> _reply = new();
         private int _taken;
 
         public int Client => client;
 
         public int Version => version;
 
-        public Func<ClientObjective, LocalReply>? Work { get; set; }
+        public Func<ClientObjective, ClientUpdate>? Work { get; set; }
 
         /// <summary>The result, or why there is none.</summary>
-        public Task<LocalReply> Reply => _reply.Task;
+        public Task<ClientUpdate> Reply => _reply.Task;
 
         /// <summary>Whether nobody has taken the work, nor will.</summary>
         public bool TryTake() => Interlocked.Exchange(ref _taken, 1) == 0;
@@ -119,10 +119,3 @@ internal sealed class WorkAhead(Workers workers, Func<int, int, Func<ClientObjec
         }
     }
 }
-
-/// <summary>What a client's work gave, while it waits for its aggregation: its row and its update may be in a file.</summary>
-/// <param name="Row">The client's next row; null where it keeps none.</param>
-/// <param name="Digest">The row's fingerprint.</param>
-/// <param name="Bytes">Length of the update.</param>
-/// <param name="Reports">What its steps report for state.npz, or null.</param>
-internal sealed record WaitingReply(Shelved? Row, byte[] Digest, int Bytes, IReadOnlyDictionary<string, ClientReport>? Reports);

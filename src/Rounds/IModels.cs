@@ -1,0 +1,29 @@
+namespace Starling.Rounds;
+
+/// <summary>The current parameters of a run.</summary>
+public interface IModels
+{
+    /// <summary>
+    /// The parameters after the last round. For decentralised algorithms, this is the average over the nodes, computed in double precision
+    /// and valid until the property is read again.
+    /// </summary>
+    Vector Model { get; }
+
+    /// <summary>The parameters of every node. Empty unless the algorithm is decentralised.</summary>
+    IReadOnlyList<Vector> NodeModels => [];
+
+    /// <summary>Returns a node's parameters or a client's personalised parameters, or null if there are none.</summary>
+    /// <param name="client">Client, 0-based.</param>
+    Vector? PersonalModel(int client) => NodeModels.Count > 0 ? NodeModels[client] : null;
+
+    /// <summary>Returns a scalar from the algorithm's state, or null if there is no server.</summary>
+    /// <param name="name">Its name in state.npz.</param>
+    /// <param name="round">The last round, 1-based.</param>
+    double? StateNumber(string name, int round) => null;
+
+    /// <summary>The consensus distance (1/N) Σ ‖x_i − x̄‖² over the nodes, or null if there is a server.</summary>
+    double? ConsensusDistance => null;
+
+    /// <summary>A warning if the parameters are finite but unreliable; otherwise null.</summary>
+    string? Remark => null;
+}

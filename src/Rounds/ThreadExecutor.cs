@@ -1,0 +1,65 @@
+namespace Starling.Rounds;
+
+/// <summary>An executor whose clients run on this process's threads. Their states are in memory, or in a file beyond max_memory.</summary>
+internal abstract class ThreadExecutor : IExecutor
+{
+    protected ThreadExecutor(RunSetup setup, Workers workers)
+    {
+        (Setup, Workers) = (setup, workers);
+        Shelf = new(setup.Runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory);
+        States = new(setup.Runtime, Shelf);
+    }
+
+    /// <summary>The committed states.</summary>
+    public StateRows States { get; }
+
+    protected RunSetup Setup { get; }
+
+    protected Workers Workers { get; }
+
+    /// <summary>Holds the committed states, and the states and messages that are in flight.</summary>
+    protected StateShelf Shelf { get; }
+
+    public ValueTask<RoundWork> Execute(RoundTask task, CancellationToken cancellation) => new(Run(task, cancellation));
+
+    public abstract void Commit();
+
+    public object? StateOf(int client) => Setup.IsGossip || Setup.Federated.KeepsClientState ? States.Get(client) : null;
+
+    public Vector ModelOf(int node) => Setup.Gossip.Model(States.Get(node));
+
+    /// <inheritdoc cref="Execute"/>
+    protected abstract RoundWork Run(RoundTask task, CancellationToken cancellation);
+}
+
+/// <summary>Trains the participants of a synchronous round in parallel, and sums their uploads as they finish.</summary>
+internal sealed class ClientThreads(RunSetup setup, Workers workers) : ThreadExecutor(setup, workers)
+{
+    private (int Client, object? State)[] _next = [];
+
+    public override void Commit()
+    {
+        foreach (var (client, state) in _next)
+        {
+            if (state is not null)
+                States.Commit(client, state);
+        }
+
+        _next = [];
+    }
+
+    protected override RoundWork Run(RoundTask task, CancellationToken cancellation)
+    {
+        var (replies, reduction) = (new RoundReply[task.Clients.Length], new Reduction(Setup, task));
+        _next = new (int, object?)[replies.Length];
+        Workers.ForEach(task.Clients, Setup.Data.Partition.Count, (client, objective) =>
+        {
+            var update = ClientStep.Train(Setup, client, StateOf(client), task.Broadcast!, objective, cancellation);
+            var index = Array.BinarySearch(task.Clients, client);
+            (replies[index], _next[index]) = (update.Reply, (client, update.State));
+            reduction.Add(client, update.Samples, update.Message);
+        });
+        task.Broadcast?.Recycle();
+        return new(replies, reduction.Total);
+    }
+}

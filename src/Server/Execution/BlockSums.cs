@@ -1,0 +1,81 @@
+namespace Starling.Server.Execution;
+
+/// <summary>
+/// Aggregates the uploads of a block in ascending order of client ID. Uploads of external clients are read from their files one at a time,
+/// and a large sum is itself written to a file, so memory use does not grow with the number of clients.
+/// </summary>
+internal sealed class BlockSums(LoadedExperiment experiment, SiloResources silo, IGrainFactory grains)
+{
+    /// <summary>Replaces the uploads in a block's result with their sum. Clients whose upload cannot be read count as failures.</summary>
+    public async Task<BlockResult> Add(BlockResult block)
+    {
+        if (Array.TrueForAll(block.Results, result => result.Stored is null))
+            return await Task.Run(() => Sum(block));
+        await silo.Uploads.WaitAsync();
+        try
+        {
+            return await Task.Run(() => Sum(block));
+        }
+        finally
+        {
+            silo.Uploads.Release();
+        }
+    }
+
+    /// <summary>Merges the sums of a round's blocks. Returns null if no block has one.</summary>
+    /// <remarks>If those sums are in files, a subtotal that waits for others goes to a file too, so at most two are in memory.</remarks>
+    public static object? Total(RunSetup setup, IEnumerable<BlockResult> blocks, ReplyFiles files)
+    {
+        var summed = blocks.Where(block => block.Sum is not null).OrderBy(block => block.Block).ToArray();
+        PartialSum? merged = null;
+        var tree = new SumTree(new Blocks(setup.Clients).Count, summed.Select(block => block.Block), (left, right) =>
+            merged = new(setup.Federated.Sums, setup.Federated.Merge(Take(left), Take(right))));
+        foreach (var block in summed)
+        {
+            merged = null;
+            tree.Bring(block.Block, block.Sum!);
+            if (block.Sum!.IsInFile && tree.Total is null)
+                merged?.MoveTo(files.NewSum(block.At, $"to{block.Block}"));
+        }
+
+        return tree.Total is { } total ? Take(total) : null;
+
+        object Take(object sum) => ((PartialSum)sum).Take(setup.Federated.Sums);
+    }
+
+    private async Task<BlockResult> Sum(BlockResult block)
+    {
+        // Under secure aggregation, external clients have sent only keys so far.
+        var uploads = Array.FindAll(block.Results, result => result.Secure is null);
+        var reduction = new Reduction(experiment.Setup, new(block.At.Round, Array.ConvertAll(uploads, result => result.Client)));
+        var lost = new List<ClientResult>();
+        foreach (var result in uploads)
+        {
+            if (await Read(result, lost) is { } upload)
+                reduction.Add(result.Client, result.Samples, upload);
+            else
+                reduction.Skip(result.Client);
+        }
+
+        var sum = reduction.Total is { } total ? new PartialSum(experiment.Setup.Federated.Sums, total) : null;
+        if (experiment.IsLarge && Array.Exists(uploads, result => result.Stored is not null))
+            sum?.MoveTo(silo.ReplyFiles.NewSum(block.At, $"{block.Block}"));
+        var summed = block.Results.ExceptBy(lost.Select(result => result.Client), result => result.Client);
+        return new(block.At, block.Block, sum, [.. summed.Select(result => result with { Message = null })], [.. block.Failures, .. lost]);
+    }
+
+    private async Task<WireBuffer?> Read(ClientResult result, List<ClientResult> lost)
+    {
+        if (result.Stored is not { } stored)
+            return result.Message!.Buffer;
+        try
+        {
+            return (await stored.Read(grains, silo.Parcels)).Buffer;
+        }
+        catch (Exception e)
+        {
+            lost.Add(result with { Failure = new(FailureKind.Dropped, $"The server lost its reply: {e.Message}") });
+            return null;
+        }
+    }
+}

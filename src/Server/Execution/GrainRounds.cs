@@ -1,0 +1,129 @@
+namespace Starling.Server.Execution;
+
+/// <summary>
+/// Runs a synchronous round through the block grains and one grain per client or node. It repeats the round until enough clients have
+/// replied. Use it only within the aggregator's turns.
+/// </summary>
+internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext context)
+{
+    private const int ReasonsShown = 10;
+    private static readonly TimeSpan _retryDelay = TimeSpan.FromSeconds(1), _shortestReportedWait = TimeSpan.FromSeconds(2);
+
+    private readonly RunSetup _setup = experiment.Setup;
+    private readonly SiloResources _silo = context.Silo;
+    private readonly ExternalSums? _secure = ExternalSums.Of(experiment, context.Silo, context.Grains, context.Waiting, context.Log);
+    private OpenRound? _open;
+    private int _needed;
+    private bool _isChecking;
+
+    /// <param name="message">The broadcast, or null in a decentralised experiment.</param>
+    /// <param name="selected">The selected clients, in ascending order.</param>
+    /// <exception cref="WorkFailedException">A client failed for another reason than a missed deadline.</exception>
+    public async Task<RoundResults> Run(int round, BroadcastMessage? message, Participant[] selected, CancellationToken cancellation)
+    {
+        _needed = _setup.NeedsFullParticipation ? selected.Length : Math.Min(_setup.Experiment.Federation.MinClients, selected.Length);
+        for (DroppedClient[] absent = []; ;)
+        {
+            var blocks = await Attempt(round, message, selected, [.. absent.Select(node => node.Client)], cancellation);
+            var secure = _secure is null ? null : await _secure.Finish(blocks, cancellation);
+            blocks = secure is null ? blocks : [secure.Block];
+            DroppedClient[] failed =
+                [.. blocks.SelectMany(block => block.Failures).Select(result => new DroppedClient(result.Client, result.Failure!.Reason))];
+            DroppedClient[] dropped = [.. absent.Concat(failed).DistinctBy(one => one.Client).OrderBy(one => one.Client)];
+
+            // A dropped node changes the mixing weights of the others, so the round restarts without it.
+            var restarts = _setup.IsGossip && failed.Length > 0;
+            var replies = restarts ? selected.Length - dropped.Length : blocks.Sum(block => block.Results.Length);
+            var tooFew = secure is not null ? secure.TooFew : replies < _needed ? (replies, _needed) : null;
+            if (tooFew is null && !restarts)
+                return new(blocks, dropped, secure?.Dropouts);
+
+            absent = tooFew is null ? dropped : [];
+            if (tooFew is var (got, needed))
+                await WaitBeforeRetry(round, got, needed, dropped, cancellation);
+        }
+    }
+
+    public Task Receive(BlockResult result) => _open?.Receive(result, _silo.Parcels) ?? Task.CompletedTask;
+
+    /// <summary>Resends the requests of blocks whose activation or silo was lost, and reports the awaited external clients.</summary>
+    public async Task Check()
+    {
+        if (_open is not { IsSent: true } open || _isChecking)
+            return;
+        _isChecking = true;
+        try
+        {
+            foreach (var order in open.Missing)
+            {
+                if (!await BlockOf(order).IsAt(open.At) && _open == open)
+                    await Send(open, [order]);
+            }
+
+            if (!_setup.HasExternalClients || _silo.Time.GetElapsedTime(open.Begun) < _shortestReportedWait)
+                return;
+            var awaited = await Task.WhenAll(open.Missing.Select(order => BlockOf(order).Awaited()));
+            if (_open == open)
+                context.Waiting.For(open.At.Round, [.. awaited.SelectMany(clients => clients)], _needed);
+        }
+        catch (Exception e) when (e is OrleansException or TimeoutException)
+        {
+            context.Waiting.Paused("a silo is not responding; its blocks will restart on another silo.");
+            throw;
+        }
+        finally
+        {
+            _isChecking = false;
+        }
+    }
+
+    private async Task<IReadOnlyCollection<BlockResult>> Attempt(
+        int round, BroadcastMessage? message, Participant[] selected, int[] absent, CancellationToken cancellation)
+    {
+        var at = new RoundAddress(context.Id, round, context.Attempts.Next(round));
+        var participants = Array.FindAll(selected, who => Array.BinarySearch(absent, who.Client) < 0);
+        _silo.Parcels.Sendable(message);
+        if (_secure is not null)
+            participants = await _secure.Begin(at, message!, participants);
+        cancellation.ThrowIfCancellationRequested();
+
+        var open = _open = new(at, message, BlockOrder.Split(_setup, at, participants, absent), _silo.Time.GetTimestamp());
+        try
+        {
+            await context.TrySend(() => Send(open, open.Missing), cancellation);
+            open.IsSent = true;
+            await open.Completion.WaitAsync(cancellation);
+        }
+        finally
+        {
+            _open = null;
+        }
+
+        WorkFailedException.ThrowIfFatal(open.Results);
+        return [.. open.Results];
+    }
+
+    // Each silo receives the broadcast once, together with the requests for its blocks.
+    private Task Send(OpenRound open, IEnumerable<BlockOrder> orders)
+    {
+        var silos = _silo.Cluster.Silos;
+        return Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(context.Id, order.Block, silos))
+            .Select(blocks => _silo.Delivery.UntilOverdue(
+                context.Grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks])),
+                open.At, $"silo {blocks.Key}", open.Message?.Payloads)));
+    }
+
+    private async Task WaitBeforeRetry(int round, int replies, int needed, DroppedClient[] dropped, CancellationToken cancellation)
+    {
+        var reasons = string.Join(" ", dropped.Take(ReasonsShown).Select(one => $"Client {one.Client}: {one.Reason}"));
+        if (context.Waiting.TooFew(round, replies, needed, reasons))
+            context.Log.RoundHasTooFew(context.Id, round, replies, needed, reasons);
+        await Task.Delay(_retryDelay, _silo.Time, cancellation);
+
+        // The call that cancels an experiment may have been lost.
+        if (!await context.Experiment.MayGoOn())
+            throw new OperationCanceledException("The experiment is no longer active.");
+    }
+
+    private IBlockGrain BlockOf(BlockOrder order) => context.Grains.Block(context.Id, order.Block);
+}

@@ -1,0 +1,43 @@
+namespace Starling.Server.Execution;
+
+/// <summary>Runs the clients of a synchronous round as one assignment per silo where that is possible, and otherwise as grains.</summary>
+internal sealed class SynchronousExecutor(LoadedExperiment experiment, AggregatorContext context) : ClusterExecutor(experiment, context)
+{
+    private readonly GrainRounds _grains = new(experiment, context);
+    private AssignedRounds? _assignments;
+
+    public override async ValueTask<RoundWork> Execute(RoundTask task, CancellationToken cancellation)
+    {
+        if (task.Clients.Length == 0)
+        {
+            task.Broadcast?.Recycle();
+            return Completed([], null);
+        }
+
+        var message = task.Broadcast is { } broadcast ? BroadcastMessage.From(broadcast) : null;
+        var participants = Array.ConvertAll(task.Clients, ParticipantOf);
+        var (blocks, dropped, dropouts) = AssignedRounds.AreUsed(Setup, Context.Silo)
+            ? await Assign(message!, participants, cancellation)
+            : await Context.InTurn(() => _grains.Run(task.Round, message, participants, cancellation));
+        var sum = BlockSums.Total(Setup, blocks, Context.Silo.ReplyFiles);
+        return Completed(blocks.SelectMany(block => block.Results), sum) with { Dropped = dropped, Dropouts = dropouts };
+    }
+
+    public override Task Check() => _grains.Check();
+
+    public override Task Receive(BlockResult result) => _grains.Receive(result);
+
+    private async Task<RoundResults> Assign(BroadcastMessage message, Participant[] participants, CancellationToken cancellation)
+    {
+        _assignments ??= new(Setup, Context.Silo, Context.Grains, Context.Log);
+        var at = new RoundAddress(Context.Id, message.Round, Context.Attempts.Next(message.Round));
+        var blocks = await _assignments.Run(message, BlockOrder.Split(Setup, at, participants, absent: []), cancellation);
+        WorkFailedException.ThrowIfFatal(blocks);
+        return new(blocks, [], null);
+    }
+}
+
+/// <summary>What the blocks of a synchronous round have reported.</summary>
+/// <param name="Dropped">The selected clients that did not reply, in ascending order.</param>
+/// <param name="Dropouts">The dropouts of secure aggregation among external clients, or null if there was no such aggregation.</param>
+internal sealed record RoundResults(IReadOnlyCollection<BlockResult> Blocks, DroppedClient[] Dropped, SecureDropouts? Dropouts);
