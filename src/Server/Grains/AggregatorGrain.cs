@@ -235,33 +235,3 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         log.RoundDone(id, round.Round, round.Participants, commit.Dropped.Count, round.WallSeconds);
     }
 }
-
-/// <summary>
-/// Coordinates the rounds of an experiment: it holds the server state, broadcasts the model, aggregates updates and commits each round. The
-/// grain key is the experiment ID.
-/// </summary>
-[Alias("starling.IAggregatorGrain")]
-internal interface IAggregatorGrain : IGrainWithStringKey
-{
-    /// <summary>
-    /// Starts the next round, or publishes the run after the last round, unless that is already in progress. Also retries lost blocks.
-    /// </summary>
-    [Alias("GoOn")]
-    Task GoOn();
-
-    /// <summary>Describes what the experiment is waiting for and until when. Empty if it is not waiting.</summary>
-    [Alias("Waiting")]
-    Task<string> Waiting();
-
-    [Alias("Abandon")]
-    Task Abandon();
-
-    [Alias("Completed")]
-    [OneWay]
-    Task Completed(BlockResult result);
-
-    /// <summary>Receives the result of a client that was dispatched individually rather than in a block.</summary>
-    [Alias("Finished")]
-    [OneWay]
-    Task Finished(ClientResult result);
-}

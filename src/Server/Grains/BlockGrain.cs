@@ -105,28 +105,3 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
         await Aggregator.Completed(report);
     }
 }
-
-/// <summary>
-/// Runs a block, which is a group of clients with consecutive IDs. Blocks are the unit of placement on silos, of failover and of
-/// aggregation. The grain key is EXPERIMENT/BLOCK.
-/// </summary>
-[Alias("starling.IBlockGrain")]
-internal interface IBlockGrain : IGrainWithStringKey
-{
-    /// <summary>Starts the block's work for a round. A second request for the same round restarts the work.</summary>
-    [Alias("Begin")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task Begin(BlockOrder order);
-
-    [Alias("Finished")]
-    [OneWay]
-    Task Finished(ClientResult result);
-
-    /// <summary>Returns whether the block is working on a round or has reported it. Also resends requests to lost participants.</summary>
-    [Alias("IsAt")]
-    Task<bool> IsAt(RoundAddress round);
-
-    /// <summary>Returns the external clients that have not replied, in ascending order.</summary>
-    [Alias("Awaited")]
-    Task<AwaitedClient[]> Awaited();
-}

@@ -28,9 +28,3 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
                 message.Content.Length, reply.Digest, null, reply.Message, reply.IsForeign, Secure: reply.Secure);
     }
 }
-
-/// <summary>
-/// One client of a federated (not decentralised) experiment. It is either simulated or an external client on a gRPC stream.
-/// </summary>
-[Alias("starling.IClientGrain")]
-internal interface IClientGrain : IParticipantGrain;

@@ -80,35 +80,3 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
         _status = status;
     }
 }
-
-/// <summary>
-/// Manages the status of an experiment: queued, running, complete, cancelled or failed. The grain key is the experiment ID.
-/// </summary>
-[Alias("starling.IExperimentGrain")]
-internal interface IExperimentGrain : IGrainWithStringKey
-{
-    /// <summary>Starts or resumes the experiment if it is active. Called every second by every silo.</summary>
-    [Alias("Touch")]
-    Task Touch();
-
-    /// <summary>Cancels an active experiment. Returns false if it was not active.</summary>
-    [Alias("Cancel")]
-    Task<bool> Cancel();
-
-    /// <summary>Resumes an experiment from its last committed round. Returns false if it was neither cancelled nor failed.</summary>
-    [Alias("Resume")]
-    Task<bool> Resume();
-
-    /// <summary>Returns whether the next round may begin.</summary>
-    [Alias("MayGoOn")]
-    Task<bool> MayGoOn();
-
-    /// <summary>Reports that all files of the run have been stored.</summary>
-    /// <param name="finalHash">SHA-256 of the final parameters.</param>
-    /// <param name="remark">A warning about the result, or empty.</param>
-    [Alias("Published")]
-    Task Published(string finalHash, string remark);
-
-    [Alias("Stopped")]
-    Task Stopped(WorkFailure why);
-}

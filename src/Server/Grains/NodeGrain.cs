@@ -143,17 +143,3 @@ internal sealed class Mailbox
 
     private bool HasAll(int phase, int[] from) => Array.TrueForAll(from, sender => _messages.ContainsKey((phase, sender)));
 }
-
-/// <summary>One node of a decentralised experiment, with its mailbox.</summary>
-[Alias("starling.INodeGrain")]
-internal interface INodeGrain : IParticipantGrain
-{
-    [Alias("Receive")]
-    [OneWay]
-    Task Receive(NeighbourMessage message);
-
-    /// <summary>Resends a phase's message to a node that has lost it. If the message is no longer available, the round restarts.</summary>
-    [Alias("Repeat")]
-    [OneWay]
-    Task Repeat(RoundAddress round, int phase, int to);
-}

@@ -86,16 +86,3 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
         return _submissions[id] = known with { Text = "", Resolved = "", Inputs = [] };
     }
 }
-
-/// <summary>The queue of experiments that are waiting to run, in order of submission. The grain key is 0.</summary>
-[Alias("starling.IQueueGrain")]
-internal interface IQueueGrain : IGrainWithIntegerKey
-{
-    /// <summary>Returns whether a queued experiment may start.</summary>
-    [Alias("MayBegin")]
-    Task<bool> MayBegin(string experiment);
-
-    /// <summary>Describes what a queued experiment is waiting for. Empty if it is not waiting.</summary>
-    [Alias("Waiting")]
-    Task<string> Waiting(string experiment);
-}

@@ -28,21 +28,3 @@ internal sealed class SiloGrain(Parcels parcels) : Grain, ISiloGrain
         return [.. clients.Where((_, i) => isThere[i]).Select(client => client.Client)];
     }
 }
-
-/// <summary>Receives a round's broadcast once per silo and forwards it to the silo's blocks. The grain key is the silo's address.</summary>
-[Alias("starling.IWorkerGrain")]
-internal interface ISiloGrain : IGrainWithStringKey
-{
-    [Alias("Begin")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task Begin(SiloOrder order);
-
-    /// <summary>Starts the work of clients in rounds that are driven by simulated time.</summary>
-    [Alias("Dispatch")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task Dispatch(SiloDispatch dispatch);
-
-    /// <summary>Returns which of the given clients of this silo are working on their dispatch.</summary>
-    [Alias("AtWork")]
-    Task<int[]> AtWork(ClientAddress[] clients);
-}

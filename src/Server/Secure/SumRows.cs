@@ -92,3 +92,9 @@ internal sealed class SumRows(IRowStore rows, string experiment)
         return found;
     }
 }
+
+internal static class SumRowsExtensions
+{
+    /// <summary>Returns the secure aggregation records of an experiment.</summary>
+    public static SumRows SecureSums(this ExperimentStore store, string id) => new(store.Rows, id);
+}

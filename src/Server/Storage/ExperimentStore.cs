@@ -99,9 +99,9 @@ internal sealed class ExperimentStore(IRowStore rows)
     }
 
     /// <summary>Whether several rounds or states can be written at once: all of them, or none.</summary>
-    public bool AddsTogether => Database is not null;
+    public bool AddsTogether => Batches is not null;
 
-    private PostgresRowStore? Database => rows as PostgresRowStore;
+    private IBatchRowStore? Batches => rows as IBatchRowStore;
 
     /// <summary>Commits rounds that follow each other, all or none; several only where <see cref="AddsTogether"/>.</summary>
     /// <param name="server">The server's state after the last of them; null without a server, for one round alone.</param>
@@ -112,7 +112,7 @@ internal sealed class ExperimentStore(IRowStore rows)
         if (commits is [var only])
             return Add(id, state.Round, only, server);
         byte[][] documents = [.. commits.Select(commit => Document(new CommitRow(CommitRow.Current, commit)))];
-        if (!Database!.Add(new(id, Table.Commit, 0, commits[0].Record.Round), documents, state, server!.Bytes))
+        if (!Batches!.Add(new(id, Table.Commit, 0, commits[0].Record.Round), documents, state, server!.Bytes))
             return false;
         Prune(state);
         return true;
@@ -155,7 +155,7 @@ internal sealed class ExperimentStore(IRowStore rows)
 
     /// <summary>Writes several clients' states after a round, none of them large; only where <see cref="AddsTogether"/>.</summary>
     public void SetClients(string id, int round, IEnumerable<(int Client, WireBuffer State)> states) =>
-        Database!.Write(new(id, Table.Client, 0, round), states, KeptStates);
+        Batches!.Write(new(id, Table.Client, 0, round), states, KeptStates);
 
     /// <summary>The message of a version on which clients work.</summary>
     /// <param name="round">The round of their dispatches, 1-based.</param>
@@ -193,7 +193,8 @@ internal sealed class ExperimentStore(IRowStore rows)
             rows.Delete(new(id, Table.Output, file, round));
     }
 
-    public SumRows SecureSums(string id) => new(rows, id);
+    /// <summary>The underlying storage, for records whose format is defined elsewhere.</summary>
+    public IRowStore Rows => rows;
 
     /// <summary>The files of a complete run, or null.</summary>
     public IReadOnlyList<StoredFile>? RunFiles(string id) => Read<IReadOnlyList<StoredFile>>(new(id, Table.Run));

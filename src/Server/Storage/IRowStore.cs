@@ -35,6 +35,20 @@ internal interface IRowStore
     IReadOnlyList<string> Experiments(Table table);
 }
 
+/// <summary>Storage that can write many small rows in one transaction.</summary>
+internal interface IBatchRowStore : IRowStore
+{
+    /// <summary>Writes rows that do not exist yet and, in the same transaction, adds or replaces another.</summary>
+    /// <param name="first">The first row. The others are those of the rounds after it.</param>
+    /// <returns>False if one of them already exists. Nothing is changed then.</returns>
+    bool Add(RowKey first, byte[][] values, RowKey with, ReadOnlySpan<byte> content);
+
+    /// <summary>Adds or replaces the rows of several owners for one round, and removes their oldest rows.</summary>
+    /// <param name="key">The key of all rows. Its owner is ignored.</param>
+    /// <param name="kept">The maximum number of rows that each owner has afterwards.</param>
+    void Write(RowKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept);
+}
+
 /// <summary>A stored row is missing or differs from what was written.</summary>
 /// <param name="why">The damage, as part of a sentence.</param>
 internal sealed class StorageException(RowKey key, string why)

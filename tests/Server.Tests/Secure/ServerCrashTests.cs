@@ -1,3 +1,4 @@
+using Starling.Server.Secure;
 using Xunit;
 using Kind = Starling.Protos.V1.Order.Types.Kind;
 

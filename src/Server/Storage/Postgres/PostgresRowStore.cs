@@ -6,7 +6,7 @@ namespace Starling.Server.Storage.Postgres;
 /// <param name="most">Bytes of a value that is stored in one row.</param>
 /// <param name="piece">Bytes of larger ones that are written or read at a time.</param>
 internal sealed class PostgresRowStore(
-    NpgsqlDataSource source, int most = LargeRows.MostInRow, int piece = LargeRows.PieceBytes) : IRowStore
+    NpgsqlDataSource source, int most = LargeRows.MostInRow, int piece = LargeRows.PieceBytes) : IBatchRowStore
 {
     private const string Into = "INSERT INTO starling_row (experiment, kind, owner, round, content) ";
     private const string OnConflict = " ON CONFLICT (experiment, kind, owner, round) DO ";
@@ -44,9 +44,6 @@ internal sealed class PostgresRowStore(
         return command.ExecuteNonQuery() == 1;
     }
 
-    /// <summary>Writes rows that do not exist yet and, in the same transaction, adds or replaces another. None is large.</summary>
-    /// <param name="first">The first row; the others are those of the rounds after it.</param>
-    /// <returns>False if one of them exists already; then nothing is changed.</returns>
     public bool Add(RowKey first, byte[][] values, RowKey with, ReadOnlySpan<byte> content)
     {
         using var command = Command(
@@ -78,9 +75,6 @@ internal sealed class PostgresRowStore(
         Write(connection, key, Content(value));
     }
 
-    /// <summary>Adds or replaces small rows of several owners for one round, and removes their oldest, in one transaction.</summary>
-    /// <param name="key">Of all of them; its owner does not count.</param>
-    /// <param name="kept">Rows that each owner has afterwards, at most.</param>
     public void Write(RowKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept)
     {
         // In one order for all, so that two silos with the same rows do not wait for each other.

@@ -1,0 +1,27 @@
+using Orleans.Metadata;
+
+namespace Starling.Server.Messaging;
+
+/// <summary>This silo's local view of the cluster membership. Reading it needs no network call.</summary>
+internal sealed class ClusterView(
+    ILocalSiloDetails silo, IClusterMembershipService members, IClusterManifestProvider manifests, GrainInterfaceTypeResolver types)
+{
+    /// <summary>This silo's address.</summary>
+    public string Here { get; } = silo.SiloAddress.ToParsableString();
+
+    /// <summary>The addresses of the silos that can accept work. There is at least one.</summary>
+    /// <exception cref="OrleansException">The last silo is being stopped.</exception>
+    public string[] Silos => Active.Select(silo => silo.ToParsableString()).ToArray() is { Length: > 0 } silos
+        ? silos
+        : throw new OrleansException("No silo of the cluster is active.");
+
+    private IEnumerable<SiloAddress> Active =>
+        members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress);
+
+    /// <summary>Returns true unless a silo is known to run a version that lacks the given grain interface.</summary>
+    public bool AllKnow(Type grain)
+    {
+        var type = types.GetGrainInterfaceType(grain);
+        return manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(type));
+    }
+}

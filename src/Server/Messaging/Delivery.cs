@@ -1,0 +1,38 @@
+namespace Starling.Server.Messaging;
+
+/// <summary>
+/// Waits for a grain call that delivers a request. The receiver may first fetch chunked transfers, so the call times out only after
+/// <see cref="Parcel.Timeout"/>. However, the call or its response can be lost even while both silos are alive.
+/// </summary>
+/// <remarks>
+/// Orleans 10 itself causes such losses. A connection opened to a dead silo may reach its successor on the same port, and is then also used
+/// for the successor. It is closed 10 s after the first silo is declared dead, and messages in flight are lost.
+/// </remarks>
+internal sealed class Delivery(TimeProvider time, ILogger<Delivery> log)
+{
+    private const double LeastSeconds = 10;
+
+    // 10 Mbit/s. On a slower line an order is given twice, which changes no result.
+    private const double BytesPerSecond = 1.25e6;
+
+    /// <summary>
+    /// Completes when the call does, or logs a warning and returns once the call is overdue. The caller then continues with its regular
+    /// check of who has received the request.
+    /// </summary>
+    /// <param name="receiver">The receiver's type and its number or address, for the log.</param>
+    /// <param name="contents">The payloads of the request, or null if it has none.</param>
+    public async Task UntilOverdue(Task call, RoundAddress at, string receiver, IEnumerable<Payload?>? contents)
+    {
+        var due = TimeSpan.FromSeconds(LeastSeconds + (Payload.LengthOf(contents) / BytesPerSecond));
+        await call.WaitAsync(due, time)
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        if (call.IsCompleted)
+        {
+            await call;
+            return;
+        }
+
+        log.OrderOverdue(at.Experiment, at.Round, receiver, due.TotalSeconds);
+        call.Ignore();
+    }
+}

@@ -1,0 +1,76 @@
+namespace Starling.Server.Messaging;
+
+/// <summary>
+/// Manages the status of an experiment: queued, running, complete, cancelled or failed. The grain key is the experiment ID.
+/// </summary>
+[Alias("starling.IExperimentGrain")]
+internal interface IExperimentGrain : IGrainWithStringKey
+{
+    /// <summary>Starts or resumes the experiment if it is active. Called every second by every silo.</summary>
+    [Alias("Touch")]
+    Task Touch();
+
+    /// <summary>Cancels an active experiment. Returns false if it was not active.</summary>
+    [Alias("Cancel")]
+    Task<bool> Cancel();
+
+    /// <summary>Resumes an experiment from its last committed round. Returns false if it was neither cancelled nor failed.</summary>
+    [Alias("Resume")]
+    Task<bool> Resume();
+
+    /// <summary>Returns whether the next round may begin.</summary>
+    [Alias("MayGoOn")]
+    Task<bool> MayGoOn();
+
+    /// <summary>Reports that all files of the run have been stored.</summary>
+    /// <param name="finalHash">SHA-256 of the final parameters.</param>
+    /// <param name="remark">A warning about the result, or empty.</param>
+    [Alias("Published")]
+    Task Published(string finalHash, string remark);
+
+    [Alias("Stopped")]
+    Task Stopped(WorkFailure why);
+}
+
+/// <summary>
+/// Coordinates the rounds of an experiment: it holds the server state, broadcasts the model, aggregates updates and commits each round. The
+/// grain key is the experiment ID.
+/// </summary>
+[Alias("starling.IAggregatorGrain")]
+internal interface IAggregatorGrain : IGrainWithStringKey
+{
+    /// <summary>
+    /// Starts the next round, or publishes the run after the last round, unless that is already in progress. Also retries lost blocks.
+    /// </summary>
+    [Alias("GoOn")]
+    Task GoOn();
+
+    /// <summary>Describes what the experiment is waiting for and until when. Empty if it is not waiting.</summary>
+    [Alias("Waiting")]
+    Task<string> Waiting();
+
+    [Alias("Abandon")]
+    Task Abandon();
+
+    [Alias("Completed")]
+    [OneWay]
+    Task Completed(BlockResult result);
+
+    /// <summary>Receives the result of a client that was dispatched individually rather than in a block.</summary>
+    [Alias("Finished")]
+    [OneWay]
+    Task Finished(ClientResult result);
+}
+
+/// <summary>The queue of experiments that are waiting to run, in order of submission. The grain key is 0.</summary>
+[Alias("starling.IQueueGrain")]
+internal interface IQueueGrain : IGrainWithIntegerKey
+{
+    /// <summary>Returns whether a queued experiment may start.</summary>
+    [Alias("MayBegin")]
+    Task<bool> MayBegin(string experiment);
+
+    /// <summary>Describes what a queued experiment is waiting for. Empty if it is not waiting.</summary>
+    [Alias("Waiting")]
+    Task<string> Waiting(string experiment);
+}

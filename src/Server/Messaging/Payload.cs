@@ -1,0 +1,98 @@
+using System.Runtime.InteropServices;
+
+namespace Starling.Server.Messaging;
+
+/// <summary>
+/// An encoded message or state. It is passed by reference within a process and as bytes between processes. A payload that is too large for
+/// a message between silos is sent as a <see cref="Parcel"/>, which the receiver fetches with <see cref="Parcels.Open(Payload?)"/>.
+/// </summary>
+[GenerateSerializer]
+[Immutable]
+[Alias("starling.Payload")]
+[SerializationCallbacks(typeof(ParcelHooks))]
+internal sealed class Payload
+{
+    [NonSerialized]
+    private WireBuffer? _buffer;
+
+    [NonSerialized]
+    private Lazy<BlobSource>? _blob;
+
+    [NonSerialized]
+    private Parcel? _parcel;
+
+    // Bytes of the message that it travels in, where there is more than this.
+    [NonSerialized]
+    private long _load;
+
+    [NonSerialized]
+    private bool _isDirect;
+
+    /// <summary>Wraps a buffer, which must not be changed afterwards.</summary>
+    public Payload(WireBuffer buffer) => _buffer = buffer;
+
+    /// <summary>Encodes a vector of shape (d) in 4d bytes.</summary>
+    public static Payload Of(Vector vector)
+    {
+        var buffer = new WireBuffer(4 * vector.Length);
+        vector.Storage.CopyToHost(MemoryMarshal.Cast<byte, float>(buffer.Bytes));
+        return new(buffer);
+    }
+
+    /// <summary>Returns the total size of the payloads in bytes. Null counts as 0.</summary>
+    public static long LengthOf(IEnumerable<Payload?>? payloads) => payloads?.Sum(payload => (long?)payload?.Length) ?? 0;
+
+    /// <summary>Marks payloads as part of one message. If they are too large together, each is transferred separately.</summary>
+    /// <param name="isDirect">Whether the receiver supports <see cref="Direct"/>.</param>
+    public static void Join(IEnumerable<Payload?> payloads, bool isDirect = false)
+    {
+        Payload[] all = [.. payloads.OfType<Payload>()];
+        var load = LengthOf(all);
+        foreach (var payload in all)
+            (payload._load, payload._isDirect) = (load, isDirect);
+    }
+
+    /// <exception cref="InvalidOperationException">The content is on another silo and has not been fetched.</exception>
+    public WireBuffer Buffer => _buffer ?? throw new InvalidOperationException($"{_parcel} has not been fetched.");
+
+    public int Length => _buffer?.Length ?? _parcel!.Length;
+
+    /// <summary>Whether the content is in this process.</summary>
+    public bool IsHere => _buffer is not null;
+
+    /// <summary>The content as it is sent to external clients, hashed once for all streams.</summary>
+    public BlobSource Blob => LazyInitializer.EnsureInitialized(ref _blob, () => new(() => new(Buffer.Memory))).Value;
+
+    /// <summary>The serialized content. Empty if it is sent as a chunked transfer or in <see cref="Direct"/>.</summary>
+    [Id(0)]
+    public byte[] Bytes
+    {
+        get => _parcel is null && !_isDirect ? Buffer.Bytes.ToArray() : [];
+        set => _buffer = WireBuffer.Of(value);
+    }
+
+    /// <summary>The location of the content, or null if it is in the message.</summary>
+    [Id(1)]
+    public Parcel? Parcel
+    {
+        get => _parcel;
+        set => (_parcel, _buffer) = (value, value is null ? _buffer : null);
+    }
+
+    /// <summary>The content if it is in the message and was not copied into <see cref="Bytes"/>; otherwise null.</summary>
+    [Id(2)]
+    public WireBuffer? Direct
+    {
+        get => _parcel is null && _isDirect ? Buffer : null;
+        set => _buffer = value ?? _buffer;
+    }
+
+    /// <summary>Offers the content as a chunked transfer if it does not fit in a message.</summary>
+    internal void Leave(Parcels parcels)
+    {
+        if (IsHere)
+            _parcel = parcels.IsTooMuch(Math.Max(_load, Length)) ? parcels.Offer(this) : null;
+    }
+
+    internal void Arrive(WireBuffer content) => (_buffer, _parcel) = (content, null);
+}

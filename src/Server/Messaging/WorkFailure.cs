@@ -1,0 +1,47 @@
+using System.Data.Common;
+
+namespace Starling.Server.Messaging;
+
+/// <summary>Why a client has no result.</summary>
+/// <param name="Round">For <see cref="FailureKind.Damaged"/>, the round whose state is damaged.</param>
+[GenerateSerializer]
+[Immutable]
+[Alias("starling.WorkFailure")]
+internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property: Id(1)] string Reason, [property: Id(2)] int Round = 0)
+{
+    public static WorkFailure Of(Exception e) => e switch
+    {
+        WorkFailedException { Failure: var failure } => failure,
+        DivergedException => new(FailureKind.Diverged, e.Message),
+        StorageException { Key: { Table: Table.Commit or Table.Server or Table.Client or Table.Output } row } =>
+            new(FailureKind.Damaged, e.Message, row.Round),
+        _ when IsTransient(e) => new(FailureKind.Interrupted, e.Message),
+        StarlingException => new(FailureKind.Failed, e.Message),
+        DbException => new(FailureKind.Failed, $"The database rejected an operation of the experiment: {e.Message}"),
+        _ => new(FailureKind.Failed, $"Internal error, please report it: {e}"),
+    };
+
+    /// <summary>
+    /// Returns whether a retry may succeed. This is the case if storage or a silo is unavailable, if a silo must first be restarted with
+    /// another plug-in or a newer version, or if a later attempt at the round has started.
+    /// </summary>
+    /// <remarks>Orleans throws InvalidOperationException in a grain that is still working after its activation has ended.</remarks>
+    public static bool IsTransient(Exception e) =>
+        StorageException.IsUnavailable(e)
+        || e is OrleansException or OperationCanceledException or OtherProgramException or NewerVersionException
+            or InvalidOperationException { Source: "Orleans.Runtime" };
+}
+
+/// <summary>Carries a client's failure from an executor to the aggregator.</summary>
+internal sealed class WorkFailedException(WorkFailure failure) : Exception(failure.Reason)
+{
+    public WorkFailure Failure => failure;
+
+    /// <summary>Throws the failure of the lowest client that failed for another reason than being dropped, if there is one.</summary>
+    public static void ThrowIfFatal(IEnumerable<BlockResult> blocks)
+    {
+        var fatal = blocks.SelectMany(block => block.Failures).Where(result => result.Failure!.Kind != FailureKind.Dropped);
+        if (fatal.MinBy(result => result.Client) is { } lowest)
+            throw new WorkFailedException(lowest.Failure!);
+    }
+}

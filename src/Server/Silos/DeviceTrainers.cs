@@ -1,0 +1,57 @@
+namespace Starling.Server.Silos;
+
+/// <summary>
+/// The training threads of all devices of this silo. A client is always assigned to the same device. Models that run only on the CPU get
+/// one thread per core, also on a silo that was given only GPUs.
+/// </summary>
+internal sealed class DeviceTrainers : IDisposable
+{
+    private readonly Trainers[] _devices;
+    private readonly Trainers[] _host;
+
+    /// <summary>Starts the threads: one per core on the CPU, one on a GPU.</summary>
+    /// <param name="devices">cpu, cuda or cuda:N, separated by commas.</param>
+    /// <exception cref="InputException">One of the devices does not exist on this machine.</exception>
+    public DeviceTrainers(string devices)
+        : this([.. devices.Split(',', StringSplitOptions.TrimEntries).Select(ComputeTarget.Of)])
+    {
+    }
+
+    /// <summary>Starts the threads of at least one device.</summary>
+    public DeviceTrainers(ComputeTarget[] targets)
+    {
+        _devices = Array.ConvertAll(targets, Start);
+        _host = [Array.Find(_devices, device => !device.Target.UsesTensors) ?? Start(ComputeTarget.Host)];
+
+        static Trainers Start(ComputeTarget target) => new(target, target.UsesTensors ? 1 : Environment.ProcessorCount);
+    }
+
+    /// <summary>The first device, which also performs aggregation.</summary>
+    public Trainers First => _devices[0];
+
+    /// <summary>Number of clients that the devices train concurrently.</summary>
+    public int Threads => _devices.Sum(device => device.Threads);
+
+    public bool AreAlive => _devices.Union(_host).All(device => device.AreAlive);
+
+    /// <summary>Returns the number of clients of an experiment that are trained concurrently.</summary>
+    /// <param name="setup">The experiment, loaded on the first device.</param>
+    public int ThreadsOf(RunSetup setup) => DevicesOf(setup).Sum(device => device.Threads);
+
+    /// <summary>Returns the threads that train a client.</summary>
+    /// <param name="setup">The experiment, loaded on the first device.</param>
+    public Trainers Of(RunSetup setup, int client)
+    {
+        var devices = DevicesOf(setup);
+        return devices[client % devices.Length];
+    }
+
+    public void Dispose()
+    {
+        foreach (var device in _devices.Union(_host))
+            device.Dispose();
+    }
+
+    // A model that was loaded for a GPU but has its parameters in host memory does not use the GPU.
+    private Trainers[] DevicesOf(RunSetup setup) => First.Target.UsesTensors && setup.Start.Storage is FlatStorage ? _host : _devices;
+}

@@ -1,0 +1,105 @@
+using System.Text.RegularExpressions;
+
+namespace Starling.Server.Silos;
+
+/// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
+/// <param name="folder">Folder into which input files are copied.</param>
+internal sealed partial class LoadedExperiments(ExperimentStore store, FilePieces files, string folder, Catalogue catalogue)
+{
+    private readonly ConcurrentDictionary<(string Id, string Device), Lazy<LoadedExperiment>> _loaded = [];
+
+    /// <summary>An experiment on a device, loaded outside the caller's turn where it must be.</summary>
+    /// <exception cref="InputException">This server cannot run the experiment.</exception>
+    public async ValueTask<LoadedExperiment> Get(string id, ComputeTarget target)
+    {
+        var entry = _loaded.GetOrAdd((id, target.Device), _ => new(() => Load(id, target)));
+        if (entry.IsValueCreated)
+            return entry.Value;
+        try
+        {
+            return await Task.Run(() => entry.Value);
+        }
+        catch
+        {
+            _loaded.TryRemove((id, target.Device), out _);
+            throw;
+        }
+    }
+
+    /// <summary>Those that are loaded, or being loaded.</summary>
+    public string[] Ids => [.. _loaded.Select(entry => entry.Key.Id).Distinct()];
+
+    /// <summary>Whether this silo has the program that the experiment was submitted to.</summary>
+    public bool CanRun(Submission submission) => submission.Program == catalogue.Program?.Sha256;
+
+    public void Forget(string id)
+    {
+        foreach (var key in _loaded.Keys.Where(key => key.Id == id))
+            _loaded.TryRemove(key, out _);
+    }
+
+    private LoadedExperiment Load(string id, ComputeTarget target)
+    {
+        var submission = store.Submission(id)!;
+        if (!CanRun(submission))
+            throw new OtherProgramException(submission.Program, catalogue.Program);
+        var home = Path.Combine(folder, ExperimentId.Require(id));
+        Directory.CreateDirectory(Path.Combine(home, "inputs"));
+        foreach (var (number, input) in submission.Inputs.Index())
+        {
+            var path = Path.Combine(home, "inputs", InputName.Require(input.Name));
+            if (File.Exists(path))
+                continue;
+            using var file = new AtomicFile(path);
+            foreach (var piece in files.Read(id, Table.Input, number))
+                file.Stream.Write(piece);
+            file.Commit();
+        }
+
+        var experiment = ExperimentFile.ParseStored(submission.Text, home, catalogue);
+
+        // The hash of its data tells with which reading of the files it began.
+        var hash = DataHash().Match(submission.Resolved);
+        if (hash.Success)
+            experiment = experiment with { Data = experiment.Data with { Sha256 = hash.Groups[1].Value } };
+        return new(id, ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target), store);
+    }
+
+    // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.
+    private static Experiment WithSemantics(Experiment experiment, string resolved)
+    {
+        if (Semantics().Match(resolved) is not { Success: true, Groups: var groups })
+            return experiment;
+        var options = experiment.Model.Options.With(groups[1].Value, int.Parse(groups[2].Value));
+        return experiment with { Model = experiment.Model with { Options = options } };
+    }
+
+    [GeneratedRegex("^  (python_semantics): ([0-9])$", RegexOptions.Multiline)]
+    private static partial Regex Semantics();
+
+    [GeneratedRegex("^  sha256: \"?([0-9a-f]{64})", RegexOptions.Multiline)]
+    private static partial Regex DataHash();
+}
+
+/// <summary>An experiment in this silo's memory.</summary>
+internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStore store)
+{
+    private const long LargeBytes = 4 << 20;
+
+    /// <summary>Whether the model has 4 MiB or more, so that waiting messages and sums go to files.</summary>
+    public bool IsLarge => sizeof(float) * (long)Setup.Architecture.Layout.Dim >= LargeBytes;
+
+    public string Id { get; } = id;
+
+    public RunSetup Setup { get; } = setup;
+
+    public GossipPlans Gossip { get; } = new(setup);
+
+    /// <summary>What external clients are welcomed with: the experiment without data and file names, and x₀.</summary>
+    public Lazy<(string Configuration, IReadOnlyList<string> LaterKeys, BlobSource Initial)> Invitation { get; } = new(() => (
+        ExternalConfiguration.Write(setup),
+        ExternalConfiguration.LaterKeys(setup),
+        new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.Of(setup.Start).Buffer.Memory)));
+
+    public ClientStates States { get; } = new(id, setup.Runtime, store);
+}

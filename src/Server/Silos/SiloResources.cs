@@ -1,0 +1,36 @@
+namespace Starling.Server.Silos;
+
+/// <summary>The resources that the grains of a silo share.</summary>
+/// <param name="Files">The input and output files of runs.</param>
+/// <param name="Experiments">The experiments in this silo's memory.</param>
+/// <param name="Trainers">The training threads of each device.</param>
+/// <param name="ReplyFiles">Replies of external clients.</param>
+/// <param name="Parcels">Chunked transfer of payloads that are too large for messages between silos.</param>
+internal sealed record SiloResources(
+    ExperimentStore Store, FilePieces Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
+    ReplyFiles ReplyFiles, Parcels Parcels, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options)
+{
+    /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
+    public SemaphoreSlim Uploads { get; } = new(1);
+
+    /// <summary>Loads an experiment on this silo's first device.</summary>
+    public ValueTask<LoadedExperiment> LoadAsync(string id) => Experiments.Get(id, Trainers.First.Target);
+
+    /// <summary>Loads an experiment for the device of some threads. A model that stays on the CPU is loaded only once.</summary>
+    public async ValueTask<LoadedExperiment> LoadAsync(LoadedExperiment first, Trainers trainers) =>
+        trainers == Trainers.First || (!trainers.Target.UsesTensors && first.Setup.Start.Storage is FlatStorage)
+            ? first
+            : await Experiments.Get(first.Id, trainers.Target);
+
+    /// <summary>Returns the threads that train a client, and the experiment on their device.</summary>
+    public async ValueTask<(Trainers Trainers, LoadedExperiment Experiment)> PlaceAsync(string id, int client)
+    {
+        var first = await LoadAsync(id);
+        var trainers = Trainers.Of(first.Setup, client);
+        return (trainers, await LoadAsync(first, trainers));
+    }
+}
+
+/// <summary>How the aggregators on a silo run their clients.</summary>
+/// <param name="UsesClientGrains">Whether every simulated client runs as its own grain, even where assignments could be used.</param>
+internal sealed record ExecutionOptions(bool UsesClientGrains);

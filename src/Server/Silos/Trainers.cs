@@ -1,0 +1,152 @@
+using System.Runtime.CompilerServices;
+using Starling.Training.Threads;
+
+namespace Starling.Server.Silos;
+
+/// <summary>
+/// The training threads of a device. Each thread trains one client at a time, starting with the clients that have the most samples, and
+/// caches the models of the last 4 experiments. The CPU has one thread per core. A GPU has one thread, and clients queue for it.
+/// </summary>
+internal sealed class Trainers : IDisposable
+{
+    private readonly SemaphoreSlim _queued = new(0);
+    private readonly PriorityQueue<Action<ResidentModels>, (int MinusSamples, long Order)> _queue = new();
+    private readonly Thread[] _threads;
+    private long _order;
+    private volatile bool _isOver;
+
+    public Trainers(ComputeTarget target, int threads)
+    {
+        Target = target;
+        _threads =
+        [
+            .. Enumerable.Range(0, threads).Select(i => new Thread(Run) { IsBackground = true, Name = $"trainer {target.Device} {i}" }),
+        ];
+        foreach (var thread in _threads)
+            thread.Start();
+    }
+
+    public ComputeTarget Target { get; }
+
+    public int Threads => _threads.Length;
+
+    public bool AreAlive => Array.TrueForAll(_threads, thread => thread.IsAlive);
+
+    /// <summary>Runs a work item on one of the threads.</summary>
+    /// <param name="experiment">The experiment whose model the work item uses.</param>
+    /// <param name="samples">The client's number of samples: clients with more start earlier.</param>
+    /// <param name="work">The work item. It receives the thread's objective.</param>
+    /// <returns>The result or exception of the work.</returns>
+    public async Task<T> Run<T>(LoadedExperiment experiment, int samples, Func<ClientObjective, T> work)
+    {
+        var result = default(T);
+        await Run(experiment, [new(samples, objective => result = work(objective))]).ConfigureAwait(false);
+        return result!;
+    }
+
+    /// <summary>Runs one work item per client, in work batches (<see cref="Portions"/>).</summary>
+    /// <param name="experiment">The experiment whose model the work items use.</param>
+    /// <param name="clients">At least one client, in ascending order.</param>
+    /// <param name="samples">Returns a client's number of samples. Clients with more samples start earlier.</param>
+    /// <param name="work">The work item. It receives the client and the thread's objective.</param>
+    /// <returns>A task that completes when all threads have stopped working on these items. It fails if a work item threw.</returns>
+    public Task Run(LoadedExperiment experiment, int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
+    {
+        return Run(experiment, Portions.Of(clients, samples, Threads).ConvertAll(portion => new Piece(
+            samples(portion[0]), objective => Do(portion, objective))));
+
+        void Do(ArraySegment<int> portion, ClientObjective objective)
+        {
+            foreach (var client in portion)
+                work(client, objective);
+        }
+    }
+
+    /// <summary>Stops the threads after their current work.</summary>
+    public void Dispose()
+    {
+        _isOver = true;
+        _queued.Release(Threads);
+        foreach (var thread in _threads)
+            thread.Join();
+        _queued.Dispose();
+    }
+
+    private Task Run(LoadedExperiment experiment, List<Piece> pieces)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (left, failure) = (pieces.Count, default(Exception));
+        lock (_queue)
+            pieces.ForEach(piece => _queue.Enqueue(models => Do(piece, models), (-piece.Samples, _order++)));
+        _queued.Release(pieces.Count);
+        return done.Task;
+
+        void Do(Piece piece, ResidentModels models)
+        {
+            try
+            {
+                piece.Work(models.Of(experiment));
+            }
+            catch (Exception e)
+            {
+                failure = e;
+            }
+
+            if (Interlocked.Decrement(ref left) == 0)
+                _ = failure is null ? done.TrySetResult() : done.TrySetException(failure);
+        }
+    }
+
+    private void Run()
+    {
+        var models = new ResidentModels();
+        for (_queued.Wait(); !_isOver; _queued.Wait())
+        {
+            DoNext(models);
+            Signal.Look(_queued, static queued => queued.CurrentCount > 0);
+        }
+    }
+
+    // A method of its own, so that a thread that waits holds nothing of its last experiment.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void DoNext(ResidentModels models)
+    {
+        Action<ResidentModels> next;
+        lock (_queue)
+            next = _queue.Dequeue();
+        next(models);
+    }
+
+    private sealed record Piece(int Samples, Action<ClientObjective> Work);
+}
+
+/// <summary>Cache of one thread's models, for the last 4 experiments that are still in memory.</summary>
+internal sealed class ResidentModels
+{
+    private const int MaxModels = 4;
+    private readonly ConditionalWeakTable<LoadedExperiment, ClientObjective> _models = [];
+
+    // Most recent first.
+    private readonly List<WeakReference<LoadedExperiment>> _last = [];
+
+    /// <summary>Returns the objective of an experiment, with its own network.</summary>
+    public ClientObjective Of(LoadedExperiment experiment)
+    {
+        _last.RemoveAll(entry => !entry.TryGetTarget(out var other) || ReferenceEquals(other, experiment));
+        _last.Insert(0, new(experiment));
+        if (_last.Count > MaxModels)
+        {
+            if (_last[^1].TryGetTarget(out var oldest))
+                _models.Remove(oldest);
+            _last.RemoveAt(MaxModels);
+        }
+
+        return _models.GetValue(experiment, Make);
+    }
+
+    private static ClientObjective Make(LoadedExperiment experiment)
+    {
+        var setup = experiment.Setup;
+        return new(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train);
+    }
+}

@@ -1,0 +1,33 @@
+namespace Starling.Server.Startup;
+
+/// <summary>Memory of this process, streams of external clients, and experiments by phase.</summary>
+internal sealed class ServerGauges
+{
+    public ServerGauges(Instruments instruments, Gateway gateway, ExperimentStore store)
+    {
+        var meter = instruments.Meter;
+        meter.CreateObservableGauge("starling.memory", Memory, "By", "Memory of this process: the resident memory and its managed part.");
+        meter.CreateObservableGauge(
+            "starling.clients", () => Clients(gateway), null, "External clients connected to this server, working or waiting.");
+        meter.CreateObservableGauge("starling.experiments", () => Experiments(store), null, "Experiments by phase.");
+    }
+
+    private static Measurement<long>[] Memory() =>
+        [Of(Environment.WorkingSet, "kind", "resident"), Of(GC.GetTotalMemory(forceFullCollection: false), "kind", "managed")];
+
+    private static Measurement<int>[] Clients(Gateway gateway)
+    {
+        var (working, waiting) = gateway.Count();
+        return [Of(working, "state", "working"), Of(waiting, "state", "waiting")];
+    }
+
+    private static IEnumerable<Measurement<int>> Experiments(ExperimentStore store)
+    {
+        var phases = store.All().Select(id => store.Status(id).Phase).CountBy(phase => phase).ToDictionary();
+        return Enum.GetValues<ExperimentPhase>()
+            .Select(phase => Of(phases.GetValueOrDefault(phase), "phase", $"{phase}".ToLowerInvariant()));
+    }
+
+    private static Measurement<T> Of<T>(T value, string label, string name)
+        where T : struct => new(value, new KeyValuePair<string, object?>(label, name));
+}

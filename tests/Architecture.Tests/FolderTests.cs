@@ -1,0 +1,53 @@
+using Xunit;
+
+namespace Starling.Architecture.Tests;
+
+public sealed class FolderTests
+{
+    // Lower a number when you remove a cycle. A project that is not listed has none.
+    private static readonly Dictionary<string, int> _mutualPairs = new()
+    {
+        ["Algorithms"] = 18,
+        ["Client"] = 5,
+        ["Experiments"] = 6,
+        ["Rounds"] = 3,
+        ["Runs"] = 12,
+        ["Timing"] = 1,
+        ["Training"] = 8,
+    };
+
+    public static TheoryData<string> Projects => [.. Repository.Projects];
+
+    [Fact]
+    public void TheServersFolders_FormNoCycle()
+    {
+        var uses = UsesIn("Server");
+
+        Assert.Contains(uses, use => use is { From: "src/Server/Grains", To: "src/Server/Rounds" });
+        Assert.Empty(FolderGraph.InCycles(uses).Select(use => $"{use.User} uses {use.Used}"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void FoldersThatUseEachOther_DoNotBecomeMore(string project)
+    {
+        var pairs = FolderGraph.MutualPairs(UsesIn(project)).ToArray();
+
+        Assert.True(
+            pairs.Length == _mutualPairs.GetValueOrDefault(project),
+            $"{pairs.Length} pairs of folders use each other. Remove a new pair, or lower the number in this test:\n{string.Join('\n', pairs)}");
+    }
+
+    [Fact]
+    public void ACycleOfThreeFolders_IsFound()
+    {
+        FolderUse[] cycle = [new("a", "b", "A", "B"), new("b", "c", "B", "C"), new("c", "a", "C", "A")];
+
+        Assert.Equal(cycle, FolderGraph.InCycles([.. cycle, new("c", "d", "C", "D")]));
+        Assert.Empty(FolderGraph.MutualPairs(cycle));
+    }
+
+    private static IReadOnlyList<FolderUse> UsesIn(string project) => FolderGraph.Uses(
+        project == "Client" ? PublishedTool.Assembly : Path.Combine(Path.GetDirectoryName(PublishedTool.Assembly)!, $"Starling.{project}.dll"),
+        Repository.Below($"src/{project}", ".cs"));
+}

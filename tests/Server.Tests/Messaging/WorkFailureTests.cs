@@ -1,0 +1,37 @@
+using Npgsql;
+using Xunit;
+
+namespace Starling.Server.Tests.Messaging;
+
+public sealed class WorkFailureTests
+{
+    public static TheoryData<FailureKind, Exception> Failures => new()
+    {
+        { FailureKind.Interrupted, new IOException("The disk is full.") },
+        { FailureKind.Interrupted, new NpgsqlException("The database is away.") },
+        { FailureKind.Interrupted, Refusal("53100", "The database's disk is full.") },
+        { FailureKind.Interrupted, Refusal("57P01", "The database is being stopped.") },
+        { FailureKind.Failed, Refusal("54000", "The value is too large.") },
+        { FailureKind.Failed, Refusal("42P01", "There is no such table.") },
+        { FailureKind.Interrupted, new OrleansException("A silo is gone.") },
+        { FailureKind.Interrupted, new OperationCanceledException() },
+        { FailureKind.Interrupted, new InvalidOperationException("Attempt to access an invalid activation.") { Source = "Orleans.Runtime" } },
+        { FailureKind.Interrupted, new NewerVersionException(new("x", Table.Commit, 0, 7)) },
+        { FailureKind.Damaged, new StorageException(new("x", Table.Client, 3, 7), "its checksum does not match") },
+        { FailureKind.Failed, new StorageException(new("x", Table.Input, 0, 7), "its checksum does not match") },
+        { FailureKind.Failed, new InputException("There is no such file.") },
+        { FailureKind.Failed, new InvalidOperationException("There must be one.") },
+    };
+
+    [Theory]
+    [MemberData(nameof(Failures))]
+    public void WhatPasses_IsToldFromWhatDoesNot(FailureKind kind, Exception e)
+    {
+        var failure = WorkFailure.Of(e);
+
+        Assert.Equal((kind, kind == FailureKind.Damaged ? 7 : 0), (failure.Kind, failure.Round));
+        Assert.Contains(e.Message, failure.Reason, StringComparison.Ordinal);
+    }
+
+    private static PostgresException Refusal(string state, string message) => new(message, "ERROR", "ERROR", state);
+}
