@@ -27,11 +27,14 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
         await AssertSameFiles(shared.Silo, id, yaml);
     }
 
+    // A silo runs four experiments at a time.
     [Slow]
-    [Fact]
-    public async Task AServerThatRestarts_WritesTheFilesOfOneProcess()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4)]
+    public async Task AServerThatRestarts_WritesTheFilesOfOneProcess(int first)
     {
-        var files = StateReadingExperiments.Of(rounds: 40);
+        string[] files = [.. StateReadingExperiments.Of(rounds: 40).Skip(first).Take(4)];
         var log = new CallLog();
         var ids = new List<string>();
         await using (var silo = await TestSilo.Start(_folder["server"], ClientGrains(log)))
