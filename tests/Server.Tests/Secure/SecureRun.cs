@@ -64,7 +64,14 @@ internal sealed class SecureRun : IAsyncDisposable
         await Serve();
         for (var client = 0; client < _data.Length; client++)
             Join(client);
-        await FederationHost.Until(() => !Store.Status(Id).IsActive, "the experiment is over", seconds: 150);
+        try
+        {
+            await FederationHost.Until(() => !Store.Status(Id).IsActive, "the experiment is over", seconds: 150);
+        }
+        catch (TimeoutException e)
+        {
+            throw new TimeoutException($"{e.Message}. It has {Store.RoundsDone(Id)} rounds. The server's log:\n{Server.Output}");
+        }
 
         var trace = Commits.Select(commit => string.Join(',', _data.Select((_, client) => commit.Participants.Contains(client) ? 1 : 0)));
         var path = _folder.Write("trace.csv", string.Join('\n', trace));
