@@ -4,11 +4,11 @@ namespace Starling.Joining;
 /// <param name="client">Client or node, 0-based.</param>
 internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
 {
-    private readonly FederatedRuntime? _federated = setup.Runtime as FederatedRuntime;
-    private readonly GossipRuntime? _gossip = setup.Runtime as GossipRuntime;
+    private readonly FederatedRuntime? _federated = setup.Runtime.Federated;
+    private readonly GossipRuntime? _gossip = setup.Runtime.Gossip;
 
     /// <summary>Whether the client has a state between rounds.</summary>
-    public bool KeepsState => _federated?.KeepsClientState ?? true;
+    public bool KeepsState => setup.Runtime.HasClientState;
 
     /// <summary>The last phase of a round, 0-based.</summary>
     public uint LastPhase => (uint)((_gossip?.Phases ?? 1) - 1);
@@ -39,7 +39,7 @@ internal sealed class ClientAlgorithm(ExternalSetup setup, int client)
         var broadcast = new Broadcast((int)order.Round, message, order.Stepwise ? message : null, order.Delta ? (int)order.Follows : 0);
         var before = Decoded(state);
         var reply = runtime.Local(before, broadcast, client, f, cancellation);
-        var digest = runtime is SecureRuntime secure ? secure.HashOfDense(before, broadcast) : reply.Digest;
+        var digest = runtime.SecureSum is null ? reply.Digest : runtime.HashOfDense(before, broadcast);
         return new([], reply.Row is { } row ? Bytes(runtime.Rows.Encode(row)) : [], Bytes(reply.Message), digest, reply.Steps);
     }
 

@@ -1,7 +1,7 @@
 namespace Starling.Joining;
 
 /// <summary>A client's part in secure sums. Keys are in memory only, and outlive connections.</summary>
-internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, string experiment, StateFolder folder) : IDisposable
+internal sealed class SecureWork(SecureSum integers, JoinRequest request, string experiment, StateFolder folder) : IDisposable
 {
     private SumClient? _sum;
 
@@ -12,7 +12,7 @@ internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, str
     /// <param name="experiment">Its id.</param>
     /// <exception cref="InputException">It has none, and the client takes part in nothing else.</exception>
     public static SecureWork? Of(ExternalSetup setup, JoinRequest request, string experiment, StateFolder folder) =>
-        setup.Runtime is SecureRuntime secure ? new(secure, request, experiment, folder)
+        setup.Runtime.SecureSum is { } secure ? new(secure, request, experiment, folder)
         : request.Secure is null ? null
         : throw new InputException(
             $"Experiment {experiment} has no secure_aggregation section, so the server would see this client's updates. Ask for an "
@@ -24,7 +24,7 @@ internal sealed class SecureWork(SecureRuntime runtime, JoinRequest request, str
         if (SumOf(order) is { IsOver: false } known && known.Terms.Model.AsSpan().SequenceEqual(step.Digest))
             return known.Keys;
         _sum?.Dispose();
-        var terms = SumTerms.Of(runtime, experiment, (int)order.Round, (int)order.Attempt, step.Digest);
+        var terms = SumTerms.Of(integers, experiment, (int)order.Round, (int)order.Attempt, step.Digest);
         (_sum, _update) = (new(terms, request.Client, request.Secure ?? SumTerms.LeastClients, request.Draw), step.Message);
         return _sum.Keys;
     }

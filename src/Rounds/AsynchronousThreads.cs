@@ -16,7 +16,7 @@ internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecuto
 
     public ModelVersions Versions { get; } = new(store: null);
 
-    public long BytesDown(int client, Broadcast broadcast) => Setup.Federated.Received(StateOf(client), broadcast);
+    public long BytesDown(int client, Broadcast broadcast) => Setup.Federated.Received(StateOf(client), broadcast, client);
 
     public void Start(int client, int version, long end) => _work.Add(client, version, end);
 

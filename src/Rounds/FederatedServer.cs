@@ -47,7 +47,7 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
         var course = simulated?.CourseOf(round);
         if (sum is null && course is { Clients: [_, ..] asked })
             Open(round, asked).Recycle();
-        var secure = runtime is SecureRuntime integers
+        var secure = runtime.SecureSum is { } integers
             ? new SecureOutcome(sum is null ? null : integers.CutShare(sum, replies.Length))
             : null;
         var next = sum is null

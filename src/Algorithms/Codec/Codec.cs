@@ -8,7 +8,13 @@ namespace Starling.Algorithms.Codec;
 public sealed class Codec<T>
     where T : class
 {
-    private readonly FieldCodec _root = FieldCodecs.ForRecord(typeof(T));
+    private readonly FieldCodec _root;
+
+    /// <summary>Creates the codec.</summary>
+    /// <exception cref="NotSupportedException">A field has a type that cannot be encoded.</exception>
+    public Codec() => _root = FieldCodecs.For(typeof(T));
+
+    internal Codec(FieldCodec root) => _root = root;
 
     /// <summary>Encoded length in bytes.</summary>
     /// <exception cref="StarlingException">It has 2 GiB or more.</exception>

@@ -18,7 +18,8 @@ internal static class FieldCodecs
         return nullable ? new OptionalCodec(codec) : codec;
     }
 
-    private static FieldCodec For(Type type) => type switch
+    /// <summary>The codec of a value that is never null.</summary>
+    public static FieldCodec For(Type type) => type switch
     {
         _ when type == typeof(Vector) => new VectorCodec(),
         _ when type == typeof(Packet) => new PacketCodec(),
@@ -38,9 +39,6 @@ internal static class FieldCodecs
             $"A state or message cannot contain a {type.Name}: use Vector, Packet, int, long, float, double, arrays of vectors or numbers, "
                 + "or records of these."),
     };
-
-    /// <summary>The codec of a whole record or union.</summary>
-    public static FieldCodec ForRecord(Type type) => For(type);
 }
 
 /// <summary>

@@ -5,17 +5,22 @@ namespace Starling.Algorithms.Codec;
 /// <summary>A positional record: its fields one after another, in the order of its constructor.</summary>
 internal sealed class RecordCodec : FieldCodec
 {
-    private readonly ConstructorInvoker _construct;
-    private readonly MethodInvoker[] _getters;
-    private readonly string[] _names;
+    private readonly ConstructorInvoker? _construct;
+    private readonly MethodInvoker[]? _getters;
+    private readonly string[] _names = [];
     private readonly FieldCodec[] _fields;
 
-    public RecordCodec(Type type)
+    /// <summary>Creates the codec of a record without a type, whose values are arrays with one element per field.</summary>
+    public RecordCodec(FieldCodec[] fields) => _fields = fields;
+
+    /// <param name="type">The record.</param>
+    /// <param name="slots">The codec of its field of type <c>object[]</c>, if it has one.</param>
+    public RecordCodec(Type type, FieldCodec? slots = null)
     {
         var constructor = type.GetConstructors().OrderByDescending(c => c.GetParameters().Length).First();
         var parameters = constructor.GetParameters();
         _construct = ConstructorInvoker.Create(constructor);
-        _fields = [.. parameters.Select(FieldCodecs.For)];
+        _fields = [.. parameters.Select(p => slots is not null && p.ParameterType == typeof(object[]) ? slots : FieldCodecs.For(p))];
         _names = [.. parameters.Select(parameter => parameter.Name!)];
         _getters = [.. parameters.Select(p => MethodInvoker.Create(type.GetProperty(p.Name!)!.GetMethod!))];
         if (_fields.SkipWhile(field => field is not PacketCodec).Any(field => field is not PacketCodec))
@@ -54,7 +59,7 @@ internal sealed class RecordCodec : FieldCodec
         var values = new object[_fields.Length];
         for (var i = 0; i < values.Length; i++)
             values[i] = _fields[i] is PacketCodec ? from.ReadPacket(values.Length - i) : _fields[i].Read(ref from);
-        return _construct.Invoke(values.AsSpan()!)!;
+        return Create(values);
     }
 
     public override object Add(object into, object value)
@@ -62,7 +67,7 @@ internal sealed class RecordCodec : FieldCodec
         var sums = new object[_fields.Length];
         for (var i = 0; i < sums.Length; i++)
             sums[i] = _fields[i].Add(Get(into, i), Get(value, i));
-        return _construct.Invoke(sums.AsSpan()!)!;
+        return Create(sums);
     }
 
     public override void Visit(object value, Action<Vector> visit)
@@ -85,7 +90,7 @@ internal sealed class RecordCodec : FieldCodec
                 values[i] = replaced;
         }
 
-        return values is null ? value : _construct.Invoke(values.AsSpan()!)!;
+        return values is null ? value : Create(values);
     }
 
     private object[] FieldsOf(object value)
@@ -96,7 +101,9 @@ internal sealed class RecordCodec : FieldCodec
         return values;
     }
 
-    private object Get(object value, int field) => _getters[field].Invoke(value)!;
+    private object Get(object value, int field) => _getters is null ? ((object[])value)[field] : _getters[field].Invoke(value)!;
+
+    private object Create(object[] values) => _construct is null ? values : _construct.Invoke(values.AsSpan()!)!;
 }
 
 /// <summary>A field of a message.</summary>

@@ -6,7 +6,7 @@ namespace Starling.Algorithms.Gossip;
 /// </summary>
 /// <param name="eta">Outer learning rate η.</param>
 /// <param name="mu">Momentum μ.</param>
-internal sealed class NoLoCo(double eta, double mu) : IGossipAlgorithm<NoLoCo.Node, NoLoCo.Message>
+internal sealed class NoLoCo(double eta, double mu) : IGossipAlgorithm<NoLoCo.Node, NoLoCo.Message>, IKeepsOptimizer
 {
     public static AlgorithmEntry Entry { get; } = new(
         "noloco", "NoLoCo", "Kolehmainen et al., 2025", AlgorithmKind.Gossip, CompressionUse.None,

@@ -37,14 +37,12 @@ internal sealed class PartedObjective : IObjective, ILayers
 
     /// <summary>The problem that an algorithm gets in a call: the same where the model has no parts.</summary>
     /// <param name="f">The problem of the whole model.</param>
-    /// <param name="state">State of the client or node.</param>
-    /// <param name="ctx">The call; from now on its steps move the personal part.</param>
+    /// <param name="ctx">The call, whose steps move its personal part.</param>
     /// <param name="received">The x at which the personal part makes its steps alone; null: that of the first gradient.</param>
-    public static IObjective Of(IObjective f, object state, LocalContext ctx, Vector? received = null)
+    public static IObjective Of(IObjective f, LocalContext ctx, Vector? received = null)
     {
         if (ctx.Problem.Parts is not { } parts)
             return f;
-        ctx.Personal = state is IKeptPersonal kept ? new(parts, kept.Personal, ctx) : null;
         var parted = new PartedObjective(parts, f, ctx.Personal);
         if (received is not null)
             parted.StepAloneAt(received);

@@ -21,7 +21,10 @@ internal sealed class PersonalPart
     public PersonalPart(ModelParts parts, float[] v, LocalContext ctx)
     {
         (_part, _ctx, V, _kept) = (parts.Layout.Personal, ctx, parts.Placed(v), parts.Room(v.Length));
-        (First, _solver) = (V.Clone(), ctx.Solver().WithMomentumFor(V));
+        First = V.Clone();
+
+        // The state of local.optimizer has the shape of the shared part, so the personal part always takes SGD steps.
+        _solver = new LocalSolver(ctx.Options with { Optimizer = null }, ctx.LearningRate).WithMomentumFor(V);
     }
 
     private enum Kept

@@ -17,6 +17,18 @@ public abstract class AlgorithmRuntime
     /// <summary>The names and types of the state fields. A checkpoint must have a matching layout.</summary>
     public abstract string Layout { get; }
 
+    /// <summary>This runtime if the algorithm uses a server; otherwise null.</summary>
+    internal virtual FederatedRuntime? Federated => null;
+
+    /// <summary>This runtime if the algorithm is decentralised; otherwise null.</summary>
+    internal virtual GossipRuntime? Gossip => null;
+
+    /// <summary>Whether clients or nodes keep state between rounds. Nodes always do.</summary>
+    internal virtual bool HasClientState => true;
+
+    /// <summary>The sum of quantized uploads, or null without secure aggregation.</summary>
+    internal virtual SecureSum? SecureSum => null;
+
     /// <summary>Whether a checkpoint is compatible with the algorithm's state.</summary>
     /// <param name="stored">The <see cref="Layout"/> that the checkpoint was written with.</param>
     internal virtual bool Continues(string stored) => stored == Layout;
@@ -54,6 +66,13 @@ public sealed record RuntimeSettings(Problem Problem, ulong Seed, LocalOptions L
 
     /// <summary>The simulated Byzantine attack, or null for none.</summary>
     public Attack? Attack { get; init; }
+
+    /// <summary>Whether the runtime belongs to an external client, which receives its own message and not the whole broadcast.</summary>
+    internal bool IsExternal { get; init; }
+
+    internal RandomKey KeyOf(int round, int client) => new(Seed, round, 0, client);
+
+    internal RoundContext ContextOf(int round, IReadOnlyList<int> who) => new(round, who, Problem, new RandomKey(Seed, round), Local);
 }
 
 /// <summary>The compression settings for one direction of communication.</summary>

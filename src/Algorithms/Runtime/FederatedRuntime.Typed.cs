@@ -1,39 +1,67 @@
+using System.Security.Cryptography;
+
 namespace Starling.Algorithms.Runtime;
 
-/// <summary>The bridge between a federated algorithm's records and bytes.</summary>
-/// <param name="algorithm">The algorithm.</param>
-/// <param name="settings">Problem, seed, local solver and compression.</param>
-/// <param name="opensOwnPackets">Whether the algorithm brings its own compressor, and so opens its packets itself.</param>
-/// <param name="dampsItself">Whether the algorithm makes something of its own of an upload's damping.</param>
-internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
-    IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> algorithm, RuntimeSettings settings, bool opensOwnPackets, bool dampsItself)
-    : FederatedRuntime(settings)
+/// <summary>Converts between a federated algorithm's records and bytes.</summary>
+internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : FederatedRuntime
     where TServer : class
     where TClient : class
     where TDown : class
     where TUp : class
     where TPart : class
 {
-    private readonly StateCodec<ServerRow<TServer>> _servers = new(settings.Problem.X0);
-    private readonly StateCodec<ClientRow<TClient>> _clients = new(settings.Problem.X0);
-    private readonly StateCodec<TPart> _parts = new(settings.Problem.X0);
-    private readonly Codec<TDown> _down = new();
-    private readonly Codec<TUp> _up = new();
+    private readonly IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> _algorithm;
+    private readonly RuntimeOptions _options;
+    private readonly ClientSlots _slots;
+    private readonly StateCodec<ServerRow<TServer>> _servers;
+    private readonly StateCodec<ClientRow<TClient>> _clients;
+    private readonly BroadcastCodec<TDown> _down;
+    private readonly UploadSum<TUp, TPart> _up;
+    private readonly IUploadSum _sum;
 
-    public override bool KeepsClientState { get; } =
-        typeof(TClient) != typeof(None) || settings.Up is { Compressor: not null, ErrorFeedback: true }
-        || settings.Down.Compressor is not null;
+    /// <exception cref="InputException">The algorithm has a per-client broadcast, and the download is compressed.</exception>
+    public FederatedRuntime(
+        IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> algorithm, RuntimeSettings settings, RuntimeOptions options,
+        SecureSum? secure = null)
+        : base(settings)
+    {
+        (_algorithm, _options, _slots) = (algorithm, options, new(settings, settings.Local.KeepsState));
+        (_servers, _clients) = (new(X0), new(X0, _slots));
+        (_down, _up) = (new(settings, options), new(algorithm.Contribute, settings, options));
+        (SecureSum, _sum) = (secure, (IUploadSum?)secure ?? _up);
+        KeepsClientState = typeof(TClient) != typeof(None) || !_slots.IsEmpty
+            || settings.Up is { Compressor: not null, ErrorFeedback: true } || settings.Down.Compressor is not null;
+
+        // Both send differences to a model that all up-to-date clients hold.
+        if (HasPerClientBroadcast && options.OpensOwnPackets)
+            throw new InputException("algorithm.name: an algorithm with a per-client broadcast cannot set opensOwnPackets.");
+        if (HasPerClientBroadcast && settings.Down.Compressor is not null)
+            throw new InputException("compression.down: this algorithm's per-client messages cannot be compressed; remove this key.");
+    }
+
+    public override bool KeepsClientState { get; }
 
     public override StateCodec Rows => _clients;
 
-    public override string Layout => algorithm.StateNames ?? Types;
+    public override StateCodec Server => _servers;
 
-    private static string Types => $"{StateLayout.Of(typeof(TServer))}; {StateLayout.Of(typeof(TClient))}";
+    public override StateCodec Sums => _sum.Codec;
 
-    internal override bool Continues(string stored) => stored == Layout || stored == Types;
+    public override string Layout => _algorithm.StateNames is { } names ? _slots.Extend(names) : Types;
 
+    public override bool ReportsState => _options.ReportsState || Settings.Problem.Parts is not null;
+
+    internal override SecureSum? SecureSum { get; }
+
+    internal override bool HasPerClientBroadcast => _options.Algorithm is IPerClientBroadcast<TDown>;
+
+    internal override int KeptVectors => (_options.Algorithm as IKeepsUploads)?.VectorsOfUpload ?? 0;
+
+    internal override Type PartType => typeof(TPart);
+
+    // The traffic of secure aggregation consists of the protocol's four exchanges, not of message fields.
     internal override (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields =>
-        (_up.Fields(X0.Length), _down.Fields(X0.Length));
+        SecureSum is null ? (_up.Messages.Fields(X0.Length), _down.Messages.Fields(X0.Length)) : ([], []);
 
     internal override LeastSize[] LeastSizes
     {
@@ -47,178 +75,157 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
             [
                 new("the server's state", _servers.LeastSize(dim) + held + ErrorOf(down)),
                 new("the state of a client", KeepsClientState ? client : 0),
-                new("the message to clients", _down.LeastSize(dim)),
-                new("the message of a client", _up.LeastSize(dim)),
-                new("the sum of messages", _parts.LeastSize(dim)),
+                new("the message to clients", _down.Messages.LeastSize(dim)),
+                new("the message of a client", _up.Messages.LeastSize(dim)),
+                new("the sum of messages", _up.Parts.LeastSize(dim)),
+                new("the secure aggregate", SecureSum?.Integers.Length ?? 0),
             ];
 
             long ErrorOf(Link link) => link is { Compressor: not null, ErrorFeedback: true } ? 4 * dim : 0;
         }
     }
 
-    internal override int KeptVectors => (algorithm as IKeepsUploads)?.VectorsOfUpload ?? 0;
-
-    internal override Type PartType => typeof(TPart);
-
-    public override StateCodec Server => _servers;
-
-    public override StateCodec Sums => _parts;
+    private string Types => $"{StateLayout.Of(typeof(TServer))}; {_slots.Extend(StateLayout.Of(typeof(TClient)))}";
 
     private Vector X0 => Settings.Problem.X0;
 
     // A state may hold x₀ itself, and is recycled when it is replaced.
     private Problem WithOwnX0 => Settings.Problem with { X0 = X0.Clone() };
 
-    public override AlgorithmRuntime With(RuntimeSettings other) =>
-        new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, other, opensOwnPackets, dampsItself);
+    internal override bool Continues(string stored) => stored == Layout || stored == Types;
 
-    public override string? Remedy(int round) => algorithm.Remedy(round);
+    public override AlgorithmRuntime With(RuntimeSettings other) => new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
+        _algorithm, other, _options, SecureSum is { } sum ? new(sum.Shape, sum.Grid, other.Problem.X0) : null);
 
-    public override Vector Model(object server) => algorithm.Model(StateOf(server));
+    internal override FederatedRuntime WithSecureSum(PartShape shape, SecureGrid grid) =>
+        new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(_algorithm, Settings, _options, new(shape, grid, X0));
+
+    public override string? Remedy(int round) => _algorithm.Remedy(round);
+
+    public override string? Remark(object server) => _algorithm.Remark(StateOf(server));
+
+    public override Vector Model(object server) => _algorithm.Model(StateOf(server));
 
     public override Vector? PersonalModel(object? row, int client) =>
-        (algorithm as IPersonalised<TClient>)?.PersonalModel(((ClientRow<TClient>)(row ?? InitRow(client))).State);
+        (_options.Algorithm as IPersonalised<TClient>)?.PersonalModel(RowOf(row, client).State);
 
-    internal override float[]? PersonalPart(object row) => (((ClientRow<TClient>)row).State as IKeptPersonal)?.Personal;
-
-    public override string? Remark(object server) => algorithm.Remark(StateOf(server));
-
-    public override bool ReportsState => algorithm is IStateReport<TServer, TClient> || Settings.Problem.Parts is not null;
+    internal override float[]? PersonalPart(object row) => (float[]?)_slots.Get<PersonalSlot>(((ClientRow<TClient>)row).Slots);
 
     public override IReadOnlyList<StateValue> Report(object server, int round)
     {
         using var scope = new VectorScope();
-        var own = (algorithm as IStateReport<TServer, TClient>)?.Report(StateOf(server), ContextOf(round, [])) ?? [];
+        var own = (_algorithm as IStateReport<TServer, TClient>)?.Report(StateOf(server), Settings.ContextOf(round, [])) ?? [];
         return Settings.Problem.Parts is null ? [.. own] : [.. own, StateValue.Of("shared", Model(server))];
     }
 
     public override IReadOnlyList<StateValue> Report(object server, object? row, int client, IObjective f, int round)
     {
-        if (algorithm is not IStateReport<TServer, TClient> reports)
-            return [];
         using var scope = new VectorScope();
-        var ctx = new LocalContext(round, Settings.Problem, Key(round, client), Settings.Local);
-        var state = ((ClientRow<TClient>)(row ?? InitRow(client))).State;
-        return [.. reports.Report(StateOf(server), state, PartedObjective.Of(f, state, ctx), ctx)];
+        var state = RowOf(row, client);
+        if (_algorithm is not IStateReport<TServer, TClient> reports)
+            return [.. _slots.Report(state.Slots)];
+        var ctx = new LocalContext(round, Settings.Problem, Settings.KeyOf(round, client), Settings.Local);
+        _slots.Load(state.Slots, ctx);
+        return [.. _slots.Report(state.Slots), .. reports.Report(StateOf(server), state.State, PartedObjective.Of(f, ctx), ctx)];
     }
 
     public override object InitServer()
     {
         using var scope = new VectorScope();
-        return _servers.Keep(new(algorithm.Init(WithOwnX0), null, null, 0), scope);
+        return _servers.Keep(new(_algorithm.Init(WithOwnX0), null, null, 0), scope);
     }
 
     public override object InitRow(int owner)
     {
         using var scope = new VectorScope();
-        return _clients.Keep(new(algorithm.InitClient(KeepsClientState ? WithOwnX0 : Settings.Problem, owner), null, null, 0), scope);
+        var state = _algorithm.InitClient(KeepsClientState ? WithOwnX0 : Settings.Problem, owner);
+        return _clients.Keep(new(state, _slots.Initial, null, null, 0), scope);
     }
 
     public override (Broadcast Message, object Server) Broadcast(object server, int round, IReadOnlyList<int> who)
     {
         using var scope = new VectorScope();
-        var (row, ctx) = ((ServerRow<TServer>)server, ContextOf(round, who));
-        if (opensOwnPackets)
-        {
-            var forAll = Encode(algorithm.Broadcast(row.State, ctx));
-            return Follow(round, row, forAll, Encode(algorithm.Broadcast(row.State, ctx with { InStep = true })), scope);
-        }
-
+        var (row, ctx) = ((ServerRow<TServer>)server, Settings.ContextOf(round, who));
+        if (_options.OpensOwnPackets)
+            return Follow(round, row, Encode(ctx), Encode(ctx with { InStep = true }), scope);
         if (Settings.Down.Compressor is null)
-            return (new(round, Encode(algorithm.Broadcast(row.State, ctx)), null, 0), server);
+            return (new(round, Encode(ctx), null, 0), server);
         var downlink = new Downlink(Settings.Down, row.Held, row.DownError, ctx.Key);
-        var delta = Encode(algorithm.Broadcast(row.State, ctx with { Pack = downlink.PackDelta }));
-        var dense = Encode(algorithm.Broadcast(row.State, ctx with { Pack = downlink.PackHeld }));
+        var delta = Encode(ctx with { Pack = downlink.PackDelta });
+        var dense = Encode(ctx with { Pack = downlink.PackHeld });
         return Follow(round, row with { Held = downlink.Held, DownError = downlink.Error }, dense, delta, scope);
+
+        WireBuffer Encode(RoundContext context) => _down.Encode(_algorithm.Broadcast(row.State, context));
     }
 
-    public override int Received(object? row, Broadcast broadcast) =>
-        (IsInStep(row as ClientRow<TClient>, broadcast) ? broadcast.Delta! : broadcast.Dense).Length;
+    internal override WireBuffer? MessageFor(Broadcast broadcast, int client) => _down.MessageFor(broadcast, client);
 
-    public override LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation) =>
-        Local(row, broadcast, client, f, null, cancellation);
-
-    internal override LocalReply Local(
-        object? row, Broadcast broadcast, int client, IObjective f, Func<Vector, Packet>? pack, CancellationToken cancellation)
+    public override int Received(object? row, Broadcast broadcast, int client)
     {
-        // Others observe it before each local step, which not every algorithm has.
-        cancellation.ThrowIfCancellationRequested();
-        var (round, before) = (broadcast.Round, (ClientRow<TClient>)(row ?? InitRow(client)));
+        var own = MessageFor(broadcast, client);
+        var length = (own ?? (IsInStep(row, broadcast) ? broadcast.Delta! : broadcast.Dense)).Length;
+        own?.Recycle();
+        return length;
+    }
+
+    [Obsolete("Use Received(row, broadcast, client).", DiagnosticId = "STARLING1")]
+    public override int Received(object? row, Broadcast broadcast) => HasPerClientBroadcast
+        ? throw new InvalidOperationException("Each client receives its own message; call Received(row, broadcast, client).")
+        : Received(row, broadcast, 0);
+
+    internal override byte[] HashOfDense(object? row, Broadcast broadcast)
+    {
+        if (!IsInStep(row, broadcast))
+            return SHA256.HashData(broadcast.Dense.Bytes);
         using var scope = new VectorScope();
-        var inStep = IsInStep(before, broadcast);
-        var buffer = inStep ? broadcast.Delta! : broadcast.Dense;
-        var (down, held) = Receive(before, buffer, inStep, round);
-        var uplink = new Uplink(Settings.Up, before.UpError, Key(round, client));
-        pack ??= uplink.Pack;
-        var ctx = new LocalContext(round, Settings.Problem, Key(round, client), Settings.Local, cancellation)
+        var dense = _down.Messages.Encode(_down.Decode(broadcast.Delta!, ((ClientRow<TClient>)row!).Held, broadcast.Round).Message);
+        var hash = SHA256.HashData(dense.Bytes);
+        dense.Recycle();
+        return hash;
+    }
+
+    public override LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation)
+    {
+        // The token is otherwise checked only before local steps, which not every algorithm takes.
+        cancellation.ThrowIfCancellationRequested();
+        var (before, key) = (RowOf(row, client), Settings.KeyOf(broadcast.Round, client));
+        var upload = new UploadPipeline(this, key, f.SampleCount, before.UpError);
+        var ctx = new LocalContext(broadcast.Round, Settings.Problem, key, Settings.Local, cancellation)
         {
-            InStep = inStep,
-            Pack = Settings.Attack is { } attack ? delta => pack(attack.Of(delta, Key(round, client))) : pack,
+            InStep = IsInStep(before, broadcast),
+            Pack = upload.Pack,
         };
+        var own = MessageFor(broadcast, client);
         try
         {
-            if (Settings is not { Local: { Lessons: null, Perturbation: null }, Problem.Parts: null })
-                f = LocalProblem.Of(f, before.State, LocalProblem.ModelIn(_down, down), !opensOwnPackets, ctx);
-            var (state, up) = algorithm.Local(before.State, down, f, ctx);
-            RequireFinite(up, ctx);
-            var next = KeepsClientState ? _clients.Keep(new(state, uplink.Error, held, broadcast.Delta is null ? 0 : round), scope) : null;
-            var message = _up.Encode(up, scope);
-            message.IsKnownFinite = true;
-            return new(next, next is null ? [] : _clients.Digest(next), message, buffer.Length, ctx.Steps, ctx.Reports);
+            var received = own ?? (ctx.InStep ? broadcast.Delta! : broadcast.Dense);
+            var (next, message) = Train(before, received, broadcast.Delta is null ? 0 : ctx.Round, f, upload, ctx);
+            return new(next, next is null ? [] : _clients.Digest(next), upload.Finish(message), received.Length, ctx.Steps, ctx.Reports);
         }
         catch (NotFiniteNumberException)
         {
-            throw new DivergedException("loss", client, round, ctx.Steps, Remedy(round));
+            throw new DivergedException("loss", client, ctx.Round, ctx.Steps, Remedy(ctx.Round));
+        }
+        finally
+        {
+            own?.Recycle();
         }
     }
 
-    internal override WireBuffer? DenseInStep(object? row, Broadcast broadcast) =>
-        row is ClientRow<TClient> before && IsInStep(before, broadcast)
-            ? _down.Encode(Receive(before, broadcast.Delta!, inStep: true, broadcast.Round).Message)
-            : null;
+    internal override object PartOf(Upload<WireBuffer> upload, int round) => _up.Contribution(upload, round);
 
-    public override double Inspect(Upload<WireBuffer> upload, int round)
-    {
-        using var scope = new VectorScope();
-        var vectors = new VectorInspection();
-        var up = Open(upload, round);
-        var part = algorithm.Contribute(up, ContextOf(round, []));      // the algorithm may refuse the numbers beside the vectors
-        if (opensOwnPackets)
-            _parts.Visit(part, vectors.Take);
-        _up.Replace(up.Message, leaf =>
-        {
-            if (leaf is Vector || !opensOwnPackets)
-                vectors.Take(ValueOf(leaf));
-            return leaf;
-        });
-        return vectors.LargestNorm;
-    }
+    public override double Inspect(Upload<WireBuffer> upload, int round) => _sum.Inspect(upload, round);
 
-    // The participants are known only when all blocks are done; what an upload adds does not depend on them.
-    internal override object PartOf(Upload<WireBuffer> upload, int round) =>
-        algorithm.Contribute(Open(upload, round), ContextOf(round, []));
+    public override object Add(object? sum, Upload<WireBuffer> upload, int round) => _sum.Add(sum, upload, round);
 
-    public override object Add(object? sum, Upload<WireBuffer> upload, int round)
-    {
-        using var scope = new VectorScope();
-        var part = (TPart)PartOf(upload, round);
-        part = dampsItself || upload.Damping == 1 ? part : _parts.Scale(part, upload.Damping);
-        return sum is null ? _parts.Keep(part, scope) : _parts.Add((TPart)sum, part);
-    }
-
-    public override object Merge(object left, object right)
-    {
-        var merged = _parts.Add((TPart)left, (TPart)right);
-        _parts.Recycle(right, by: merged);
-        return merged;
-    }
+    public override object Merge(object left, object right) => _sum.Merge(left, right);
 
     public override object Finish(object server, object sum, int round, IReadOnlyList<int> who)
     {
+        var (row, total) = ((ServerRow<TServer>)server, (TPart)_sum.Total(sum));
         using var scope = new VectorScope();
-        var row = (ServerRow<TServer>)server;
-        var next = _servers.Keep(row with { State = algorithm.Finish(row.State, (TPart)sum, ContextOf(round, who)) }, scope);
-        _parts.Recycle((TPart)sum, visit => _servers.Visit(next, visit));
+        var next = _servers.Keep(row with { State = _algorithm.Finish(row.State, total, Settings.ContextOf(round, who)) }, scope);
+        _up.Parts.Recycle(total, visit => _servers.Visit(next, visit));
         return Model(next).IsFinite() ? next : throw new DivergedException("model", null, round, null, Remedy(round));
     }
 
@@ -226,80 +233,38 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(
     {
         using var scope = new VectorScope();
         var row = (ServerRow<TServer>)server;
-        var state = algorithm.FinishEmpty(row.State, ContextOf(round, []));
+        var state = _algorithm.FinishEmpty(row.State, Settings.ContextOf(round, []));
         return ReferenceEquals(state, row.State) ? row : _servers.Keep(row with { State = state }, scope);
     }
 
     private static TServer StateOf(object server) => ((ServerRow<TServer>)server).State;
 
-    // Whether the client got the last message, too.
-    private static bool IsInStep(ClientRow<TClient>? row, Broadcast broadcast) =>
-        broadcast.Delta is not null && row is { HeldRound: > 0 } && row.HeldRound == broadcast.Follows;
+    // Whether the client also received the previous broadcast.
+    private static bool IsInStep(object? row, Broadcast broadcast) =>
+        broadcast.Delta is not null && row is ClientRow<TClient> { HeldRound: > 0 } client && client.HeldRound == broadcast.Follows;
 
-    private static Vector ValueOf(object leaf) => leaf as Vector ?? ((Packet)leaf).Value;
+    private ClientRow<TClient> RowOf(object? row, int client) => (ClientRow<TClient>)(row ?? InitRow(client));
 
-    private RandomKey Key(int round, int client) => new(Settings.Seed, round, 0, client);
-
-    private RoundContext ContextOf(int round, IReadOnlyList<int> who) =>
-        new(round, who, Settings.Problem, new RandomKey(Settings.Seed, round), Settings.Local);
-
-    // Looked at once here, the message need not be looked at by every client.
-    private WireBuffer Encode(TDown down)
-    {
-        var finite = true;
-        _down.Replace(down, leaf =>
-        {
-            finite &= ValueOf(leaf).IsFinite();
-            return leaf;
-        });
-        var message = _down.Encode(down);
-        message.IsKnownFinite = finite;
-        return message;
-    }
-
-    private Upload<TUp> Open(Upload<WireBuffer> upload, int round)
-    {
-        var up = _up.Decode(upload.Message, X0);
-        if (!opensOwnPackets)
-        {
-            var key = Key(upload.SentRound, upload.Client);
-            up = _up.Replace(up, leaf => leaf is Packet packet ? Uplink.Open(Settings.Up, packet, X0, key) : leaf);
-        }
-
-        return new(upload.Client, upload.Samples, upload.Probability, upload.SentRound, up)
-        {
-            Staleness = round - upload.SentRound,
-            Damping = upload.Damping,
-        };
-    }
-
-    // Who received the last message too is in step, and gets the second of the two from now on.
+    // Clients that received the previous broadcast get the delta, and all others the dense message.
     private (Broadcast Message, object Server) Follow(
         int round, ServerRow<TServer> row, WireBuffer dense, WireBuffer delta, VectorScope scope) =>
         (new(round, dense, delta, row.HeldRound), _servers.Keep(row with { HeldRound = round }, scope));
 
-    private (TDown Message, Vector? Held) Receive(ClientRow<TClient> client, WireBuffer buffer, bool inStep, int round)
+    private (ClientRow<TClient>? Next, WireBuffer Message) Train(
+        ClientRow<TClient> before, WireBuffer received, int heldRound, IObjective f, UploadPipeline upload, LocalContext ctx)
     {
-        var message = _down.Decode(buffer, X0);
-        if (opensOwnPackets)
-            return (message, null);
-        Vector? held = null;
-        message = _down.Replace(message, leaf =>
-        {
-            if (leaf is not Packet packet)
-                return leaf;
-            var opened = inStep
-                ? Packet.Dense(client.Held! + Uplink.Open(Settings.Down, packet, X0, Key(round, -1)).Value)
-                : packet.Open(DenseEncoding.Instance, X0);
-            held = opened.Value;
-            return opened;
-        });
-        return (message, Settings.Down.Compressor is null ? null : held);
-    }
-
-    private void RequireFinite(TUp up, LocalContext ctx) => _up.Replace(
-        up,
-        leaf => ValueOf(leaf).IsFinite()
+        using var scope = new VectorScope();
+        var (down, model) = _down.Decode(received, ctx.InStep ? before.Held : null, ctx.Round);
+        _slots.Load(before.Slots, ctx);
+        var (state, up) = _algorithm.Local(before.State, down, LocalProblem.Of(f, model, ctx), ctx);
+        var slots = _slots.Save(before.Slots, ctx);
+        _up.Messages.Replace(up, leaf => (leaf as Vector ?? ((Packet)leaf).Value).IsFinite()
             ? leaf
             : throw new DivergedException("message", ctx.Client, ctx.Round, ctx.Steps, Remedy(ctx.Round)));
+        var held = Settings.Down.Compressor is null ? null : model;
+        var next = KeepsClientState ? _clients.Keep(new(state, slots, upload.Error, held, heldRound), scope) : null;
+        var message = _up.Messages.Encode(up, scope);
+        message.IsKnownFinite = true;
+        return (next, message);
+    }
 }

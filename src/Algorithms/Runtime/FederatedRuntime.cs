@@ -25,6 +25,13 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <summary>The type of an upload's contribution.</summary>
     internal abstract Type PartType { get; }
 
+    /// <summary>Whether the algorithm implements <see cref="IPerClientBroadcast{TDown}"/>.</summary>
+    internal abstract bool HasPerClientBroadcast { get; }
+
+    internal override FederatedRuntime Federated => this;
+
+    internal override bool HasClientState => KeepsClientState;
+
     /// <summary>Creates the runtime of an algorithm. Call this from the factory of the algorithm's catalogue entry.</summary>
     /// <param name="algorithm">The algorithm.</param>
     /// <param name="settings">Problem, seed, local solver and compression.</param>
@@ -41,13 +48,19 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         where TUp : class
         where TPart : class
     {
+        var options = new RuntimeOptions(algorithm, algorithm is IStateReport<TServer, TClient>, opensOwnPackets, dampsItself);
         var seesOthers = settings.Attack?.Rule.Together is not null;
         return (settings.Aggregation ?? (seesOthers ? new(new Mean(), 1) : null)) is { } aggregation
             && algorithm is IFederatedAlgorithm<TServer, TClient, TDown, DeltaMessage, TPart> plain
-            ? Keeping(
-                new Gathering<TServer, TClient, TDown, TPart>(plain, aggregation, settings.Attack), settings, opensOwnPackets, dampsItself)
-            : Keeping(algorithm, settings, opensOwnPackets, dampsItself);
+            ? new FederatedRuntime<GatheringServer<TServer>, TClient, TDown, DeltaMessage, Gathered>(
+                new Gathering<TServer, TClient, TDown, TPart>(plain, aggregation, settings.Attack), settings, options)
+            : new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, settings, options);
     }
+
+    /// <summary>Returns the same algorithm with uploads that are quantized for secure aggregation.</summary>
+    /// <param name="shape">The shape of <see cref="PartType"/>.</param>
+    /// <param name="grid">The quantization grid.</param>
+    internal abstract FederatedRuntime WithSecureSum(PartShape shape, SecureGrid grid);
 
     /// <summary>Returns the server state before round 1.</summary>
     /// <exception cref="InputException">An option does not fit the model.</exception>
@@ -96,14 +109,23 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <summary>Returns the size in bytes of the message that a client receives.</summary>
     /// <param name="row">The client state, or null for the initial state.</param>
     /// <param name="broadcast">The round's message.</param>
+    /// <param name="client">Client, 0-based.</param>
+    public abstract int Received(object? row, Broadcast broadcast, int client);
+
+    /// <summary>Returns the size in bytes of the message that a client receives, if that does not depend on the client's id.</summary>
+    /// <exception cref="InvalidOperationException">The algorithm implements <see cref="IPerClientBroadcast{TDown}"/>.</exception>
+    [Obsolete("Use Received(row, broadcast, client).", DiagnosticId = "STARLING1")]
     public abstract int Received(object? row, Broadcast broadcast);
 
-    /// <summary>
-    /// Returns the dense broadcast as an up-to-date client reconstructs it from the difference, or null for other clients.
-    /// </summary>
+    /// <summary>Encodes one client's own message, which the caller recycles. Returns null if all clients receive the broadcast.</summary>
+    /// <param name="broadcast">The round's message.</param>
+    /// <param name="client">Client, 0-based.</param>
+    internal abstract WireBuffer? MessageFor(Broadcast broadcast, int client);
+
+    /// <summary>Returns the SHA-256 of the dense broadcast, which an up-to-date client reconstructs from the difference.</summary>
     /// <param name="row">The client state before local training, or null for the initial state.</param>
     /// <param name="broadcast">The round's message.</param>
-    internal abstract WireBuffer? DenseInStep(object? row, Broadcast broadcast);
+    internal abstract byte[] HashOfDense(object? row, Broadcast broadcast);
 
     /// <summary>Runs one participant's local training.</summary>
     /// <param name="row">The client state, which is not modified, or null for the initial state.</param>
@@ -114,11 +136,7 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <exception cref="DivergedException">A loss or the message is not finite.</exception>
     public abstract LocalReply Local(object? row, Broadcast broadcast, int client, IObjective f, CancellationToken cancellation);
 
-    /// <summary>Runs local training with a custom function that packs the update. If it is null, <c>compression.up</c> is used.</summary>
-    internal abstract LocalReply Local(
-        object? row, Broadcast broadcast, int client, IObjective f, Func<Vector, Packet>? pack, CancellationToken cancellation);
-
-    /// <summary>Returns an upload's contribution to the sum. It is valid as long as both the caller's scope and the upload are.</summary>
+    /// <summary>Returns an unquantized upload's contribution. It is valid as long as both the caller's scope and the upload are.</summary>
     internal abstract object PartOf(Upload<WireBuffer> upload, int round);
 
     /// <summary>Validates an external client's upload without aggregating it.</summary>
@@ -151,22 +169,14 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="server">The server state, which is not modified.</param>
     /// <param name="round">Round, 1-based.</param>
     public abstract object FinishEmpty(object server, int round);
-
-    private static FederatedRuntime Keeping<TServer, TClient, TDown, TUp, TPart>(
-        IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> algorithm, RuntimeSettings settings, bool opensOwnPackets,
-        bool dampsItself)
-        where TServer : class
-        where TClient : class
-        where TDown : class
-        where TUp : class
-        where TPart : class => settings.Local.KeepsState
-        ? new FederatedRuntime<TServer, KeptOptimizer<TClient>, TDown, TUp, TPart>(
-            new KeepingOptimizer<TServer, TClient, TDown, TUp, TPart>(algorithm), settings, opensOwnPackets, dampsItself)
-        : settings.Problem.Parts is { HasPersonal: true }
-        ? new FederatedRuntime<TServer, KeptPersonal<TClient>, TDown, TUp, TPart>(
-            new KeepingPersonal<TServer, TClient, TDown, TUp, TPart>(algorithm), settings, opensOwnPackets, dampsItself)
-        : new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, settings, opensOwnPackets, dampsItself);
 }
+
+/// <summary>What a federated runtime knows about its algorithm beyond the seven functions.</summary>
+/// <param name="Algorithm">The algorithm before robust aggregation wraps it. The runtime looks for optional interfaces here.</param>
+/// <param name="ReportsState">Whether the algorithm implements <see cref="IStateReport{TServer,TClient}"/>.</param>
+/// <param name="OpensOwnPackets">Whether the algorithm has its own compressor and decodes its packets itself.</param>
+/// <param name="DampsItself">Whether the algorithm applies the damping of stale uploads itself.</param>
+internal sealed record RuntimeOptions(object Algorithm, bool ReportsState, bool OpensOwnPackets, bool DampsItself);
 
 /// <summary>The result of a participant's local training.</summary>
 /// <param name="Row">The client's next state, to be committed with the round, or null for stateless clients.</param>

@@ -1,21 +1,27 @@
 namespace Starling.Algorithms.Runtime;
 
-/// <summary>The bridge between a decentralised algorithm's records and bytes.</summary>
-/// <param name="algorithm">The algorithm.</param>
-/// <param name="settings">Problem, seed and local solver.</param>
-/// <param name="compressor">What packs the algorithm's packets, or null where it sends none.</param>
-internal sealed class GossipRuntime<TNode, TMessage>(
-    IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor)
-    : GossipRuntime(settings)
+/// <summary>Converts between a decentralised algorithm's records and bytes.</summary>
+internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     where TNode : class
     where TMessage : class
 {
-    private readonly StateCodec<TNode> _nodes = new(settings.Problem.X0);
+    private readonly IGossipAlgorithm<TNode, TMessage> _algorithm;
+    private readonly ICompressor? _compressor;
+    private readonly ClientSlots _slots;
+    private readonly StateCodec<NodeRow<TNode>> _nodes;
     private readonly Codec<TMessage> _messages = new();
+
+    public GossipRuntime(IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor)
+        : base(settings)
+    {
+        (_algorithm, _compressor) = (algorithm, compressor);
+        _slots = new(settings, settings.Local.Optimizer?["keep_state"] is true && algorithm is not IKeepsOptimizer);
+        _nodes = new(X0, _slots);
+    }
 
     public override StateCodec Rows => _nodes;
 
-    public override string Layout => StateLayout.Of(typeof(TNode));
+    public override string Layout => _slots.Extend(StateLayout.Of(typeof(TNode)));
 
     internal override (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields =>
         (_messages.Fields(X0.Length), _messages.Fields(X0.Length));
@@ -23,31 +29,36 @@ internal sealed class GossipRuntime<TNode, TMessage>(
     internal override LeastSize[] LeastSizes =>
         [new("the state of a node", _nodes.LeastSize(X0.Length)), new("a message between nodes", _messages.LeastSize(X0.Length))];
 
-    public override int Phases => algorithm.Phases;
+    public override int Phases => _algorithm.Phases;
 
     private Vector X0 => Settings.Problem.X0;
 
-    public override AlgorithmRuntime With(RuntimeSettings other) =>
-        new GossipRuntime<TNode, TMessage>(algorithm, other, compressor);
+    public override AlgorithmRuntime With(RuntimeSettings other) => new GossipRuntime<TNode, TMessage>(_algorithm, other, _compressor);
 
-    public override Vector Model(object row) => Joined(algorithm.Model((TNode)row), (row as IKeptPersonal)?.Personal);
+    public override Vector Model(object row)
+    {
+        var node = (NodeRow<TNode>)row;
+        return Joined(_algorithm.Model(node.State), (float[]?)_slots.Get<PersonalSlot>(node.Slots));
+    }
 
     public override object InitRow(int owner)
     {
         using var scope = new VectorScope();
 
         // A row may hold x₀ itself, and is recycled when it is replaced.
-        return _nodes.Keep(algorithm.Init(Settings.Problem with { X0 = X0.Clone() }, owner), scope);
+        return _nodes.Keep(new(_algorithm.Init(Settings.Problem with { X0 = X0.Clone() }, owner), _slots.Initial), scope);
     }
 
     public override SendReply Send(object? row, IObjective f, NodeTask task)
     {
-        var before = (TNode)(row ?? InitRow(task.Node));
+        var before = (NodeRow<TNode>)(row ?? InitRow(task.Node));
         return Guard(task, (ctx, scope) =>
         {
-            var (state, message) = algorithm.Send(before, PartedObjective.Of(f, before, ctx), ctx);
+            _slots.Load(before.Slots, ctx);
+            var (state, message) = _algorithm.Send(before.State, PartedObjective.Of(f, ctx), ctx);
+            var slots = _slots.Save(before.Slots, ctx);
             _messages.Replace(message, leaf => RequireFinite(leaf, "message", ctx));
-            var next = _nodes.Keep(state, scope);
+            var next = _nodes.Keep(new(state, slots), scope);
             return new SendReply(next, _messages.Encode(message, scope), ctx.Steps);
         });
     }
@@ -58,7 +69,7 @@ internal sealed class GossipRuntime<TNode, TMessage>(
         var vectors = new VectorInspection();
         _messages.Replace(_messages.Decode(message, X0), leaf =>
         {
-            vectors.Take(leaf as Vector ?? compressor!.Open((Packet)leaf, X0, KeyOf(task)));
+            vectors.Take(leaf as Vector ?? _compressor!.Open((Packet)leaf, X0, KeyOf(task)));
             return leaf;
         });
         return vectors.LargestNorm;
@@ -70,10 +81,13 @@ internal sealed class GossipRuntime<TNode, TMessage>(
         var decoded = new Inbound<TMessage>[inbox.Count];
         for (var i = 0; i < decoded.Length; i++)
             decoded[i] = new(inbox[i].From, inbox[i].Weight, _messages.Decode(inbox[i].Message, X0));
-        var state = algorithm.Mix((TNode)row, decoded, PartedObjective.Of(f, row, ctx), ctx);
+        var before = (NodeRow<TNode>)row;
+        _slots.Load(before.Slots, ctx);
+        var state = _algorithm.Mix(before.State, decoded, PartedObjective.Of(f, ctx), ctx);
+        var slots = _slots.Save(before.Slots, ctx);
         if (ctx.Steps > 0)
-            RequireFinite(algorithm.Model(state), "model", ctx);
-        var next = _nodes.Keep(state, scope);
+            RequireFinite(_algorithm.Model(state), "model", ctx);
+        var next = _nodes.Keep(new(state, slots), scope);
         return new MixReply(next, task.Phase == Phases - 1 && !task.IsEvent ? _nodes.Digest(next) : []);
     });
 

@@ -12,6 +12,8 @@ public abstract class GossipRuntime : AlgorithmRuntime
     /// <summary>The value of <see cref="Model"/> before round 1. Do not modify it.</summary>
     public Vector FirstModel { get; }
 
+    internal override GossipRuntime Gossip => this;
+
     /// <summary>Creates the runtime of an algorithm. Call this from the factory of the algorithm's catalogue entry.</summary>
     /// <param name="algorithm">The algorithm.</param>
     /// <param name="settings">Problem, seed and local solver.</param>
@@ -20,8 +22,8 @@ public abstract class GossipRuntime : AlgorithmRuntime
         IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor = null)
         where TNode : class
         where TMessage : class => settings is { Aggregation: null, Attack: null }
-        ? Keeping(algorithm, settings, compressor)
-        : Keeping(
+        ? new GossipRuntime<TNode, TMessage>(algorithm, settings, compressor)
+        : new GossipRuntime<NodeState, NodeMessage>(
             new RobustMixing((IGossipAlgorithm<NodeState, NodeMessage>)algorithm, settings.Aggregation, settings.Attack), settings,
             compressor);
 
@@ -61,13 +63,6 @@ public abstract class GossipRuntime : AlgorithmRuntime
     /// <summary>Returns x, followed by the personal part if there is one.</summary>
     private protected Vector Joined(Vector x, float[]? personal) =>
         personal is null or [] ? x : Settings.Problem.Parts!.Placed([.. x.ToArray(), .. personal]);
-
-    private static GossipRuntime Keeping<TNode, TMessage>(
-        IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor)
-        where TNode : class
-        where TMessage : class => settings.Problem.Parts is { HasPersonal: true }
-        ? new GossipRuntime<KeptPersonal<TNode>, TMessage>(new KeepingPersonal<TNode, TMessage>(algorithm), settings, compressor)
-        : new GossipRuntime<TNode, TMessage>(algorithm, settings, compressor);
 }
 
 /// <summary>Round, phase and node of one call.</summary>

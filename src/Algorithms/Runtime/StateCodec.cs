@@ -35,10 +35,11 @@ public abstract class StateCodec
 
 /// <summary>The codec of a state of a known type, and the lifetime of its vectors, which outlive the scope they were made in.</summary>
 /// <param name="like">A vector of the model's length and kind.</param>
-internal sealed class StateCodec<T>(Vector like) : StateCodec
+/// <param name="slots">The slots in a client's or node's state, or null for other states.</param>
+internal sealed class StateCodec<T>(Vector like, ClientSlots? slots = null) : StateCodec
     where T : class
 {
-    private readonly Codec<T> _codec = new();
+    private readonly Codec<T> _codec = slots is null ? new() : new(new RecordCodec(typeof(T), slots.Codec));
 
     public override int Size(object state) => _codec.Size((T)state);
 

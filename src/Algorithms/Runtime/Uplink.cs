@@ -4,10 +4,12 @@ namespace Starling.Algorithms.Runtime;
 /// <param name="link">The direction's compressor.</param>
 /// <param name="error">e before the message, or null for zero.</param>
 /// <param name="key">Random address of the sender.</param>
-internal sealed class Uplink(Link link, Vector? error, RandomKey key)
+internal sealed class Uplink(Link link, Vector? error, RandomKey key) : IUploadStage
 {
     /// <summary>e after the message.</summary>
     public Vector? Error { get; private set; } = error;
+
+    public Packet Apply(Packet update) => link.Compressor is null ? update : Pack(update.Value);
 
     /// <summary>The vector compressed, or dense where there is no compressor.</summary>
     public Packet Pack(Vector u)

@@ -59,6 +59,8 @@ internal sealed record IntegerLayout(int Numbers, int Vectors, int Dim, int Bits
 /// <summary>Sums of integers, which are their own encoding.</summary>
 internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
 {
+    public IntegerLayout Layout => layout;
+
     public override int Size(object state) => ((WireBuffer)state).Length;
 
     internal override long LeastSize(long dim) => layout.Length;

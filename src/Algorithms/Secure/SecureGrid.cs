@@ -28,5 +28,9 @@ internal sealed record SecureGrid(int Bits, int Participants, double Range, int?
     /// <summary>2ᵉ.</summary>
     public double Step => Math.ScaleB(1, Exponent);
 
+    /// <summary>Returns the error for a client that has more than <see cref="MaxSamples"/> samples.</summary>
+    public InputException TooManySamples(int client, int samples) => new(
+        $"secure_aggregation.max_samples: the limit is {MaxSamples}, but client {client} has {samples} samples; use at least {samples}.");
+
     private static int CeilingLog(double value) => Math.ILogB(value) + (double.IsPow2(value) ? 0 : 1);
 }

@@ -8,7 +8,6 @@ namespace Starling.Algorithms.Secure;
 /// <param name="DropOut">Probability that a client falls silent in an exchange, 0 to below 1; 0 with external clients.</param>
 /// <param name="FirstExternal">The first external client; null: all are simulated.</param>
 internal sealed record SecureRounds(IParticipation Drawn, RandomKey Key, long Integers, int Least, double DropOut, int? FirstExternal)
-    : IParticipation
 {
     /// <summary>Who is sent the model, ascending: those drawn, or nobody where too few of them would hide each other.</summary>
     /// <param name="round">Round, 1-based.</param>
@@ -18,9 +17,6 @@ internal sealed record SecureRounds(IParticipation Drawn, RandomKey Key, long In
     /// <summary>Those asked but for simulated clients whose updates are not added up, and which therefore need not work.</summary>
     /// <param name="round">Round, 1-based.</param>
     public int[] Participants(int round) => DropOut == 0 ? Asked(round) : CourseOf(round).Summed;
-
-    /// <summary>That of <see cref="Drawn"/>; NaN where clients fall silent.</summary>
-    public double Probability(int client) => DropOut == 0 ? Drawn.Probability(client) : double.NaN;
 
     /// <summary>The whole sum of simulated clients that are all there, and all in time.</summary>
     /// <param name="round">Round, 1-based.</param>
@@ -41,4 +37,12 @@ internal sealed record SecureRounds(IParticipation Drawn, RandomKey Key, long In
     /// <summary>Whether a simulated client falls silent by <c>drop_out</c>.</summary>
     public bool DropsOut(int round, SecureExchange exchange, int client) =>
         DropOut > 0 && Key.AtRound(round).AtPhase((int)exchange).ForClient(client).Stream(Purpose.Loss).NextBernoulli(DropOut);
+}
+
+/// <summary>The participants that remain of the <c>participation</c> section after secure aggregation's minimum and dropouts.</summary>
+internal sealed class SecureParticipation(SecureRounds rounds) : IParticipation
+{
+    public int[] Participants(int round) => rounds.Participants(round);
+
+    public double Probability(int client) => rounds.DropOut == 0 ? rounds.Drawn.Probability(client) : double.NaN;
 }

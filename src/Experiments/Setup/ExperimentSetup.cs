@@ -87,6 +87,7 @@ public static class ExperimentSetup
         });
         runtime = SecureSetup.RuntimeOf(experiment, runtime, data.Partition);
         SizeLimit.Check(experiment, architecture, runtime);
+        BroadcastCheck.Check(experiment, runtime, participation);
         var secure = SecureSetup.RoundsOf(experiment, runtime, participation);
         var setup = new RunSetup
         {
@@ -96,12 +97,13 @@ public static class ExperimentSetup
             Architecture = architecture,
             Description = description,
             Runtime = runtime,
-            Participation = secure ?? participation,
+            Participation = secure is null ? participation : new SecureParticipation(secure),
+            Secure = secure,
             TestPerturbation = PerturbationSetup.OfTests(experiment, architecture, data),
             Privacy = PrivacyAccount.Of(experiment, problem, participation, data),
             TargetEpsilon = epsilon,
             Time = TimeSetup.Of(experiment, population, participation, data.Partition.Count, secure),
-            Mixing = runtime is GossipRuntime gossip ? GraphSetup.MixingOf(experiment, clients, gossip.Phases) : null,
+            Mixing = runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, clients, gossip.Phases) : null,
             Kernels = KernelSignature.Of(architecture, target),
         };
         ProbabilityCheck.Check(setup);
@@ -132,10 +134,10 @@ public static class ExperimentSetup
     {
         // Where a client's probability is unknown, it may always be there.
         var updates = Enumerable.Range(0, setup.Clients).Select(setup.Participation.Probability).Sum(p => double.IsNaN(p) ? 1 : p);
-        var (key, vectors, most) = setup.Runtime switch
+        var (key, vectors, most) = setup.Runtime.Federated switch
         {
-            FederatedRuntime { Settings.Aggregation: not null } => ("aggregation", 1, setup.MaxMemory),
-            FederatedRuntime runtime => ("algorithm.name", runtime.KeptVectors, Math.Max(setup.MaxMemory, 1_000_000)),
+            { Settings.Aggregation: not null } => ("aggregation", 1, setup.MaxMemory),
+            { } runtime => ("algorithm.name", runtime.KeptVectors, Math.Max(setup.MaxMemory, 1_000_000)),
             _ => ("", 0, long.MaxValue),
         };
         var bytes = 4.0 * vectors * setup.Problem.Layout.Dim * Math.Ceiling(updates);

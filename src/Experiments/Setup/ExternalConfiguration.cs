@@ -55,10 +55,10 @@ public static partial class ExternalConfiguration
             Augment = setup.Experiment.Data.Augment,
         },
         Model = setup.Experiment.Model with { Init = new(StartOf(setup.Experiment), null) },
-        Participation = setup.Runtime is SecureRuntime { Grid.Participants: var most } && most < setup.Clients
+        Participation = setup.Runtime.SecureSum is { Grid.Participants: var most } && most < setup.Clients
             ? new("uniform", UniformParticipation.Kind.Values(("count", most)))
             : new("full", OptionValues.None),
-        SecureAggregation = setup.Runtime is SecureRuntime { Grid.MaxSamples: var samples }
+        SecureAggregation = setup.Runtime.SecureSum is { Grid.MaxSamples: var samples }
             ? setup.Experiment.SecureAggregation! with { MaxSamples = samples, DropOut = 0 }
             : null,
         Aggregation = setup.IsGossip ? setup.Experiment.Aggregation : null,

@@ -54,7 +54,7 @@ public sealed record ExternalSetup(
         {
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, experiment.Data.Normalise),
         });
-        runtime = SecureSetup.RuntimeOf(experiment, runtime, simulated: null);
+        runtime = SecureSetup.RuntimeOf(experiment, runtime.With(runtime.Settings with { IsExternal = true }), simulated: null);
         var objective = new ClientObjective(architecture, architecture.CreateNetwork(), samples);
         var own = objective.Of(Enumerable.Range(0, samples.Count).ToArray());
         return new(experiment, runtime, architecture, own, KernelSignature.Of(architecture, target));

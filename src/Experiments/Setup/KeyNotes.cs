@@ -72,7 +72,7 @@ internal static class KeyNotes
 
     private static IEnumerable<string> OfSecureSums(RunSetup setup)
     {
-        if (setup.Runtime is not SecureRuntime { Grid: var grid })
+        if (setup.Runtime.SecureSum is not { Grid: var grid })
             yield break;
         var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
         if (SecureCourse.Threshold(masking) == masking)

@@ -40,13 +40,11 @@ public sealed record RunSetup
     public Attack? Attack => Runtime.Settings.Attack;
 
     /// <summary>Selects the participants of each round.</summary>
-    public required IParticipation Participation { get; init; }
+    // The simulated protocol depends on the selection, so it does not outlast a selection that a program replaces.
+    public required IParticipation Participation { get; init => (field, Secure) = (value, null); }
 
-    /// <summary>
-    /// The secure aggregation rounds, or null without <c>secure_aggregation</c>. If it is set, <see cref="Runtime"/> is a
-    /// <see cref="SecureRuntime"/>.
-    /// </summary>
-    internal SecureRounds? Secure => Participation as SecureRounds;
+    /// <summary>The secure aggregation rounds, or null without <c>secure_aggregation</c>. Set after <see cref="Participation"/>.</summary>
+    internal SecureRounds? Secure { get; init; }
 
     /// <summary>The simulated-time configuration, or null if time is not simulated.</summary>
     public TimeSetup? Time { get; init; }
@@ -99,13 +97,13 @@ public sealed record RunSetup
     internal ModelDescription? Description { get; init; }
 
     /// <summary>Whether the algorithm is decentralised.</summary>
-    public bool IsGossip => Runtime is GossipRuntime;
+    public bool IsGossip => Runtime.Gossip is not null;
 
     /// <summary>The algorithm, if it uses a server.</summary>
-    public FederatedRuntime Federated => (FederatedRuntime)Runtime;
+    public FederatedRuntime Federated => Runtime.Federated ?? throw new InvalidCastException("The algorithm is decentralised.");
 
     /// <summary>The algorithm, if <see cref="IsGossip"/> is true.</summary>
-    public GossipRuntime Gossip => (GossipRuntime)Runtime;
+    public GossipRuntime Gossip => Runtime.Gossip ?? throw new InvalidCastException("The algorithm uses a server.");
 
     /// <summary>The experiment's seed.</summary>
     public ulong Seed => Experiment.Seed;

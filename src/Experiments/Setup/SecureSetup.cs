@@ -3,7 +3,7 @@ namespace Starling.Experiments.Setup;
 /// <summary>Section <c>secure_aggregation</c>, made for the clients of an experiment.</summary>
 internal static class SecureSetup
 {
-    /// <summary>The algorithm with whole numbers in place of its uploads; as it is where there is no such section.</summary>
+    /// <summary>Returns the algorithm with quantized uploads, or unchanged if the experiment has no such section.</summary>
     /// <param name="experiment">The experiment.</param>
     /// <param name="runtime">Its algorithm.</param>
     /// <param name="simulated">Samples of the simulated clients; null at an external client.</param>
@@ -12,12 +12,13 @@ internal static class SecureSetup
     {
         if (experiment.SecureAggregation is not { } section)
             return runtime;
-        var (entry, inner) = (AlgorithmSetup.EntryOf(experiment), (FederatedRuntime)runtime);
-        var shape = PartShape.Of(inner.PartType, entry.SummedVectors) ?? throw new InputException(
-            $"algorithm.name: secure_aggregation can sum only non-nullable Vector and double fields, but {inner.PartType.Name} of "
+        var (entry, federated) = (AlgorithmSetup.EntryOf(experiment), runtime.Federated!);
+        var shape = PartShape.Of(federated.PartType, entry.SummedVectors) ?? throw new InputException(
+            $"algorithm.name: secure_aggregation can sum only non-nullable Vector and double fields, but {federated.PartType.Name} of "
             + $"{entry.Name} has other fields; change that record, or use another algorithm.");
-        var participants = MostParticipants(experiment, runtime.Settings.Problem.Clients);
-        return new SecureRuntime(inner, shape, new(section.Bits, participants, section.Range, MaxSamples(experiment, simulated)));
+        var grid = new SecureGrid(
+            section.Bits, MostParticipants(experiment, runtime.Settings.Problem.Clients), section.Range, section.MaxSamples);
+        return federated.WithSecureSum(shape, grid with { MaxSamples = WeighsBySamples(experiment) ? MaxSamples(grid, simulated) : null });
     }
 
     /// <summary>The rounds of an experiment; null where it has no such section.</summary>
@@ -26,7 +27,7 @@ internal static class SecureSetup
     /// <param name="drawn">Section <c>participation</c>.</param>
     public static SecureRounds? RoundsOf(Experiment experiment, AlgorithmRuntime runtime, IParticipation drawn)
     {
-        if (runtime is not SecureRuntime secure)
+        if (runtime.SecureSum is not { } secure)
             return null;
         var external = experiment.Data.ExternalClients;
         return new(
@@ -55,16 +56,14 @@ internal static class SecureSetup
             + $"{SecureGrid.MostParticipants}; sample fewer, for example with {{ kind: uniform, count: 1000 }}.");
     }
 
-    private static int? MaxSamples(Experiment experiment, ClientPartition? simulated)
+    private static int? MaxSamples(SecureGrid grid, ClientPartition? simulated)
     {
-        if (!WeighsBySamples(experiment))
-            return null;
-        var given = experiment.SecureAggregation!.MaxSamples;
+        var given = grid.MaxSamples;
         if (simulated is not { Clients: > 0 })
             return given;
         var largest = Enumerable.Range(0, simulated.Clients).MaxBy(simulated.Count);
         var samples = simulated.Count(largest);
-        return samples > given ? throw SecureRuntime.TooManySamples(largest, samples, given.Value)
+        return samples > given ? throw grid.TooManySamples(largest, samples)
             : samples > 1 << 24 ? throw new InputException(
                 $"algorithm.weighting: client {largest} has {samples} samples, but secure aggregation supports at most {1 << 24}; "
                 + "use uniform.")

@@ -23,8 +23,8 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     public static DryRun Of(RunSetup setup)
     {
         var local = _step with { Optimizer = setup.Local.Optimizer, Privacy = setup.Local.Privacy };
-        var runtime = setup.Runtime.With(setup.Runtime.Settings with { Local = local });
-        return runtime is FederatedRuntime federated ? Federated(federated, setup) : Gossip((GossipRuntime)runtime, setup);
+        var dry = setup with { Runtime = setup.Runtime.With(setup.Runtime.Settings with { Local = local }) };
+        return dry.IsGossip ? Gossip(dry.Gossip, setup) : Federated(dry.Federated, setup);
     }
 
     private static DryRun Federated(FederatedRuntime runtime, RunSetup setup)
@@ -53,7 +53,7 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     private static int Length(FederatedRuntime runtime, object server, int round)
     {
         var message = runtime.Broadcast(server, round, _alone).Message;
-        var length = message.Dense.Length;
+        var length = runtime.Received(null, message, 0);
         message.Recycle();
         return length;
     }

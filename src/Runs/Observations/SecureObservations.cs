@@ -43,7 +43,7 @@ internal static class SecureObservations
     public static Resolution? ResolutionOf(RunSoFar run)
     {
         var (setup, rounds) = (run.Setup, run.Records.Count(record => record.Participants > 0));
-        if (setup.Runtime is not SecureRuntime { Grid: var grid } || rounds == 0)
+        if (setup.Runtime.SecureSum is not { Grid: var grid } || rounds == 0)
             return null;
 
         // The server does not know how many samples external clients have. The limit raises no false alarm.

@@ -12,7 +12,7 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
     /// <summary>The text of row <c>secure sum</c>, for a round with the most participants.</summary>
     public static string Row(RunSetup setup)
     {
-        var (grid, rounds) = (((SecureRuntime)setup.Runtime).Grid, setup.Secure!);
+        var (grid, rounds) = (setup.Runtime.SecureSum!.Grid, setup.Secure!);
         var clients = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
         var course = Complete(rounds.Begin(1, [.. Enumerable.Range(0, clients)]));
         var holders = Math.Min(clients, SecureCourse.MostNeighbours + 1);

@@ -12,10 +12,10 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
     {
         if (ready.LeastSum is not (0 or (>= SumTerms.LeastClients and <= SumTerms.MostHolders)))
             throw Incoming.Violation($"Ready.least_sum is {ready.LeastSum}; 0 and 3 to 151 are allowed.");
-        var grid = ((SecureRuntime)slot.Setup.Runtime).Grid;
+        var grid = slot.Setup.Runtime.SecureSum!.Grid;
         var most = Math.Min(grid.Participants, slot.Setup.Clients - slot.Setup.SimulatedClients);
         var why = ready.Samples > grid.MaxSamples
-            ? SecureRuntime.TooManySamples(slot.Client, (int)ready.Samples, grid.MaxSamples.Value).Message
+            ? grid.TooManySamples(slot.Client, (int)ready.Samples).Message
             : ready.LeastSum > most
             ? $"This client requires secure aggregation over at least {ready.LeastSum} clients, but a round of this experiment has at most "
                 + $"{most} external clients."

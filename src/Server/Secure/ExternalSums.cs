@@ -20,7 +20,7 @@ internal sealed class ExternalSums
     private ExternalSums(LoadedExperiment experiment, SumServices services, ILogger log) =>
         (_experiment, _services, _log) = (experiment, services, log);
 
-    private SecureRuntime Runtime => (SecureRuntime)_experiment.Setup.Federated;
+    private FederatedRuntime Runtime => _experiment.Setup.Federated;
 
     /// <summary>Null where no client masks.</summary>
     public static ExternalSums? Of(LoadedExperiment experiment, SiloResources silo, IGrainFactory grains, Waiting waiting, ILogger log)
@@ -68,7 +68,7 @@ internal sealed class ExternalSums
             : SumEnd.Retry(_at, attempt.Staying.Length, attempt.Needed, [.. SumEnd.Silent(attempt.Ring), .. dropped]);
     }
 
-    private SumTerms TermsOf(int attempt) => SumTerms.Of(Runtime, _experiment.Id, _at!.Round, attempt, _model);
+    private SumTerms TermsOf(int attempt) => SumTerms.Of(Runtime.SecureSum!, _experiment.Id, _at!.Round, attempt, _model);
 
     private (Seat[] Seats, DroppedClient[] Dropped) Seats(IReadOnlyCollection<BlockResult> local)
     {

@@ -9,7 +9,7 @@ public sealed partial class ExtendingTests : IDisposable
 
     private static readonly Catalogue _catalogue = Catalogue.BuiltIn with
     {
-        Algorithms = [.. Catalogue.BuiltIn.Algorithms, OwnStart.Entry, PartialMixing.Entry],
+        Algorithms = [.. Catalogue.BuiltIn.Algorithms, OwnStart.Entry, LookAhead.Entry, PartialMixing.Entry],
         Compressors = [.. Catalogue.BuiltIn.Compressors, Truncate.Kind],
         Topologies = [.. Catalogue.BuiltIn.Topologies, PathGraph.Kind],
         Participation = [.. Catalogue.BuiltIn.Participation, RoundRobin.Kind],
@@ -30,6 +30,15 @@ public sealed partial class ExtendingTests : IDisposable
 
         Assert.Equal(fedAvg, Run("algorithm={ name: own_start, own: 0 }").FinalHash);
         Assert.NotEqual(fedAvg, Run("algorithm={ name: own_start, own: 0.5 }").FinalHash);
+    }
+
+    [Fact]
+    public void LookAhead_OfLengthZero_IsFedAvg()
+    {
+        var fedAvg = Run("algorithm.name=fedavg").FinalHash;
+
+        Assert.Equal(fedAvg, Run("algorithm={ name: look_ahead, lambda: 0 }").FinalHash);
+        Assert.NotEqual(fedAvg, Run("algorithm={ name: look_ahead, lambda: 0.5 }").FinalHash);
     }
 
     [Fact]

@@ -22,8 +22,8 @@ internal sealed record SumTerms(string Experiment, int Round, int Attempt, byte[
     public int MostNeighbours { get; init; } = SecureCourse.MostNeighbours;
 
     /// <summary>Those of an algorithm's sum in an attempt at a round.</summary>
-    public static SumTerms Of(SecureRuntime runtime, string experiment, int round, int attempt, byte[] model) =>
-        new(experiment, round, attempt, model, runtime.Grid.Exponent, runtime.Integers);
+    public static SumTerms Of(SecureSum sum, string experiment, int round, int attempt, byte[] model) =>
+        new(experiment, round, attempt, model, sum.Grid.Exponent, sum.Integers);
 
     /// <summary>Holders m of a client's secrets among so many clients.</summary>
     public int Holders(int clients) => Math.Min(clients, MostNeighbours + 1);

@@ -3,7 +3,7 @@ using Starling.Algorithms.Secure;
 
 namespace Starling.Algorithms.Tests.Secure;
 
-public sealed class SecureRuntimeTests
+public sealed class SecureSumTests
 {
     [Theory]
     [InlineData("full")]
@@ -28,7 +28,7 @@ public sealed class SecureRuntimeTests
 
         Assert.Equal((settings.GetProperty("exponent").GetInt32(), settings.GetProperty("most").GetInt32()), (grid.Exponent, grid.Most));
         Assert.Equal(Longs(sum, "integers"), IntegersOf(runtime, runtime.Sums.Encode(total!)));
-        Assert.Equal(sum.GetProperty("cut").GetDouble() / runtime.Integers.Dim / summed.Length, runtime.CutShare(total!, summed.Length));
+        Assert.Equal(sum.GetProperty("cut").GetDouble() / runtime.SecureSum!.Integers.Dim / summed.Length, runtime.SecureSum!.CutShare(total!, summed.Length));
         Assert.Equal(Floats(sum, "delta"), runtime.Model(runtime.Finish(server, total!, number, summed)).ToArray());
     }
 
@@ -60,9 +60,22 @@ public sealed class SecureRuntimeTests
         var sum = runtime.Add(null, new(0, 1, 1, 1, reply.Message), 1);
         var kept = ((ClientRow<ModelState>)reply.Row!).State.X.ToArray();
 
-        Assert.Equal(1.0 / 3, runtime.CutShare(sum, 1));
+        Assert.Equal(1.0 / 3, runtime.SecureSum!.CutShare(sum, 1));
         Assert.Equal(kept, runtime.Model(runtime.Finish(server, sum, 1, [0])).ToArray());
         Assert.Equal(2047f / 2048, kept[2]);
+    }
+
+    [Fact]
+    public void Attack_ComesBeforeRounding()
+    {
+        var honest = RuntimeOf(new Remembering(), 3, new(16, 10, 1, null));
+        var runtime = honest.With(honest.Settings with { Attack = new(new() { Alone = (delta, _) => -0.1 * delta }, new HashSet<int> { 0 }) }).Federated!;
+        var (broadcast, server) = runtime.Broadcast(runtime.InitServer(), 1, [0]);
+        var sum = runtime.Add(null, new(0, 1, 1, 1, runtime.Local(null, broadcast, 0, new Samples(1), default).Message), 1);
+
+        // Rounding first would have clipped the 5 to below 1.
+        Assert.Equal(0, runtime.SecureSum!.CutShare(sum, 1));
+        Assert.Equal(-0.5f, runtime.Model(runtime.Finish(server, sum, 1, [0])).ToArray()[2]);
     }
 
     [Fact]
@@ -91,13 +104,13 @@ public sealed class SecureRuntimeTests
         Assert.Equal((numbers, vectors), (shape?.Numbers, shape?.Vectors));
     }
 
-    private static SecureRuntime RuntimeOf<TClient>(
+    private static FederatedRuntime RuntimeOf<TClient>(
         IFederatedAlgorithm<ModelState, TClient, ModelMessage, DeltaMessage, WeightedSum> algorithm, int dim, SecureGrid grid)
         where TClient : class
     {
         var problem = new Problem(Vector.Zeros(dim), new ParameterLayout().Add("x", dim), 20, Survey.None);
         var inner = FederatedRuntime.Of(algorithm, new(problem, 7, new() { Steps = 1, LearningRate = 1 }, Link.Dense, Link.Dense));
-        return new(inner, PartShape.Of(inner.PartType, null)!, grid);
+        return inner.WithSecureSum(PartShape.Of(inner.PartType, null)!, grid);
     }
 
     private static (JsonElement Round, JsonElement Settings) Recorded(string name)
@@ -123,10 +136,10 @@ public sealed class SecureRuntimeTests
 
     private static float[] Floats(JsonElement of, string name) => of.GetProperty(name).Deserialize<float[]>()!;
 
-    private static long[] IntegersOf(SecureRuntime runtime, WireBuffer bytes) =>
+    private static long[] IntegersOf(FederatedRuntime runtime, WireBuffer bytes) =>
     [
-        .. runtime.Integers.NumbersOf(bytes.Bytes),
-        .. GridRoundingTests.Elements(bytes.Bytes[runtime.Integers.Head..].ToArray(), runtime.Grid.Bits),
+        .. runtime.SecureSum!.Integers.NumbersOf(bytes.Bytes),
+        .. GridRoundingTests.Elements(bytes.Bytes[runtime.SecureSum!.Integers.Head..].ToArray(), runtime.SecureSum!.Grid.Bits),
     ];
 
     private sealed record Nested(WeightedSum Sum, Vector More);

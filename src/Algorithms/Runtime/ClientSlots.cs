@@ -1,0 +1,101 @@
+namespace Starling.Algorithms.Runtime;
+
+/// <summary>
+/// A named part of a client's or node's state that the runtime keeps beside the algorithm's own state. The slot describes the value, and
+/// the client state holds it. To add a slot, derive from this class and list it in <see cref="ClientSlots"/>.
+/// </summary>
+/// <param name="name">The name in the state layout, which checkpoints store.</param>
+/// <param name="type">The type of the value: anything that a field of a state can have.</param>
+/// <param name="initial">The value before the client first participates. If it is null, the value is encoded as optional.</param>
+internal abstract class ClientSlot(string name, Type type, object? initial)
+{
+    public object? Initial => initial;
+
+    public FieldCodec Codec { get; } = initial is null ? new OptionalCodec(FieldCodecs.For(type)) : FieldCodecs.For(type);
+
+    /// <summary>Returns the layout of a state that is followed by this slot.</summary>
+    public string Extend(string layout) => $"Kept{name}({layout} State, {StateLayout.Of(type)} {name})";
+
+    /// <summary>Makes the value available to a call of the algorithm. The value must not be modified.</summary>
+    public abstract void Load(object? value, LocalContext ctx);
+
+    /// <summary>Returns the value after the call.</summary>
+    /// <param name="value">The value before the call.</param>
+    /// <param name="ctx">The call.</param>
+    public abstract object? Save(object? value, LocalContext ctx);
+
+    /// <summary>Returns the client's entries for state.npz.</summary>
+    public virtual IEnumerable<StateValue> Report(object? value) => [];
+}
+
+/// <summary>The slots that an experiment uses. Their values are encoded after the algorithm's state; unused slots take no bytes.</summary>
+internal sealed class ClientSlots
+{
+    private readonly ClientSlot[] _slots;
+
+    /// <param name="settings">The experiment.</param>
+    /// <param name="keepsOptimizer">Whether the runtime keeps the state of the local solver.</param>
+    public ClientSlots(RuntimeSettings settings, bool keepsOptimizer)
+    {
+        // The order is part of the stored format: append new slots.
+        ClientSlot?[] slots =
+        [
+            keepsOptimizer ? new OptimizerSlot() : null,
+            settings.Problem.Parts is { HasPersonal: true } parts ? new PersonalSlot(parts) : null,
+        ];
+        _slots = [.. slots.OfType<ClientSlot>()];
+        Initial = Array.ConvertAll(_slots, slot => slot.Initial);
+        Codec = new RecordCodec(Array.ConvertAll(_slots, slot => slot.Codec));
+    }
+
+    public bool IsEmpty => _slots.Length == 0;
+
+    /// <summary>The values before a client first participates, one per slot. They are shared by all clients.</summary>
+    public object?[] Initial { get; }
+
+    /// <summary>The codec of an array of values.</summary>
+    public FieldCodec Codec { get; }
+
+    /// <summary>Returns the layout of the algorithm's state together with the slots.</summary>
+    public string Extend(string layout) => _slots.Aggregate(layout, (inner, slot) => slot.Extend(inner));
+
+    /// <summary>Returns the value of one slot, or null if the experiment does not use that slot.</summary>
+    public object? Get<TSlot>(object?[] values) => Array.FindIndex(_slots, slot => slot is TSlot) is >= 0 and var i ? values[i] : null;
+
+    public void Load(object?[] values, LocalContext ctx)
+    {
+        for (var i = 0; i < _slots.Length; i++)
+            _slots[i].Load(values[i], ctx);
+    }
+
+    public object?[] Save(object?[] values, LocalContext ctx)
+    {
+        var next = IsEmpty ? values : new object?[_slots.Length];
+        for (var i = 0; i < _slots.Length; i++)
+            next[i] = _slots[i].Save(values[i], ctx);
+        return next;
+    }
+
+    public IEnumerable<StateValue> Report(object?[] values) => _slots.SelectMany((slot, i) => slot.Report(values[i]));
+}
+
+/// <summary>The state of the local solver: the optimiser's with <c>local.optimizer.keep_state</c>, or DiceSGD's error feedback.</summary>
+internal sealed class OptimizerSlot() : ClientSlot("Optimizer", typeof(OptimizerState), null)
+{
+    public override void Load(object? value, LocalContext ctx) => ctx.Optimizer = (OptimizerState?)value;
+
+    public override object? Save(object? value, LocalContext ctx) => ctx.Optimizer;
+}
+
+/// <summary>The personal part v_i of the model, shape (p). It is an array, because every vector in a state has the length of x.</summary>
+internal sealed class PersonalSlot(ModelParts parts) : ClientSlot("Personal", typeof(float[]), parts.FirstPersonal)
+{
+    public override void Load(object? value, LocalContext ctx) => ctx.Personal = new(parts, (float[])value!, ctx);
+
+    public override object? Save(object? value, LocalContext ctx) => ctx.Personal!.Result();
+
+    public override IEnumerable<StateValue> Report(object? value) => [StateValue.Of("personal", Vector.Of((float[])value!))];
+}
+
+/// <summary>Marks a decentralised algorithm that stores the optimiser state in its own node state, and so needs no slot for it.</summary>
+internal interface IKeepsOptimizer;
