@@ -1,4 +1,4 @@
-namespace Starling.Algorithms.Secure;
+namespace Starling.Algorithms.Runtime;
 
 /// <summary>The last upload stage under secure aggregation. It replaces the message by the client's quantized contribution.</summary>
 /// <param name="runtime">The algorithm.</param>

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Starling.Algorithms.Secure;
+using Starling.Algorithms.Tests.Secure;
 
-namespace Starling.Algorithms.Tests.Secure;
+namespace Starling.Algorithms.Tests.Runtime;
 
 public sealed class SecureSumTests
 {

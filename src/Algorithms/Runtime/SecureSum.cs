@@ -1,4 +1,4 @@
-namespace Starling.Algorithms.Secure;
+namespace Starling.Algorithms.Runtime;
 
 /// <summary>
 /// The server's sum under secure aggregation. Each client computes its own contribution and quantizes it (<see cref="SecureRounding"/>),
@@ -84,4 +84,41 @@ internal sealed class SecureSum(PartShape shape, SecureGrid grid, Vector like) :
         GridRounding.Scale(wide, Grid, vector.Writable);
         return like.Storage is FlatStorage ? vector : like.Like(vector.Values);
     }
+}
+
+/// <summary>Sums of integers, which are their own encoding.</summary>
+internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
+{
+    public IntegerLayout Layout => layout;
+
+    public override int Size(object state) => ((WireBuffer)state).Length;
+
+    internal override long LeastSize(long dim) => layout.Length;
+
+    public override WireBuffer Encode(object state) => WireBuffer.Of(((WireBuffer)state).Bytes);
+
+    public override object Decode(WireBuffer encoded) => WireBuffer.Of(Checked(encoded).Bytes);
+
+    public override byte[] Digest(object state)
+    {
+        var fingerprint = new Fingerprint();
+        fingerprint.Append(((WireBuffer)state).Bytes);
+        return fingerprint.Finish();
+    }
+
+    public override void Recycle(object state, object? by = null)
+    {
+        if (!ReferenceEquals(state, by))
+            ((WireBuffer)state).Recycle();
+    }
+
+    internal override void Recycle(object state, object by, object? earlier) =>
+        Recycle(state, ReferenceEquals(state, earlier) ? earlier : by);
+
+    /// <summary>The same buffer.</summary>
+    /// <exception cref="CodecException">It has another length than integers have.</exception>
+    public WireBuffer Checked(WireBuffer integers) => integers.Length == layout.Length
+        ? integers
+        : throw new CodecException(
+            $"A secure aggregation vector must have {layout.Length} bytes in this experiment, but {integers.Length} bytes were received.");
 }
