@@ -132,7 +132,7 @@ public static class ExperimentFile
     private static SectionValues Read(MapNode map, ValueReader values, FaultList faults, Catalogue catalogue)
     {
         var file = new SectionReader(values, faults).Read(ExperimentSchema.Root(catalogue), map, "");
-        new ExperimentRules(file, faults).Check(catalogue);
+        Components.Validate(file, faults);
         return faults.IsEmpty ? file : throw new InputException(faults.Messages);
     }
 

@@ -12,26 +12,4 @@ public sealed record SecureAggregationSection(double Range, int Bits, int? MaxSa
 {
     /// <summary>The least <c>federation.min_clients</c>, and its default: a sum of one or two hides nobody.</summary>
     internal const int LeastClients = 3;
-
-    internal static SectionSpec Keys { get; } = new(
-    [
-        Option.Positive("range", 8, "Clipping bound for each element of an update, rounded up to a power of two.") with
-        {
-            Min = 1e-20, MinExclusive = false, Max = 1e20,
-        },
-        new("bits", OptionKind.Integer, "Quantization width: bits per element of the sum, 16 or 32.") { Default = 32 },
-        Option.Count(
-            "max_samples", null, "Maximum samples per client when updates are weighted by samples; required with external clients.") with
-        {
-            Required = false, Max = 1 << 24, DefaultText = "the size of the largest simulated client",
-        },
-        Option.Positive("phase_seconds", 60, "Timeout of each protocol phase after local training, in seconds.") with
-        {
-            Max = 1e6,
-        },
-        Option.Decay(
-            "drop_out", 0,
-            "Probability that a simulated client drops out in each of the three protocol phases that follow local training: sharing "
-                + "secrets, sending the masked update and unmasking."),
-    ]);
 }

@@ -124,10 +124,8 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether clients evaluate the model with the algorithm's own code, so that the model cannot be split into parts.</summary>
     internal bool HasWholeModel { get; init; }
 
-    /// <summary>
-    /// Whether the algorithm updates the adjoint of a bilevel problem itself, so that <c>bilevel.direction</c> must be implicit.
-    /// </summary>
-    internal bool MovesAdjoint { get; init; }
+    /// <summary>Whether updates are weighted by sample counts although there is no <c>weighting</c> option.</summary>
+    internal bool AlwaysWeighsBySamples { get; init; }
 
     /// <summary>Whether every client must hold all training samples, as with <c>data.partition.kind: pool</c>.</summary>
     public bool NeedsSharedData { get; init; }
@@ -203,6 +201,11 @@ public sealed record AlgorithmEntry(
 
     /// <summary>The class that implements the algorithm.</summary>
     public required Type Implementation { get; init; }
+
+    internal override IEnumerable<TraitClaim> Claims => Traits.Concat(AlgorithmTraits.Of(this));
+
+    /// <summary>Whether updates are weighted by sample counts, given the value of the <c>weighting</c> option.</summary>
+    internal bool WeighsBySamples(string? weighting) => weighting == "samples" || AlwaysWeighsBySamples;
 
     /// <summary>Returns the option whose value requires full participation, or null if there is none.</summary>
     /// <param name="valueOf">Returns the value of an option.</param>

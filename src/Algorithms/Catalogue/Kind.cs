@@ -13,8 +13,19 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary>Mutually exclusive groups of options. Exactly one group must be given, with all of its options. Empty by default.</summary>
     public IReadOnlyList<string[]> ExactlyOne { get; init; } = [];
 
+    /// <summary>The traits that this kind needs or rules out when it is selected. Empty by default.</summary>
+    public IReadOnlyList<TraitClaim> Traits { get; init; } = [];
+
+    /// <summary><see cref="Traits"/>, and the claims that follow from other properties.</summary>
+    internal virtual IEnumerable<TraitClaim> Claims => Traits;
+
+    /// <summary>Checks the options, and declares the claims that depend on them. It runs when this kind is selected.</summary>
+    internal Action<Validation>? Validate { get; init; }
+
     /// <summary>Why an experiment cannot select this kind, with the remedy. The default, null, means that it can.</summary>
     internal string? Fault { get; init; }
+
+    internal bool RulesOut(Trait trait) => Claims.Any(claim => claim.Trait == trait && claim.Kind == ClaimKind.RulesOut);
 
     /// <summary>Returns values for all options, using defaults for those that are not given.</summary>
     /// <param name="given">Names and values, of the types that <see cref="OptionKind"/> specifies.</param>

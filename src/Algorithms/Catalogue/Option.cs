@@ -176,6 +176,12 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// </summary>
     public SectionSpec? Section { get; init; }
 
+    /// <summary>The traits that this option needs or rules out when its value is neither null nor the default. Empty by default.</summary>
+    public IReadOnlyList<TraitClaim> Traits { get; init; } = [];
+
+    /// <summary>Like <see cref="Catalogue.Kind.Validate"/>. It runs whenever <see cref="Traits"/> apply.</summary>
+    internal Action<Validation>? Validate { get; init; }
+
     /// <summary>Creates an option for a number greater than 0. It is required if the default is null.</summary>
     public static Option Positive(string name, double? value, string summary) =>
         Number(name, value, summary) with { Min = 0, MinExclusive = true };

@@ -18,6 +18,7 @@ internal sealed class RandK(int k, bool unbiased = false, IReadOnlyList<KeptPart
             Option.Flag("unbiased", false, "Whether the kept coordinates are multiplied by d/k, which makes the compressor unbiased.") with
             {
                 IsLater = true,
+                Traits = [Trait.ContractiveCompression.RuledOut("scales by d/k, which makes the error grow").WithRemedy("use false")],
             },
         ],
         (o, model) =>

@@ -29,6 +29,7 @@ internal sealed class GradientCoding(GradientCode code)
         HasOwnSteps = true,
         HasUnevenWork = true,
         NeedsSharedData = true,
+        Traits = [Trait.SecureSum.RuledOut("decodes individual updates")],
         Implementation = typeof(GradientCoding),
         PaperTitles = ["Gradient coding: avoiding stragglers in distributed learning"],
         Description = "Gradient coding tolerates stragglers through redundant computation. The samples are split into N chunks, and each "

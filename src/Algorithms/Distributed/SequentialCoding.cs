@@ -30,6 +30,7 @@ internal sealed class SequentialCoding(CodingScheme scheme)
         HasOwnSteps = true,
         HasUnevenWork = true,
         NeedsSharedData = true,
+        Traits = [Trait.SecureSum.RuledOut("decodes individual updates")],
         Implementation = typeof(SequentialCoding),
         PaperTitles = ["Sequential gradient coding for straggler mitigation"],
         Description = "Sequential gradient coding lets the work of stragglers be finished up to T rounds later, so it needs less "

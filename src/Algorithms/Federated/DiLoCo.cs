@@ -20,7 +20,10 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         [
             Option.ServerRate(0.7),
             Option.Decay("momentum", 0.9, "Nesterov momentum μ of the server (outer) optimiser."),
-            Option.Count("fragments", 1, "Number P of equal fragments of the model. Each round exchanges one of them, in turn."),
+            Option.Count("fragments", 1, "Number P of equal fragments of the model. Each round exchanges one of them, in turn.") with
+            {
+                Traits = [Trait.DenseUpdates.RuledOut("uploads only part of the model").WithRemedy("use 1")],
+            },
             Option.Count(
                 "delay", 0,
                 "Delay τ: a client sends its update τ local steps before the end of the round and keeps training during the "

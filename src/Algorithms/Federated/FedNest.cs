@@ -39,7 +39,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
     {
         HasOwnSteps = true,
         HasUnevenWork = true,
-        MovesAdjoint = true,
+        Traits = [Trait.Adjoint.Imposed],
         NeedsLevels = true,
         NeedsRounds = true,
         CycleOf = o => (2 * o.Integer("inner_rounds")) + o.Integer("adjoint_rounds") + 1,
@@ -69,7 +69,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
         "fedmbo", "FedMBO", "Huang, Zhang, Ji, ICML 2023", AlgorithmKind.OneStep, CompressionUse.None, Options, Create(false))
     {
         HasOwnSteps = true,
-        MovesAdjoint = true,
+        Traits = [Trait.Adjoint.Imposed],
         NeedsLevels = true,
         NeedsRounds = true,
         CycleOf = o => o.Integer("inner_rounds") + o.Integer("adjoint_rounds") + 1,

@@ -17,6 +17,7 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
         NeedsAdapters = true,
         NeedsRounds = true,
         TakesOptimizer = true,
+        Traits = [Trait.SecureSum.RuledOut("sends small adapters, and their products would be much larger")],
         Implementation = typeof(FlexLora),
         PaperTitles = ["Federated fine-tuning of large language models under heterogeneous tasks and client resources"],
         Description = "FlexLoRA aggregates LoRA adapters by averaging the clients' products BA instead of averaging the factors B and A "

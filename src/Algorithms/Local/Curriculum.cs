@@ -21,6 +21,7 @@ internal sealed class Curriculum
     public static Option Key { get; } = new(
         "curriculum", OptionKind.Section, "Curriculum learning: each client trains on a growing subset of its samples.")
     {
+        Traits = [Trait.LossValues.Needed, Trait.ClientData.Needed],
         Nullable = true,
         Section = new(
         [

@@ -115,6 +115,8 @@ internal sealed class Perturbation
 
     private static Option KeyOf(string summary, params IReadOnlyList<Option> more) => new("adversarial", OptionKind.Section, summary)
     {
+        Traits = [Trait.ContinuousFeatures.Needed],
+        Validate = CheckBounds,
         Nullable = true,
         IsLater = true,
         Section = new(
@@ -146,5 +148,15 @@ internal sealed class Perturbation
                 section.NumberOrNull("lower") is { } lower ? ((float)lower - mean) / deviation : float.NegativeInfinity,
                 section.NumberOrNull("upper") is { } upper ? ((float)upper - mean) / deviation : float.PositiveInfinity);
         }
+    }
+
+    private static void CheckBounds(Validation v)
+    {
+        var section = v.Component.Section;
+        var (lower, upper) = (v.Get<double?>($"{section}.lower"), v.Get<double?>($"{section}.upper"));
+        if (lower is null != upper is null)
+            v.Reject(section, "set both lower and upper, or neither");
+        else if (lower >= upper)
+            v.Reject($"{section}.lower", $"{lower} is not less than upper ({upper}); use a smaller value");
     }
 }

@@ -11,6 +11,7 @@ internal sealed class BernoulliParticipation(RandomKey key, IReadOnlyList<double
         Chances.Options,
         (o, population) => new BernoulliParticipation(population.Key, Chances.Of(o, population)))
     {
+        Validate = Validate,
         ExactlyOne = Chances.ExactlyOne,
     };
 
@@ -19,4 +20,11 @@ internal sealed class BernoulliParticipation(RandomKey key, IReadOnlyList<double
     public int[] Participants(int round) => Coins.Where(_p.Count, i => Coins.Toss(key, round, i) < _p[i]);
 
     public double Probability(int client) => _p[client];
+
+    private static void Validate(Validation v)
+    {
+        Chances.Validate(v);
+        if (v.IsSet("participation.probability"))
+            v.Declare(Trait.PoissonSampling.Provided);
+    }
 }

@@ -49,4 +49,14 @@ internal static class Chances
             options.Number("min"),
             options.Number("label_alpha"));
     }
+
+    public static void Validate(Validation v)
+    {
+        if (v.Get<ValueList<double>>("participation.probabilities")?.Count is { } given && v.Clients is { } clients && given != clients)
+            v.Reject("participation.probabilities", $"{given} probabilities for {clients} clients; give one per client");
+        if (v.Get<double?>("participation.min") is { } min && v.Get<double?>("participation.mean") is { } mean && min > mean)
+            v.Reject("participation.min", $"{min} is greater than participation.mean ({mean}); use at most {mean}");
+        if (v.IsGiven("participation.label_alpha"))
+            v.Declare(Trait.ClientData.Needed.At("participation.label_alpha").By("label_alpha").WithRemedy("use probability instead"));
+    }
 }

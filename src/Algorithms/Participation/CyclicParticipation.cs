@@ -16,6 +16,7 @@ internal sealed class CyclicParticipation(RandomKey key, IReadOnlyList<double> p
         [.. Chances.Options, Option.Count("period", 100, "Length of the period, in rounds.")],
         (o, population) => new CyclicParticipation(population.Key, Chances.Of(o, population), o.Integer("period")))
     {
+        Validate = Chances.Validate,
         ExactlyOne = Chances.ExactlyOne,
     };
 

@@ -23,12 +23,17 @@ internal sealed class DifficultyParticipation(Population population, Pacing paci
             Pacing.Key,
             new("then", OptionKind.Section, "How participants are selected among the admitted clients.")
             {
-                Section = new([]) { Selector = "kind", Kinds = _among, DefaultKind = "full" },
+                // The traits of these kinds describe a choice among all clients, so they do not hold here.
+                Section = new([])
+                {
+                    Selector = "kind", DefaultKind = "full", Kinds = [.. _among.Select(kind => kind with { Traits = [], Validate = null })],
+                },
             },
         ],
         (o, population) => new DifficultyParticipation(
             population, new(o.Section("pacing")!, population.Rounds), o.Text("order") == "hard_first",
-            _among.Named(o.Section("then")!.Text("kind")).Create(o.Section("then")!, population)));
+            _among.Named(o.Section("then")!.Text("kind")).Create(o.Section("then")!, population)))
+    { Traits = [Trait.Server.Needed, Trait.ClientData.Needed, Trait.LossValues.Needed, Trait.LossReports.Needed], Validate = Validate };
 
     /// <summary>Those of a round in which all losses are equal: as many as there will be, but not the same ones.</summary>
     public int[] Participants(int round) => Participants(round, new double[population.Clients]);
@@ -41,6 +46,12 @@ internal sealed class DifficultyParticipation(Population population, Pacing paci
     }
 
     public double Probability(int client) => double.NaN;
+
+    private static void Validate(Validation v)
+    {
+        v.Forbid("not supported with participation.kind: difficulty, which sends the model to all clients; remove it", "compression.down");
+        v.Forbid("simulated time does not cover the loss reports of participation.kind: difficulty; remove this section", "devices");
+    }
 }
 
 /// <summary>A participation that looks at how well the model does on the samples of each client.</summary>

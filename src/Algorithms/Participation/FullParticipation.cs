@@ -6,7 +6,8 @@ public sealed class FullParticipation(int clients) : IParticipation
 {
     /// <summary>The catalogue entry for <c>participation.kind: full</c>.</summary>
     public static Kind<IParticipation, Population> Kind { get; } =
-        new("full", "Every client participates in every round.", [], (_, population) => new FullParticipation(population.Clients));
+        new("full", "Every client participates in every round.", [], (_, population) => new FullParticipation(population.Clients))
+        { Traits = [Trait.PoissonSampling.Provided] };
 
     private readonly int[] _everybody = [.. Enumerable.Range(0, clients)];
 

@@ -16,6 +16,7 @@ internal sealed class MarkovParticipation(RandomKey key, IReadOnlyList<double> p
         [.. Chances.Options, Chances.Share("rate", "Probability that an inactive client becomes active.") with { Default = 0.05 }],
         (o, population) => new MarkovParticipation(population.Key, Chances.Of(o, population), o.Number("rate")))
     {
+        Validate = Chances.Validate,
         ExactlyOne = Chances.ExactlyOne,
     };
 

@@ -15,6 +15,7 @@ internal sealed class UniformParticipation(RandomKey key, int clients, int count
         ],
         (o, population) => new UniformParticipation(population.Key, population.Clients, Count(o, population.Clients)))
     {
+        Traits = [Trait.FixedCount.Provided],
         ExactlyOne = [["count"], ["fraction"]],
     };
 

@@ -44,7 +44,11 @@ internal sealed class WalkParticipation : IParticipation
             },
             Option.Count("start", 0, "The client that holds the model before round 1.", min: 0),
         ],
-        Create);
+        Create)
+    {
+        Traits = [Trait.Server.Needed, Trait.GraphUse.Provided, Trait.SeveralParticipants.RuledOut("has one client per round")],
+        Validate = Validate,
+    };
 
     public int[] Participants(int round)
     {
@@ -101,5 +105,15 @@ internal sealed class WalkParticipation : IParticipation
         var gain = PortableMath.Pow(n + 1, -_decay);
         for (var j = 0; j < _visits.Length; j++)
             _visits[j] += gain * ((j == _at ? 1 : 0) - _visits[j]);             // x_j ← x_j + (n + 1)^(−a)(1[j = c] − x_j)
+    }
+
+    private static void Validate(Validation v)
+    {
+        if (!v.HasServer)
+            return;
+        if (!v.IsGiven("topology"))
+            v.Reject("topology", "missing; participation.kind: walk needs a topology, such as { kind: ring }");
+        v.Forbid("this section simulates links to a server, but in a walk the model moves between nodes; remove it", "network");
+        v.Declare(Trait.FixedGraph.Imposed);
     }
 }

@@ -14,6 +14,7 @@ internal sealed class PrivateGradient(LocalOptions options, LocalContext ctx)
         "privacy", OptionKind.Section, "Sample-level differential privacy: per-sample gradients are clipped, and noise is added.")
     {
         Nullable = true,
+        Validate = PrivacyChecks.OfSamples,
         Section = new(
         [
             Option.Positive("clip", null, "Clipping norm C: the maximum L2 norm of a per-sample gradient."),
@@ -31,7 +32,8 @@ internal sealed class PrivateGradient(LocalOptions options, LocalContext ctx)
                 new("dp_sgd", "DP-SGD (Abadi et al., CCS 2016).", []),
                 new(
                     "dicesgd", "DiceSGD, which adds error feedback to clipping (Zhang et al., ICLR 2024).",
-                    [Option.NonNegative("error_clip", null, "Clipping norm C₂ of the error that is fed back in each step.")]),
+                    [Option.NonNegative("error_clip", null, "Clipping norm C₂ of the error that is fed back in each step.")])
+                { Validate = PrivacyChecks.OfDiceSgd },
             ],
             ExactlyOne = PrivacyOptions.ExactlyOne,
         },

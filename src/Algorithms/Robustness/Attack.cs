@@ -3,10 +3,13 @@ namespace Starling.Algorithms.Robustness;
 /// <summary>What an attacker does, section <c>attack</c>. One of its functions is set, or it only trains on wrong labels.</summary>
 public sealed record AttackRule
 {
+    private const string Another = "use another attack, such as sign_flip";
+
     /// <summary>The kinds that come with Starling.</summary>
     public static IReadOnlyList<Kind<AttackRule, Problem>> Kinds { get; } =
     [
-        new("label_flip", "Attackers train on flipped labels C − 1 − y.", [], (_, _) => new() { FlipsLabels = true }),
+        new("label_flip", "Attackers train on flipped labels C − 1 − y.", [], (_, _) => new() { FlipsLabels = true })
+        { Traits = [Trait.ClassLabels.Needed.WithRemedy(Another), Trait.FlippableLabels.Needed.WithRemedy(Another)] },
         new(
             "sign_flip", "Attackers send their update with the opposite sign.",
             [Option.Positive("scale", 1, "Factor by which the flipped update is multiplied.")],
@@ -18,12 +21,18 @@ public sealed record AttackRule
         new(
             "alie", "Attackers send the mean of the honest updates minus z standard deviations (Baruch et al., NeurIPS 2019).",
             [Option.NonNegative("z", null, "Number z of standard deviations from the mean.")],
-            (o, _) => new() { Together = honest => Coordinates.Mean(honest) - (o.Number("z") * Coordinates.Deviation(honest)) }),
+            (o, _) => new() { Together = honest => Coordinates.Mean(honest) - (o.Number("z") * Coordinates.Deviation(honest)) })
+        { Traits = Colluding },
         new(
             "ipm", "Inner product manipulation: attackers send the negated mean of the honest updates (Xie et al., UAI 2019).",
             [Option.Positive("epsilon", 0.5, "Factor ε by which the negated mean is multiplied.")],
-            (o, _) => new() { Together = honest => -o.Number("epsilon") * Coordinates.Mean(honest) }),
+            (o, _) => new() { Together = honest => -o.Number("epsilon") * Coordinates.Mean(honest) })
+        { Traits = Colluding },
     ];
+
+    // These attacks are computed from all honest updates of a round.
+    private static TraitClaim[] Colluding =>
+        [Trait.Server.Needed.WithRemedy(Another), Trait.IndividualUpdates.Needed.WithRemedy(Another), Trait.EqualWeights.Imposed];
 
     /// <summary>Whether class y of its training samples is taken for class C − 1 − y.</summary>
     public bool FlipsLabels { get; init; }

@@ -8,7 +8,10 @@ namespace Starling.Algorithms.Robustness;
 /// <param name="select">How many of the best are averaged, m.</param>
 internal sealed class Krum(int attackers, int select) : IAggregator
 {
-    private static readonly Option _attackers = Option.Count("attackers", null, "Number f of Byzantine updates to tolerate.", min: 0);
+    private static readonly Option _attackers = Option.Count("attackers", null, "Number f of Byzantine updates to tolerate.", min: 0) with
+    {
+        Validate = Validate,
+    };
 
     public static Kind<IAggregator, Problem> Kind { get; } = new(
         "krum", "Krum: selects the update that is closest to its nearest neighbours (Blanchard et al., NeurIPS 2017).", [_attackers],
@@ -51,5 +54,26 @@ internal sealed class Krum(int attackers, int select) : IAggregator
         }
 
         return distances;
+    }
+
+    // If the number of participants varies, it can be checked only during the rounds.
+    private static void Validate(Validation v)
+    {
+        var updates = !v.IsSet("participation") ? v.Clients
+            : v.Lists(Trait.FixedCount, ClaimKind.Provides) ? v.Get<long?>("participation.count") : null;
+        if (!v.HasServer || updates is null)
+            return;
+        var (attackers, select) = (v.Get<long>("aggregation.attackers"), v.Get<long>("aggregation.select"));
+        var bucketing = v.Integer("aggregation.bucketing") ?? 1;
+        var (buckets, least) = ((updates.Value + bucketing - 1) / bucketing, (2 * attackers) + 3);
+        if (buckets < least)
+        {
+            var remedy = $"use at most {Math.Max(0, (buckets - 3) / 2)}, or sample more clients";
+            v.Reject("aggregation.attackers", $"{attackers} attackers need at least {least} updates, but a round has {buckets}; {remedy}");
+        }
+        else if (buckets - attackers is var honest && select > honest)
+        {
+            v.Reject("aggregation.select", $"selecting {select} of {buckets} updates would include Byzantine ones; use at most {honest}");
+        }
     }
 }

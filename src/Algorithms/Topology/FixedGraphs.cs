@@ -31,7 +31,8 @@ internal static class FixedGraphs
         "one-peer-exponential",
         "The exponential graph with one edge per node at a time, advancing with every gossip step.",
         [],
-        (_, nodes) => MixingSchedule.Cycle([.. Powers(nodes.Count).Select(power => Directed(nodes.Count, [power]))], nodes.Mixings));
+        (_, nodes) => MixingSchedule.Cycle([.. Powers(nodes.Count).Select(power => Directed(nodes.Count, [power]))], nodes.Mixings))
+    { Traits = [Trait.FixedGraph.RuledOut("changes it").WithRemedy("use a fixed kind, such as exponential")] };
 
     /// <summary>Everybody hears everybody.</summary>
     public static Kind<MixingSchedule, Nodes> Complete { get; } = new(

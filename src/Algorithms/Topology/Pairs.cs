@@ -25,7 +25,8 @@ internal static class Pairs
                 {
                     Period = [Matched(n, Random(n, nodes.Key.AtRound(1)))],
                 };
-        });
+        })
+    { Traits = [Trait.Pairs.Provided, Trait.FixedGraph.RuledOut("changes it").WithRemedy("use a fixed kind, such as exponential")] };
 
     // The last node meets r, and those as far before r as after it meet each other.
     private static IEnumerable<(int A, int B)> Circle(int n, int r) =>

@@ -7,14 +7,12 @@ internal static class RandomGraphs
     public static Kind<MixingSchedule, Nodes> RandomRegular { get; } = new(
         "random-regular",
         "A random regular graph: every node has the same degree.",
-        [Option.Count("degree", null, "Number of neighbours of every node."), Redraw],
+        [Option.Count("degree", null, "Number of neighbours of every node.") with { Validate = Rejecting(DegreeFault) }, Redraw],
         (o, nodes) =>
         {
             var (degree, count) = (o.Integer("degree"), nodes.Count);
-            if (degree >= count || (long)degree * count % 2 != 0)
-                throw new InputException(
-                    $"topology.degree is {degree}; with {count} nodes it must be from 1 to {count - 1}, and degree times the number of "
-                        + "nodes must be even.");
+            if (DegreeFault(degree, count) is { } fault)
+                throw new InputException($"topology.degree is {degree}: {fault}.");
             nodes.Require(edges: (long)count * degree / 2);
             return nodes.Drawn(o.IntegerOrNull("redraw_every"), random => Regular(count, degree, random));
         });
@@ -37,15 +35,16 @@ internal static class RandomGraphs
         "small-world",
         "A small-world graph: a ring with k neighbours per node, whose edges are rewired with probability p.",
         [
-            Option.Count("k", null, "Number of neighbours before rewiring. Must be even.", min: 2),
+            Option.Count("k", null, "Number of neighbours before rewiring. Must be even.", min: 2)
+                with { Validate = Rejecting(NeighboursFault) },
             Option.Fraction("p", null, "Probability of rewiring each edge."),
             Redraw,
         ],
         (o, nodes) =>
         {
             var (k, count) = (o.Integer("k"), nodes.Count);
-            if (k >= count || k % 2 != 0)
-                throw new InputException($"topology.k is {k}; with {count} nodes it must be even and from 2 to {count - 1}.");
+            if (NeighboursFault(k, count) is { } fault)
+                throw new InputException($"topology.k is {k}: {fault}.");
             nodes.Require(edges: (long)count * k / 2);
             return nodes.Drawn(o.IntegerOrNull("redraw_every"), random => Rewired(count, k, o.Number("p"), random));
         });
@@ -58,6 +57,18 @@ internal static class RandomGraphs
             Required = false,
             DefaultText = "never",
         };
+
+    private static string? DegreeFault(long degree, long nodes) => degree < nodes && degree * nodes % 2 == 0 ? null
+        : $"no graph of {nodes} nodes has degree {degree}; the degree must be less than {nodes}, and degree times nodes must be even";
+
+    private static string? NeighboursFault(long k, long nodes) => k < nodes && k % 2 == 0 ? null
+        : $"{k} neighbours per node are not possible with {nodes} nodes; use an even number less than {nodes}";
+
+    private static Action<Validation> Rejecting(Func<long, long, string?> faultOf) => v =>
+    {
+        if (v.Clients is { } nodes && faultOf(v.Get<long>(v.Component.Key), nodes) is { } fault)
+            v.Reject(v.Component.Key, fault);
+    };
 
     // A circulant graph whose edges swap ends at random, 20 times as often as there are edges.
     private static List<(int A, int B)> Regular(int nodes, int degree, RandomStream random)

@@ -42,13 +42,13 @@ internal sealed class SectionReader(ValueReader values, FaultList faults)
         if (!given && key.Required)
             faults.Add(place, path, $"missing; allowed: {Allowed.Values(key)}");
         if (key.Kind == OptionKind.Sections)
-            return new KeyReading(given ? ReadSections(key, entry!, path) : null, place, given);
+            return new KeyReading(key, given ? ReadSections(key, entry!, path) : null, place, given);
         if (key.Kind == OptionKind.Section)
-            return new KeyReading(ReadSection(key, given ? entry : null, map, path), place, given);
+            return new KeyReading(key, ReadSection(key, given ? entry : null, map, path), place, given);
         if (!given)
-            return new KeyReading(DefaultOf(key), place, false);
+            return new KeyReading(key, DefaultOf(key), place, false);
         var isNull = entry!.Value is ScalarNode { IsNull: true };
-        return new KeyReading(isNull ? null : values.Read(key, entry.Value, path), place, true);
+        return new KeyReading(key, isNull ? null : values.Read(key, entry.Value, path), place, true);
     }
 
     private SectionValues? ReadSection(Option key, MapEntry? entry, MapNode map, string path)
@@ -114,5 +114,5 @@ internal sealed class SectionReader(ValueReader values, FaultList faults)
         _ => key.Default,
     };
 
-    private static string Join(string path, string key) => path == "" ? key : $"{path}.{key}";
+    public static string Join(string path, string key) => path == "" ? key : $"{path}.{key}";
 }

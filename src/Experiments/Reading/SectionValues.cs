@@ -1,7 +1,7 @@
 namespace Starling.Experiments.Reading;
 
 /// <summary>What was read for one key. <paramref name="Value"/> is the default where the key was not given or is not valid.</summary>
-internal sealed record KeyReading(object? Value, Place Place, bool Given);
+internal sealed record KeyReading(Option Option, object? Value, Place Place, bool Given);
 
 /// <summary>What was read for one mapping.</summary>
 internal sealed record SectionValues(SectionSpec Spec, Place Place)
@@ -12,14 +12,8 @@ internal sealed record SectionValues(SectionSpec Spec, Place Place)
     /// <summary>Readings by key, of the keys that the kind allows.</summary>
     public Dictionary<string, KeyReading> Keys { get; } = [];
 
-    /// <summary>The value at a dotted path below this mapping, or the type's default where there is none of that type.</summary>
-    public T? Get<T>(string path) => Find(path)?.Value is T value ? value : default;
-
     /// <summary>Whether a dotted path was given.</summary>
     public bool Has(string path) => Find(path) is { Given: true };
-
-    /// <summary>Whether a dotted path was given, and not as null.</summary>
-    public bool HasValue(string path) => Find(path) is { Given: true, Value: not null };
 
     /// <summary>Where a dotted path stands, or the nearest mapping above it.</summary>
     public Place PlaceOf(string path)

@@ -1,8 +1,10 @@
 namespace Starling.Experiments.Schema;
 
-/// <summary>Keys of the sections of simulated time, beside those of their kinds.</summary>
+/// <summary>The keys and checks that all kinds of the simulated time sections share.</summary>
 internal static class TimeSchema
 {
+    private const string NoServer = "with all_reduce there is no server; remove it";
+
     public static Option[] DeviceKeys { get; } =
     [
         Option.Time("overhead", new Duration(0), "Fixed time added to the computation of every dispatch (one task given to one client)."),
@@ -16,7 +18,7 @@ internal static class TimeSchema
             "all_reduce", OptionKind.Word,
             "The all-reduce pattern with which clients aggregate their updates among themselves, without a server.")
         {
-            Words = AllReduce.Words, IsLater = true, DefaultText = "updates go through the server",
+            Words = AllReduce.Words, IsLater = true, DefaultText = "updates go through the server", Validate = CheckAllReduce,
         },
         Option.Count("root", 0, "The client that aggregates the updates with `all_reduce: star`.", min: 0) with { IsLater = true },
         Site.Key,
@@ -48,8 +50,61 @@ internal static class TimeSchema
         {
             Section = ExperimentSchema.Kinds(catalogue.Staleness) with { DefaultKind = "none" },
         },
-        Option.Decay("drop_out", 0, "Probability that a client drops out while it works, so that its update is lost.")) with
+        Option.Decay("drop_out", 0, "Probability that a client drops out while it works, so that its update is lost.") with
+        {
+            Traits = [Trait.SimulatedTime.Needed, Trait.CompleteRounds.RuledOut("makes clients drop out")],
+        }) with
     { DefaultKind = "rounds" };
+
+    public static void CheckDevices(Validation v) =>
+        v.Declare(Trait.SimulatedTime.Needed, Trait.SimulatedTime.Provided, Trait.Clock.Provided, Trait.ArrivalTimes.Provided);
+
+    public static void CheckAvailability(Validation v) =>
+        v.Declare(Trait.Server.Needed, Trait.SimulatedTime.Needed, Trait.CompleteRounds.RuledOut("takes clients offline"));
+
+    public static void CheckSchedule(Validation v)
+    {
+        v.Declare(Trait.Server.Needed);
+        if (!v.IsSet("schedule.kind"))
+            return;
+        var kind = $"the {v.Get<string>("schedule.kind")} schedule";
+        v.Declare(
+            Trait.ArrivalTimes.Needed.At("schedule.kind").By(kind),
+            Trait.SynchronousRounds.RuledOut("has none").At("schedule.kind").By(kind).WithRemedy("use rounds"));
+        if (v.ExternalClients == 0)
+            return;
+        v.Forbid($"applies only to schedule.kind: rounds, not to {kind}; remove it", "federation.min_clients");
+        if (v.Get<string>("algorithm.weighting") == "inverse_probability")
+            v.Reject("algorithm.weighting", "the participation rates of external clients are not known in advance; use another weighting");
+    }
+
+    public static void CheckNetwork(Validation v)
+    {
+        v.Declare(Trait.SimulatedTime.Needed, Trait.MessageTimes.Needed);
+        var pattern = v.Get<string>("network.all_reduce");
+        if (pattern is null)
+            v.Forbid("messages to a server share the server's link; remove this key, or add all_reduce", "network.sites");
+        if (pattern == "star")
+            v.Forbid("with all_reduce: star, all messages share the root's link; remove this key, or use another pattern", "network.sites");
+        else
+            v.Forbid("applies only to all_reduce: star; remove it, or use that pattern", "network.root");
+        if (!v.IsSet("network.server.up") && !v.IsSet("network.server.down"))
+            return;
+        v.Declare(Trait.Server.Needed.At("network.server").By("this setting"));
+        if (pattern is not null)
+            v.Reject("network.server", NoServer);
+    }
+
+    private static void CheckAllReduce(Validation v)
+    {
+        v.Declare(Trait.Server.Needed.By("replacing the server with all-reduce"));
+        if (!v.HasServer)
+            return;
+        v.Declare([Trait.SingleVector.Needed, .. Trait.EveryUpdate]);
+        v.Forbid(NoServer, "aggregation", "compression.down");
+        if (v.Get<string>("network.all_reduce") != "ring" && v.IsSet("compression.up"))
+            v.Reject("network.all_reduce", "this pattern sums updates in transit, which is not possible for compressed updates; use ring");
+    }
 
     private static Option Jitter(string what) =>
         Option.NonNegative("jitter", 0, $"Standard deviation of the logarithm of a random factor that multiplies {what}.") with { Max = 3 };

@@ -41,7 +41,7 @@ internal static class SecureSetup
 
     /// <summary>Whether updates are multiplied by the samples of their clients.</summary>
     public static bool WeighsBySamples(Experiment experiment) =>
-        SecureAlgorithms.WeighsBySamples(AlgorithmSetup.EntryOf(experiment), experiment.Algorithm.Options["weighting"] as string);
+        AlgorithmSetup.EntryOf(experiment).WeighsBySamples(experiment.Algorithm.Options["weighting"] as string);
 
     private static int MostParticipants(Experiment experiment, int clients)
     {

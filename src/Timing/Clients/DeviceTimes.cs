@@ -32,6 +32,10 @@ public sealed class DeviceTimes
             ],
             (o, clients) => new(DurationFile.Of(o, clients)))
         {
+            Traits = [Trait.MessageTimes.RuledOut("gives only the total time of a dispatch")],
+            Validate = v => v.Forbid(
+                "devices.kind: durations gives the total time of a dispatch, so nothing can be added; remove this key",
+                "devices.overhead", "devices.jitter"),
             ExactlyOne = [["seconds"], ["path"]],
         },
         new("trace", "Per-client speeds are read from a file.", ClientTable.Options(FileFormat.DeviceSpeeds), FromFile),

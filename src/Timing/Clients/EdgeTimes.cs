@@ -42,7 +42,8 @@ internal sealed class EdgeTimes
                 "A CSV file with the columns from, to, bits_per_second and latency_s, and one row per "
                 + "directed edge.", FileFormat.EdgeSpeeds),
         ],
-        (o, task) => NetworkTimes.Of(Read(o.Text("path"), task.Clients.Clients)));
+        (o, task) => NetworkTimes.Of(Read(o.Text("path"), task.Clients.Clients)))
+    { Validate = Validate };
 
     /// <summary>Reads a CSV file of edges between so many nodes.</summary>
     /// <exception cref="InputException">It is no such table, or has an edge twice, or other nodes.</exception>
@@ -70,4 +71,11 @@ internal sealed class EdgeTimes
         : throw new InputException($"network.path: {_path} has no line for the edge {from} → {to}; add one.");
 
     private (long Rate, long Latency) Find(int from, int to) => _matrix?[from, to] ?? _edges.GetValueOrDefault((from, to));
+
+    private static void Validate(Validation v)
+    {
+        v.Forbid("kind edges already defines the links between sites; remove this key, or use another kind", "network.sites");
+        if (v.HasServer && !v.IsSet("network.all_reduce"))
+            v.Reject("network.kind", $"edges is for decentralised algorithms, but {v.Algorithm!.Name} uses a server; use another kind");
+    }
 }

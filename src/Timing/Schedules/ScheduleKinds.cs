@@ -79,7 +79,7 @@ public static class ScheduleKinds
             [
                 Option.Count("wait_for", null, "A round ends when this many updates have arrived.") with
                 {
-                    Required = false, DefaultText = "all",
+                    Required = false, DefaultText = "all", Traits = EndsRoundEarly,
                 },
                 Option.Time("grace", new Duration(0), "How long a round accepts further updates after wait_for have arrived.") with
                 {
@@ -87,24 +87,26 @@ public static class ScheduleKinds
                 },
                 Option.Time("deadline", null, "A round ends after this time, without waiting for stragglers.") with
                 {
-                    Required = false, MinExclusive = true, DefaultText = "none",
+                    Required = false, MinExclusive = true, DefaultText = "none", Traits = EndsRoundEarly,
                 },
                 new("tolerate", OptionKind.Section, "Ends a round early if only a few stragglers are still missing.")
                 {
-                    Nullable = true, Section = Tolerate,
+                    Nullable = true, Section = Tolerate, Traits = EndsRoundEarly,
                 },
                 Option.Positive("over_selection", 1, "Sample this many times more clients, but wait only for the original number.") with
                 {
-                    Min = 1, MinExclusive = false,
+                    Min = 1, MinExclusive = false, Traits = EndsRoundEarly,
                 },
                 Option.Choice("late", "discard", "What happens to an update that arrives after its round has ended.", "discard", "use"),
             ],
-            Rounds),
+            Rounds)
+        { Validate = CheckRounds },
         new(
             "asynchronous",
             "Each update is applied as soon as it arrives, and its client starts again.",
             [Concurrency],
-            (o, task) => Refill(o, task, new(1, null, 0, RefillsAtOnce: true))),
+            (o, task) => Refill(o, task, new(1, null, 0, RefillsAtOnce: true)))
+        { Traits = [Trait.SingleUpdates.Provided] },
         new(
             "buffered",
             "Buffered asynchronous aggregation (FedBuff): updates are aggregated whenever the buffer is full.",
@@ -115,7 +117,8 @@ public static class ScheduleKinds
                     "aggregation"),
                 Concurrency,
             ],
-            (o, task) => Refill(o, task, new(o.Integer("size"), null, 0, o.Text("refill") == "arrival"))),
+            (o, task) => Refill(o, task, new(o.Integer("size"), null, 0, o.Text("refill") == "arrival")))
+        { Validate = v => v.Declare(v.Get<long>("schedule.size") == 1 ? [Trait.SingleUpdates.Provided] : []) },
         new(
             "periodic",
             "Updates are aggregated at fixed intervals (FedFix).",
@@ -125,7 +128,14 @@ public static class ScheduleKinds
             "trace",
             "Replays the recorded events of another run.",
             [Option.File("path", "The events.npz file of that run.", FileFormat.Events)],
-            (o, task) => RecordedSchedule.Read(o.Text("path"), task.Clients.Clients, task.Clients.Rounds, task.MostUpdates)),
+            (o, task) => RecordedSchedule.Read(o.Text("path"), task.Clients.Clients, task.Clients.Rounds, task.MostUpdates))
+        {
+            Traits =
+            [
+                Trait.Clock.Needed, Trait.Clock.Provided, Trait.ArrivalTimes.Provided, Trait.SingleUpdates.Provided,
+                Trait.SimulatedTime.RuledOut("replays recorded times"),
+            ],
+        },
     ];
 
     private static EventSchedule Rounds(OptionValues options, ScheduleTask task)
@@ -179,5 +189,23 @@ public static class ScheduleKinds
         }
 
         return new(task.Rules, server => new RefillRule(server, limits with { Concurrency = concurrency }, task.Clients.Key));
+    }
+
+    private static TraitClaim[] EndsRoundEarly =>
+    [
+        Trait.SimulatedTime.Needed.WithRemedy("use federation.round_deadline_seconds and min_clients instead"),
+        Trait.CompleteRounds.RuledOut("can end a round before that"),
+    ];
+
+    private static void CheckRounds(Validation v)
+    {
+        if (!v.HasServer)
+            return;
+        if (v.IsSet("schedule.over_selection"))
+            v.Declare(Trait.FixedCount.Needed.At("schedule.over_selection").By("this setting"));
+        if (v.IsSet("schedule.wait_for") || v.IsSet("schedule.deadline"))
+            v.Forbid("cannot be combined with wait_for or deadline, which also end a round; remove them", "schedule.tolerate");
+        if (!v.IsSet("schedule.wait_for"))
+            v.Forbid("starts when wait_for updates have arrived; set wait_for", "schedule.grace");
     }
 }

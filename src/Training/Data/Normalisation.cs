@@ -16,11 +16,25 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         "Standardises features: subtracts the mean and divides by the standard deviation. "
         + "With true, both are computed from the training samples.")
     {
+        Validate = Validate,
         Nullable = true,
         IsLater = true,
         TakesTrue = true,
         Section = new([Numbers("mean", "Mean of each channel, or of each column if the samples are not images."), Deviation]),
     };
+
+    private static void Validate(Validation v)
+    {
+        const string key = "data.normalise", numbers = "{ mean: [0.5], deviation: [0.25] }";
+        var (hasMean, hasDeviation) = (v.IsGiven($"{key}.mean"), v.IsGiven($"{key}.deviation"));
+        if (hasMean != hasDeviation)
+            v.Reject(key, $"set both mean and deviation, as in {numbers}, or use normalise: true");
+        if (hasMean || hasDeviation)
+            return;
+        v.Declare(Trait.PublicPreprocessing.RuledOut("computes statistics from them").By("normalise: true").WithRemedy($"use {numbers}"));
+        if (v.SimulatedClients == 0)
+            v.Reject(key, $"true computes statistics from simulated clients, but there are none; give explicit values: {numbers}");
+    }
 
     private static Option Deviation =>
         Numbers("deviation", "Standard deviation of each channel or column.") with { Min = 0, MinExclusive = true };

@@ -127,11 +127,9 @@ public sealed record ModelKind(
     /// </summary>
     internal bool HasOwnLoss { get; init; }
 
-    /// <summary>
-    /// Whether the model returns an operator value instead of a gradient. If so, samples and clients have no losses that can be compared.
-    /// The default is false.
-    /// </summary>
-    internal bool IsOperator { get; init; }
+    internal override IEnumerable<TraitClaim> Claims => Traits
+        .Concat(ReadsText ? [] : [Trait.ContinuousFeatures.Needed.WithRemedy("use gpt or a PyTorch module")])
+        .Concat(HasOwnLoss ? [Trait.ReplaceableLoss.RuledOut("has a built-in loss"), Trait.FlippableLabels.RuledOut("uses none")] : []);
 }
 
 /// <summary>What an experiment and its data require of a model, in addition to the model's own options.</summary>

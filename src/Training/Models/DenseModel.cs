@@ -8,7 +8,8 @@ namespace Starling.Training.Models;
 internal static class DenseModel
 {
     /// <summary>One layer: softmax or linear regression.</summary>
-    public static ModelKind Linear { get; } = new("linear", "One linear layer.", [], (_, task) => Create([], task, name: _ => ""));
+    public static ModelKind Linear { get; } = new("linear", "One linear layer.", [], (_, task) => Create([], task, name: _ => ""))
+    { Traits = [Trait.HiddenLayers.RuledOut("has only one").Or("use another model")] };
 
     /// <summary>Several layers.</summary>
     public static ModelKind Mlp { get; } = new(

@@ -20,6 +20,7 @@ internal static partial class ExternalModel
         [Option.File("path", "The file with the names, shapes and initial values of the parameters.", FileFormat.ExternalModel)],
         (o, _) => Read(o.Text("path"), o))
     {
+        Traits = [Trait.NoLocalData.Needed],
         HasOwnStart = true,
         StaysOnHost = true,
     };

@@ -12,7 +12,10 @@ internal static class GameModel
         [], (_, task) => Create(task))
     {
         HasOwnLoss = true,
-        IsOperator = true,
+        // It returns an operator value instead of a gradient.
+        Traits = [Trait.LossValues.RuledOut("has none"), Trait.Regularisation.RuledOut("has none").Or("include the term in the data")],
+        Validate = v => v.Forbid(
+            "this needs loss values, but a game model has none; remove it", "evaluation.per_client", "evaluation.personalised"),
     };
 
     private static Architecture Create(ModelTask task)

@@ -19,6 +19,8 @@ internal static class GptModel
         ],
         Create)
     {
+        Traits = [Trait.Text.Needed],
+        Validate = Validate,
         ReadsText = true,
         StaysOnHost = true,
     };
@@ -46,8 +48,16 @@ internal static class GptModel
         };
     }
 
-    /// <summary>What is wrong with a width for so many heads; null: nothing.</summary>
-    public static string? WidthFault(long width, long heads) =>
+    private static void Validate(Validation v)
+    {
+        if (v.Integer("model.width") is { } width && v.Integer("model.heads") is { } heads && WidthFault(width, heads) is { } fault)
+            v.Reject("model.width", fault);
+        v.Forbid("gpt has no native kernel for per-sample clipping; remove it, or use dp_fedavg (client-level)", "local.privacy");
+        if (v.Get<string>("device") != "cpu")
+            v.Forbid("gpt runs only on the CPU; use cpu or auto, or a model of kind torchscript", "device");
+    }
+
+    private static string? WidthFault(long width, long heads) =>
         width % heads == 0 ? null : $"{width} is not divisible by the number of heads ({heads}); use a multiple of {heads}";
 
     // The 2L layers that add to the residual stream begin smaller, so that its variance does not grow with the depth.

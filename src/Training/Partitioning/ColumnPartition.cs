@@ -7,7 +7,11 @@ internal static class ColumnPartition
         "column",
         "Partitions by a column of the data file (source csv or parquet): rows with the same value belong to one client.",
         [new("column", OptionKind.Text, "Name of the column. It is not used as a feature.") { Default = "client" }],
-        (o, pool) => Deal(o.Text("column"), pool));
+        (o, pool) => Deal(o.Text("column"), pool))
+    {
+        Traits = [Trait.Columns.Needed],
+        Validate = v => v.Declare(v.Lists(Trait.Columns, ClaimKind.Provides) ? [Trait.ClientCount.Provided] : []),
+    };
 
     private static ClientPartition Deal(string column, Pool pool)
     {

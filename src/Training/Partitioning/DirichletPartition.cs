@@ -16,7 +16,8 @@ internal static class DirichletPartition
         "dirichlet",
         "Non-IID label skew: each class is split across clients in proportions drawn from Dir(alpha).",
         [Alpha, Option.Count("min_samples", 1, "The proportions are redrawn until every client has at least this many samples.", min: 0)],
-        (o, pool) => pool.Deal(Owners(pool, o.Number("alpha"), Math.Max(1, o.Integer("min_samples")))));
+        (o, pool) => pool.Deal(Owners(pool, o.Number("alpha"), Math.Max(1, o.Integer("min_samples")))))
+    { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 
     internal static Option Alpha => Option.Positive("alpha", null, "Concentration: small values give each client few classes.");
 

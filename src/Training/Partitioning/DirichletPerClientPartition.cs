@@ -20,9 +20,10 @@ internal static class DirichletPerClientPartition
             Option.Flag(
                 "refill", false,
                 "Whether to reuse the samples of an exhausted class. Some samples are then assigned more than once, and others not at all.")
-                with { IsLater = true },
+                with { IsLater = true, Validate = CheckRefill },
         ],
-        (o, pool) => Deal(pool, o.Number("alpha"), o["refill"] is true));
+        (o, pool) => Deal(pool, o.Number("alpha"), o["refill"] is true))
+    { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 
     private static ClientPartition Deal(Pool pool, double alpha, bool refills)
     {
@@ -81,5 +82,11 @@ internal static class DirichletPerClientPartition
         }
 
         return chosen;
+    }
+
+    private static void CheckRefill(Validation v)
+    {
+        if (v.IsSet("evaluation.client_test_fraction") || v.IsSet("bilevel"))
+            v.Reject("data.partition.refill", "a client could hold a sample twice and so train on its held-out samples; use false");
     }
 }

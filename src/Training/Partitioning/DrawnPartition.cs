@@ -14,5 +14,6 @@ internal static class DrawnPartition
             ? ClientPartition.Drawn(pool.Samples, pool.Given, each, pool.Key)
             : throw new InputException(
                 $"data.partition.samples: a client cannot draw {each} of {pool.Samples} training samples; use an integer from 1 to "
-                + $"{pool.Samples}."));
+                + $"{pool.Samples}."))
+    { Traits = [Trait.SharedSamples.Provided] };
 }

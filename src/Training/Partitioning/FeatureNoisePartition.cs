@@ -18,7 +18,8 @@ internal static class FeatureNoisePartition
         {
             var partition = pool.Deal(IidPartition.Owners(pool));
             return partition.Changing(samples => Add(samples, partition, o.Number("sigma"), pool.Key));
-        });
+        })
+    { Traits = [Trait.ContinuousFeatures.Needed.WithRemedy("use iid or contiguous")] };
 
     private static Dataset Add(Dataset clean, ClientPartition partition, double sigma, RandomKey key)
     {

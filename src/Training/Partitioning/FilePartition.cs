@@ -9,7 +9,8 @@ internal static class FilePartition
         "file",
         "Reads the partition from an NPZ file.",
         [Option.File("path", "An NPZ file whose array client gives the client of each training sample.", FileFormat.Partition)],
-        (o, pool) => Read(o.Text("path"), pool.Samples, pool.Wanted));
+        (o, pool) => Read(o.Text("path"), pool.Samples, pool.Wanted))
+    { Traits = [Trait.ClientCount.Provided] };
 
     // Where no number of clients is given, it is one more than the largest in the file.
     private static ClientPartition Read(string path, int samples, int? clients)

@@ -17,7 +17,8 @@ internal static class PathologicalPartition
         Name,
         "Non-IID label skew: each client has the same small number of classes.",
         [Option.Count("classes_per_client", 2, "Number of classes per client, k.")],
-        (o, pool) => pool.Deal(Owners(pool, o.Integer("classes_per_client"))));
+        (o, pool) => pool.Deal(Owners(pool, o.Integer("classes_per_client"))))
+    { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 
     private static int[] Owners(Pool pool, int perClient)
     {

@@ -8,7 +8,8 @@ internal static class ShardPartition
         "shards",
         "Non-IID label skew: samples are sorted by label and split into shards, which are assigned to clients at random.",
         [Option.Count("per_client", 2, "Shards per client.")],
-        (o, pool) => pool.Deal(Owners(pool, o.Integer("per_client"))));
+        (o, pool) => pool.Deal(Owners(pool, o.Integer("per_client"))))
+    { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 
     private static int[] Owners(Pool pool, int perClient)
     {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Starling.Algorithms.Secure;
 using Xunit;
 
 namespace Starling.Server.Tests.Secure;
@@ -20,7 +19,7 @@ public sealed class SameHashTests : IDisposable
         var fedavg = Digits.Of("fedavg", 3, Section);
         string[] files =
         [
-            .. AlgorithmCatalogue.All.Where(entry => SecureAlgorithms.ReasonAgainst(entry) is null && entry is { NeedsLevels: false, NeedsFullParticipation: false })
+            .. AlgorithmCatalogue.All.Where(entry => !entry.RulesOut(Trait.SecureSum) && entry is { NeedsLevels: false, NeedsFullParticipation: false })
                 .Select(entry => Digits.Of(entry.Name, 3, Section)),
             fedavg.Replace("max_samples: 1000", "max_samples: 1000, bits: 16, range: 0.01"),
             fedavg + "compression: { down: { kind: top_k, fraction: 0.2 } }\n",

@@ -153,9 +153,9 @@ public sealed class LowCommunicationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("network.all_reduce: all-reduce sums a single vector, which is not enough for scaffold; allowed: ", "scaffold", Ring)]
-    [InlineData("network.all_reduce: noloco communicates with neighbours and does not use all-reduce; remove this key", "noloco", Ring)]
-    [InlineData("network.all_reduce needs every client in every round; use full participation without schedule or availability, or use a server", "diloco", Ring, "schedule.wait_for=2")]
+    [InlineData("network.all_reduce: this setting needs an algorithm that sums a single vector, but scaffold does more than that; remove it, or use one of ", "scaffold", Ring)]
+    [InlineData("network.all_reduce: replacing the server with all-reduce needs an algorithm with a server, but noloco is decentralised; remove it", "noloco", Ring)]
+    [InlineData("network.all_reduce: this setting needs every selected client to finish its round, but schedule.wait_for can end a round before that; remove it", "diloco", Ring, "schedule.wait_for=2")]
     [InlineData("network.server: with all_reduce there is no server", "diloco", Ring, "network.server.up=1Gbit")]
     [InlineData("network.all_reduce: halving needs a power of two (2, 4, 8, …) as the number of clients, not 6; use ring", "diloco", "network.all_reduce=halving")]
     [InlineData(
@@ -165,12 +165,12 @@ public sealed class LowCommunicationTests : IDisposable
     [InlineData("network.all_reduce: this pattern sums updates in transit, which is not possible for compressed updates; use ring", "diloco", "network.all_reduce=star", "compression.up.kind=qsgd")]
     [InlineData("network.root: there is no client 6", "diloco", "network.all_reduce=star", "network.root=6")]
     [InlineData("network.root: applies only to all_reduce: star", "diloco", Ring, "network.root=1")]
-    [InlineData("schedule.grace starts when wait_for updates have arrived; set wait_for", "diloco", "schedule.grace=1s")]
-    [InlineData("algorithm.fragments: a client that misses a round would keep a stale model fragment; use fragments: 1", "diloco", "algorithm.fragments=2", "schedule.wait_for=2")]
+    [InlineData("schedule.grace: starts when wait_for updates have arrived; set wait_for", "diloco", "schedule.grace=1s")]
+    [InlineData("algorithm.fragments: keeping model fragments up to date needs every selected client to finish its round, but schedule.wait_for can end a round before that; use fragments: 1", "diloco", "algorithm.fragments=2", "schedule.wait_for=2")]
     [InlineData("algorithm.delay is 5, but a round has only 5 steps; use at most 4", "diloco", Ring, "algorithm.delay=5", "local.steps=5")]
-    [InlineData("algorithm.delay needs network.all_reduce, which determines when the aggregate arrives", "diloco", "algorithm.delay=1")]
+    [InlineData("algorithm.delay: needs network.all_reduce, which determines when the aggregate arrives", "diloco", "algorithm.delay=1")]
     [InlineData("is a server optimiser", "diloco", "local.optimizer={ kind: delayed_nesterov, buffer: 2 }")]
-    [InlineData("topology.kind: noloco communicates in pairs", "noloco", "topology.kind=ring")]
+    [InlineData("topology.kind: noloco needs nodes that communicate in pairs", "noloco", "topology.kind=ring")]
     [InlineData("Each of the 5 fragments is compressed separately, as if", "diloco", "algorithm.fragments=5", "compression.up={ kind: top_k, k: 200 }")]
     public void WhatCannotBeDoneRight_IsRefused(string message, string algorithm, params string[] sets) => Assert.Contains(
         message, string.Join('\n', Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of(algorithm, [Devices, Links, .. sets]))).Faults));

@@ -74,6 +74,16 @@ public sealed partial class ExtendingTests : IDisposable
     }
 
     [Fact]
+    public void RoundRobin_NeedsAServer_AsThePageShows()
+    {
+        const string error = "participation.kind: round-robin needs an algorithm with a server, but dfedavg is decentralised; use full";
+        string[] sets = ["participation.kind=round-robin", "algorithm.name=dfedavg", "topology.kind=ring"];
+
+        Assert.EndsWith(error, Assert.Throws<InputException>(() => Parse(sets)).Message);
+        Assert.Contains(error, SourceTree.Read("docs/extending.md"));
+    }
+
+    [Fact]
     public void FileOrderPartition_CutsTheFile()
     {
         var partition = Load("data.partition.kind=file-order", "data.train_samples=10").Data.Partition;

@@ -10,7 +10,10 @@ public sealed class RoundRobin(int clients, int count) : IParticipation
         "round-robin",
         "Selects clients in round-robin order.",
         [Option.Count("count", 1, "Clients per round.")],
-        (o, population) => new RoundRobin(population.Clients, o.Integer("count")));
+        (o, population) => new RoundRobin(population.Clients, o.Integer("count")))
+    {
+        Traits = [Trait.Server.Needed.WithRemedy("use full")],
+    };
 
     /// <inheritdoc/>
     public int[] Participants(int round) =>

@@ -1,5 +1,3 @@
-using Starling.Algorithms.Secure;
-
 namespace Starling.Simulation.Tests.Rounds;
 
 [Slow]
@@ -12,7 +10,7 @@ public sealed class SecureRunTests : IDisposable
     private readonly TempFolder _folder = new();
 
     public static TheoryData<string> Allowed =>
-        [.. AlgorithmCatalogue.All.Where(entry => SecureAlgorithms.ReasonAgainst(entry) is null).Select(entry => entry.Name)];
+        [.. AlgorithmCatalogue.All.Where(entry => !entry.RulesOut(Trait.SecureSum)).Select(entry => entry.Name)];
 
     public static TheoryData<string, string[]> Variants => new()
     {

@@ -23,7 +23,8 @@ internal sealed class CifarSource
 
     private static Kind<SourceData, DataTask> Of(string name, string summary, CifarArchive archive) => new(
         name, summary, SourceOptions.Dealt,
-        (_, task) => Load(DataCatalogue.Find(name), archive, task.Store.Fetch(DataCatalogue.Find(name))));
+        (_, task) => Load(DataCatalogue.Find(name), archive, task.Store.Fetch(DataCatalogue.Find(name))))
+    { Traits = SourceOptions.Labelled };
 
     private static SourceData Load(CatalogueEntry entry, CifarArchive archive, string folder)
     {

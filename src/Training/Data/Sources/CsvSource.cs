@@ -13,7 +13,8 @@ public static class CsvSource
             new("columns", OptionKind.Words, "The feature columns.") { IsLater = true, DefaultText = "all other columns, in file order" },
             SourceOptions.Encoding, SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")));
+        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")))
+    { Traits = [Trait.Columns.Provided] };
 
     private static SourceData Load(FileRules rules, OptionValues options, string? column)
     {

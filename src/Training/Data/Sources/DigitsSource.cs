@@ -14,7 +14,8 @@ internal static class DigitsSource
         "digits",
         "1,797 handwritten digits, 8x8 pixels, included with Starling.",
         [SourceOptions.TestFraction, .. SourceOptions.Dealt],
-        (_, _) => Load());
+        (_, _) => Load())
+    { Traits = SourceOptions.Labelled };
 
     private static SourceData Load()
     {

@@ -14,7 +14,8 @@ internal static class EmnistSource
                 "balanced", "byclass", "letters", "digits"),
             .. SourceOptions.Dealt,
         ],
-        (o, task) => Load(o.Text("split"), task.Store));
+        (o, task) => Load(o.Text("split"), task.Store))
+    { Traits = SourceOptions.Labelled };
 
     private static SourceData Load(string split, DataStore store)
     {

@@ -12,7 +12,8 @@ public static class ExternalSource
             Option.Count("classes", null, "Number of classes, or 0 for regression targets.", min: 0) with { Max = 1_000_000 },
             SourceOptions.Image("Channels, height and width of a sample.", "samples are not images"),
         ],
-        (o, _) => new(Dataset.Empty(ShapeOf(o)), Owners: []));
+        (o, _) => new(Dataset.Empty(ShapeOf(o)), Owners: []))
+    { Traits = [Trait.NoLocalData.Provided] };
 
     /// <summary>What the samples look like.</summary>
     public static InputShape ShapeOf(OptionValues options) =>

@@ -8,7 +8,8 @@ internal static class IdxSource
     public static Kind<SourceData, DataTask> Mnist { get; } = Of("mnist", "70,000 handwritten digits, 28x28 pixels.");
 
     private static Kind<SourceData, DataTask> Of(string name, string summary) =>
-        new(name, summary, SourceOptions.Dealt, (_, task) => Load(DataCatalogue.Find(name), task.Store.Fetch(DataCatalogue.Find(name))));
+        new(name, summary, SourceOptions.Dealt, (_, task) => Load(DataCatalogue.Find(name), task.Store.Fetch(DataCatalogue.Find(name))))
+        { Traits = SourceOptions.Labelled };
 
     private static SourceData Load(CatalogueEntry entry, string folder) =>
         new(Load(entry, folder, "train", entry.TrainSamples), Load(entry, folder, "t10k", entry.TestSamples));

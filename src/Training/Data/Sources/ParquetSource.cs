@@ -16,7 +16,8 @@ internal static class ParquetSource
             },
             SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")));
+        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")))
+    { Traits = [Trait.Columns.Provided] };
 
     private static SourceData Load(FileRules rules, OptionValues options, string? clients)
     {

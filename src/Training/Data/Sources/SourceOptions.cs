@@ -38,7 +38,7 @@ public static class SourceOptions
     ];
 
     /// <summary>
-    /// Like <see cref="Dealt"/>, for sources in which a file or a column can determine the number of clients. ExperimentRules requires the
+    /// Like <see cref="Dealt"/>, for sources in which a file or a column can determine the number of clients. DataSchema requires the
     /// number if neither does.
     /// </summary>
     public static IReadOnlyList<Option> PerhapsDealt { get; } = [.. Dealt.Select(option => option.Name == "clients"
@@ -70,7 +70,20 @@ public static class SourceOptions
     public static Option File(FileFormat format) => Option.File("path", "The data file, relative to the experiment file.", format);
 
     internal static Option FileOrClients(FileFormat format) =>
-        Folder(format, "The data file, or a directory with one file per client, relative to the experiment file.");
+        Folder(format, "The data file, or a directory with one file per client, relative to the experiment file.") with
+        {
+            Validate = CountClientFiles,
+        };
+
+    /// <summary>The traits of a dataset whose labels are always classes.</summary>
+    internal static TraitClaim[] Labelled => [Trait.RegressionTargets.RuledOut("has class labels")];
+
+    /// <summary>Declares that a directory with one file per client determines their number, unless the samples are repartitioned.</summary>
+    internal static void CountClientFiles(Validation v)
+    {
+        if (!v.IsSet("data.partition") && v.Get<string>("data.path") is { } path && Path.IsPathRooted(path) && InputFolder.IsAt(path))
+            v.Declare(Trait.ClientCount.Provided);
+    }
 
     internal static Option Folder(FileFormat format, string summary) => Option.File("path", summary, format) with { TakesFolder = true };
 

@@ -11,7 +11,8 @@ internal static class SvhnSource
             var entry = DataCatalogue.Find("svhn");
             var folder = task.Store.Fetch(entry);
             return new(Load(Path.Combine(folder, entry.Files[0].Name)), Load(Path.Combine(folder, entry.Files[1].Name)));
-        });
+        })
+        { Traits = SourceOptions.Labelled };
 
     private static Dataset Load(string path)
     {

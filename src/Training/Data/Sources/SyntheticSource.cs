@@ -34,17 +34,21 @@ internal static class SyntheticSource
                     DefaultKind = "logistic",
                     Kinds =
                     [
-                        new("logistic", "Classification data from a different linear model for each client.", _options),
-                        new("least-squares", "Regression data from a different linear model for each client.", _options),
+                        new("logistic", "Classification data from a different linear model for each client.", _options)
+                        { Traits = SourceOptions.Labelled },
+                        new("least-squares", "Regression data from a different linear model for each client.", _options)
+                        { Validate = CheckRegression },
                         new(
                             "fedprox", "Synthetic(α, β) of Li et al., MLSys 2020: classification data with log-normal client sizes.",
                             [
                                 Option.NonNegative("alpha", null, "How much the clients' models differ, α."),
                                 Option.NonNegative("beta", null, "How much the clients' features differ, β."),
-                            ]),
+                            ])
+                        { Traits = SourceOptions.Labelled },
                         new(
                             "fcube", "FCUBE of Li et al., ICDE 2022: 2 classes and 4 clients that differ only in their features.",
-                            []),
+                            [])
+                        { Traits = SourceOptions.Labelled },
                     ],
                 },
             },
@@ -155,6 +159,12 @@ internal static class SyntheticSource
         public static Problem Of(OptionValues o) => new(
             o.Integer("classes"), o.Integer("features"), o.Integer("samples"), o.Text("kind") == "least-squares",
             o.Number("heterogeneity"));
+    }
+
+    private static void CheckRegression(Validation v)
+    {
+        if (v.Get<string>("model.loss") != "half_squared_error")
+            v.Reject("model.loss", "data.synthetic.kind least-squares has regression targets; use half_squared_error");
     }
 }
 

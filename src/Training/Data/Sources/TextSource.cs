@@ -20,7 +20,7 @@ internal static class TextSource
         [
             SourceOptions.Folder(
                 FileFormat.Text, "A text file or a directory with one file per client, relative to the experiment file; or shakespeare.")
-                with { Words = [Shakespeare] },
+                with { Words = [Shakespeare], Validate = SourceOptions.CountClientFiles },
             SourceOptions.TestFile(FileFormat.Text) with { IsLater = true },
             Option.Count("context", 64, "Context length: the number of input tokens per sample.") with { Max = 1_000_000 },
             Option.Choice("tokens", "character", "Whether a token is a character or a byte.", "character", "byte"),
@@ -34,7 +34,26 @@ internal static class TextSource
             SourceOptions.LossSamples with { Default = 4096, DefaultText = null, IsLater = false },
             .. SourceOptions.PerhapsDealt,
         ],
-        Load);
+        Load)
+    {
+        Traits = [Trait.Text.Provided, Trait.ClassLabels.RuledOut("has none"), Trait.ContinuousFeatures.RuledOut("has discrete tokens")],
+        Validate = Validate,
+    };
+
+    private static void Validate(Validation v)
+    {
+        v.Forbid("next-token prediction is multi-class classification; use cross_entropy", "model.loss");
+        v.Forbid("not supported with text data; use 0, and a data directory with one file per client", "data.external_clients");
+        v.Forbid("not supported with text data; remove it", "bilevel");
+        v.Forbid("needs class labels, but text samples have none; use probability or probabilities", "participation.label_alpha");
+        if (v.Get<ValueList<string>>("evaluation.metrics")?.FirstOrDefault(name => name != TestMetrics.Perplexity.Name) is { } metric)
+            v.Reject("evaluation.metrics", $"{metric} is not supported with text data; allowed: perplexity");
+        if (v.Integer("data.stride") < v.Integer("data.context"))
+        {
+            v.Forbid("test and training windows would overlap; use 0, or remove data.stride", "evaluation.client_test_fraction");
+            v.Forbid("the guarantee covers a single window, but overlapping windows share their text; remove data.stride", "local.privacy");
+        }
+    }
 
     private static SourceData Load(OptionValues o, DataTask task)
     {

@@ -49,6 +49,7 @@ internal static class UpperLevels
             "A penalty method with a second model that does not use the upper-level loss. It costs three gradients per step.",
             [Option.Positive(
                 "penalty", 10,
-                "Penalty weight λ. The upper level converges to within about 1/λ of the optimum, and more slowly for larger λ.")]),
+                "Penalty weight λ. The upper level converges to within about 1/λ of the optimum, and more slowly for larger λ.")])
+        { Traits = [Trait.Adjoint.RuledOut("has none").At("bilevel.direction").WithRemedy("use implicit")] },
     ];
 }

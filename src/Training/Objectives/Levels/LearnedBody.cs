@@ -18,7 +18,8 @@ internal sealed class LearnedBody : IUpperLevel
         "body",
         "Representation learning: learns the backbone (all layers except the last), while the lower level trains the head.",
         [Option.Positive("ridge", null, "The L2 penalty on the last layer.") with { Example = "0.01" }],
-        (o, task) => new LearnedBody(task.Model, o.Number("ridge")));
+        (o, task) => new LearnedBody(task.Model, o.Number("ridge")))
+    { Traits = [Trait.HiddenLayers.Needed.WithRemedy("use ridge")] };
 
     public UpperTensor? Tensor => null;
 

@@ -6,17 +6,17 @@ public sealed class BilevelRulesTests
     private const string Bilevel = "bilevel={ upper: { kind: weights, ridge: 0.01 } }";
 
     [Theory]
-    [InlineData("algorithm={ name: fedzo }", "algorithm.name: fedzo needs loss values, but bilevel training provides only update directions; use a gradient-based algorithm")]
-    [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: a curriculum needs loss values, but bilevel training provides only update directions; remove it")]
-    [InlineData("participation={ kind: difficulty }", "participation.kind: difficulty needs loss values, but bilevel training provides only update directions; use another kind")]
-    [InlineData("attack={ kind: label_flip, count: 1 }", "attack.kind: label_flip would change the samples of both levels; use another attack, or put the wrong labels into the dataset")]
-    [InlineData("model.regulariser={ kind: l2, lambda: 1 }", "model.regulariser: bilevel has its own regularisation terms; remove this key")]
+    [InlineData("algorithm={ name: fedzo }", "algorithm.name: fedzo needs loss values, but bilevel provides only update directions; use a gradient-based algorithm")]
+    [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: this setting needs loss values, but bilevel provides only update directions; remove it")]
+    [InlineData("participation={ kind: difficulty }", "participation.kind: difficulty needs loss values, but bilevel provides only update directions; use another kind")]
+    [InlineData("attack={ kind: label_flip, count: 1 }", "attack.kind: label_flip needs training labels to flip, but bilevel would use the flipped labels on both levels; use another attack, such as sign_flip, or put the wrong labels into the dataset")]
+    [InlineData("model.regulariser={ kind: l2, lambda: 1 }", "model.regulariser: this setting needs a loss to which it can add a penalty, but bilevel has its own regularisation terms; remove it")]
     [InlineData("local.weight_decay=0.1", "local.weight_decay: bilevel has its own regularisation terms; remove this key")]
     [InlineData("local.optimizer={ kind: adamw, weight_decay: 0.1 }", "local.optimizer.weight_decay: bilevel has its own regularisation terms; remove this key")]
     [InlineData("local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, accounting: none }", "local.privacy: needs per-sample gradients, which a bilevel step does not compute; remove it")]
-    [InlineData("model={ kind: game }", "model.kind: a game model has a built-in loss, which bilevel cannot change; use another model")]
+    [InlineData("model={ kind: game }", "model.kind: bilevel needs a loss that it can change, but game has a built-in loss; use another kind")]
     [InlineData("data.external_clients=1", "data.external_clients: bilevel supports only simulated clients; use 0")]
-    [InlineData("bilevel={ upper: { kind: body, ridge: 0.01 } }", "bilevel.upper.kind: body means all layers except the last, but linear has only one layer; use another model, or ridge")]
+    [InlineData("bilevel={ upper: { kind: body, ridge: 0.01 } }", "bilevel.upper.kind: body needs a model with more than one layer, but model.kind: linear has only one; use ridge, or use another model")]
     [InlineData("bilevel={ upper: { kind: weights } }", "bilevel.upper.ridge: missing; allowed: a number > 0")]
     [InlineData("bilevel={ upper: { kind: ridge }, samples: 1 }", "bilevel.samples: 1 is out of range; allowed: a number > 0 and < 1")]
     public void WhatDoesNotGoTogether_IsRefused(string set, string fault) => Assert.EndsWith(": " + fault, Sample.FaultOf(Bilevel, set));
@@ -25,7 +25,7 @@ public sealed class BilevelRulesTests
     [InlineData("pfedme")]
     [InlineData("per_fedavg")]
     public void ModelsOfTheClientsOwn_AreRefused(string algorithm) =>
-        Assert.EndsWith($"algorithm.name: {algorithm} has personalised models and does not support bilevel problems; use multiblock", Sample.FaultOf(Bilevel, $"algorithm={{ name: {algorithm} }}"));
+        Assert.EndsWith($"algorithm.name: bilevel needs one model for all clients, but {algorithm} personalises it; use multiblock", Sample.FaultOf(Bilevel, $"algorithm={{ name: {algorithm} }}"));
 
     [Theory]
     [InlineData("multiblock")]
@@ -35,7 +35,7 @@ public sealed class BilevelRulesTests
 
     [Fact]
     public void FedNest_MovesTheAdjointItself() => Assert.EndsWith(
-        ": bilevel.direction: fednest updates an adjoint variable, which penalty does not have; use implicit",
+        ": bilevel.direction: fednest needs an adjoint variable, but penalty has none; use implicit",
         Sample.FaultOf("bilevel={ upper: { kind: weights, ridge: 0.01 }, direction: { kind: penalty } }", "algorithm={ name: fednest }"));
 
     [Fact]

@@ -31,14 +31,14 @@ public sealed class DataRulesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("{ source: csv, path: @ }", "data.clients: missing; allowed: an integer >= 0")]
-    [InlineData("{ source: npz, path: @, partition: { kind: iid } }", "data.clients: missing; allowed: an integer >= 0")]
-    [InlineData("{ source: libsvm, path: @ }", "data.clients: missing; allowed: an integer >= 0")]
+    [InlineData("{ source: csv, path: @ }", "data.clients: csv needs the number of clients; set this key to an integer >= 0")]
+    [InlineData("{ source: npz, path: @, partition: { kind: iid } }", "data.clients: npz needs the number of clients; set this key to an integer >= 0")]
+    [InlineData("{ source: libsvm, path: @ }", "data.clients: libsvm needs the number of clients; set this key to an integer >= 0")]
     [InlineData("{ source: parquet, path: @, clients: 3, columns: a }", "data.columns: 'a' is not allowed; allowed: a list of names")]
-    [InlineData("{ source: digits, clients: 3, partition: { kind: column } }", "data.partition.kind: column needs source csv or parquet; with digits, use another kind such as file")]
+    [InlineData("{ source: digits, clients: 3, partition: { kind: column } }", "data.partition.kind: column needs source csv or parquet; use another kind, such as file")]
     [InlineData("{ source: csv, path: @, clients: 3, image: [28, 28] }", "data.image: [28, 28] is not a valid image shape; give [channels, height, width]")]
     [InlineData("{ source: csv, path: @, clients: 3, image: [100000, 100000, 3] }", "data.image: [100000, 100000, 3] is not a valid image shape; give [channels, height, width]")]
-    [InlineData("{ source: external, features: 784, classes: 10, image: [1, 28, 27], external_clients: 3 }", "is not a valid image shape for data.features; give [channels, height, width], whose product equals data.features")]
+    [InlineData("{ source: external, features: 784, classes: 10, image: [1, 28, 27], external_clients: 3 }", "is not a valid image shape; give [channels, height, width], whose product equals data.features")]
     public void WhatDoesNotFit_IsRefused(string data, string expected) =>
         Assert.Contains(expected, Assert.Single(Assert.Throws<InputException>(() => Parse(data)).Faults));
 

@@ -13,7 +13,7 @@ public sealed class ExperimentRulesTests
 
     [Theory]
     [InlineData("algorithm.name=gossip", "topology: missing; gossip is decentralised and needs a topology, such as { kind: ring }")]
-    [InlineData("topology.kind=ring", "topology: server uses a server, not a topology; remove this section, or use a decentralised algorithm")]
+    [InlineData("topology.kind=ring", "topology: server uses a server, but a topology needs a decentralised algorithm or a random walk; remove this section, or use one of those")]
     [InlineData("data.train_samples=3", "data.clients: cannot partition 3 training samples across 4 clients; use at most 3")]
     [InlineData("participation={ kind: uniform, count: 5 }", "participation.count: cannot sample 5 of 4 clients; use at most 4")]
     [InlineData("participation={ kind: uniform }", "participation: give exactly one of count, fraction")]
@@ -26,10 +26,10 @@ public sealed class ExperimentRulesTests
     [InlineData("compression.up={ kind: top_k }", "compression.up: give exactly one of k, fraction")]
     [InlineData("compression.up={ kind: qsgd, levels: 1048577 }", "compression.up.levels: 1048577 is out of range; allowed: an integer >= 1 and <= 1048576")]
     [InlineData("compression.up={ kind: sign, k: 4 }", "compression.up.k: not a key of sign (it belongs to top_k, rand_k); keys of sign: kind, scale, error_feedback")]
-    [InlineData("compression.up={ kind: rand_k, k: 4, unbiased: true, error_feedback: true }", "compression.up.unbiased: cannot be combined with error_feedback, because scaling by d/k makes the error grow; use only one of them")]
-    [InlineData("compression.down={ kind: rand_k, k: 4, unbiased: true }", "compression.down.unbiased: each broadcast corrects the compression error of earlier ones, and scaling by d/k makes that error grow; use false")]
+    [InlineData("compression.up={ kind: rand_k, k: 4, unbiased: true, error_feedback: true }", "compression.up.unbiased: compression.up.error_feedback needs a contractive compressor, but this setting scales by d/k, which makes the error grow; use false, or remove error_feedback")]
+    [InlineData("compression.down={ kind: rand_k, k: 4, unbiased: true }", "compression.down.unbiased: downlink compression needs a contractive compressor, but this setting scales by d/k, which makes the error grow; use false")]
     [InlineData("compression.up={ kind: top_k, k: 4, unbiased: true }", "compression.up.unbiased: not a key of top_k (it belongs to rand_k); keys of top_k: kind, k, fraction, tensors, error_feedback")]
-    [InlineData("model.loss=half_squared_error", "model.loss: half_squared_error needs regression targets, but digits has class labels; use cross_entropy")]
+    [InlineData("model.loss=half_squared_error", "model.loss: half_squared_error needs regression targets, but data.source: digits has class labels; use cross_entropy")]
     [InlineData("evaluation.metrics=[f1, recal]", "evaluation.metrics[1]: 'recal' is unknown; allowed: precision, recall, f1, auc, rmse, mae, r2, perplexity; did you mean recall?")]
     [InlineData("evaluation.metrics=f1", "evaluation.metrics: 'f1' is not allowed; allowed: a list of precision, recall, f1, auc, rmse, mae, r2, perplexity")]
     [InlineData("evaluation.metrics=[mae, f1]", "evaluation.metrics: mae is a regression metric, but the loss is for classification; allowed: precision, recall, f1, auc, perplexity")]
@@ -37,11 +37,11 @@ public sealed class ExperimentRulesTests
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf(set)));
 
     [Theory]
-    [InlineData("local.steps=5", "local.steps: 5 is not allowed, because step takes exactly one step per round; use steps: 1")]
+    [InlineData("local.steps=5", "local.steps: step takes exactly one step per round; use steps: 1")]
     [InlineData("local={ epochs: 1, batch_size: full, learning_rate: 1 }", "local.epochs: step takes exactly one step per round; use steps: 1")]
-    [InlineData("participation={ kind: uniform, count: 2 }", "participation.kind: step needs every client in every round, not uniform; use full")]
+    [InlineData("participation={ kind: uniform, count: 2 }", "participation.kind: step needs every client in every round, but uniform selects only some; use full")]
     [InlineData("compression.up.error_feedback=true", "compression.up.error_feedback: step has built-in error feedback; use false")]
-    [InlineData("compression.up={ kind: rand_k, k: 4, unbiased: true }", "compression.up.unbiased: step uses error feedback, and scaling by d/k makes the error grow; use false")]
+    [InlineData("compression.up={ kind: rand_k, k: 4, unbiased: true }", "compression.up.unbiased: the error feedback of step needs a contractive compressor, but this setting scales by d/k, which makes the error grow; use false")]
     [InlineData("compression.down.kind=natural", "compression.down: step does not support a compressor in this direction; remove this key")]
     public void OneStepMethods_AskForWhatTheyNeed(string set, string fault) =>
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf("algorithm.name=step", "local.steps=1", "compression.up={ kind: natural }", set)));
@@ -56,8 +56,8 @@ public sealed class ExperimentRulesTests
 
     [Theory]
     [InlineData("algorithm.name=server", "topology: missing; participation.kind: walk needs a topology, such as { kind: ring }")]
-    [InlineData("topology={ kind: one-peer-exponential }", "topology.kind: walk needs the same graph in every round; use exponential or another fixed kind")]
-    [InlineData("topology={ kind: erdos-renyi, p: 0.9, redraw_every: 2 }", "topology.redraw_every: walk needs the same graph in every round; remove it")]
+    [InlineData("topology={ kind: one-peer-exponential }", "topology.kind: walk needs the same graph in every round, but one-peer-exponential changes it; use a fixed kind, such as exponential")]
+    [InlineData("topology={ kind: erdos-renyi, p: 0.9, redraw_every: 2 }", "topology.redraw_every: walk needs the same graph in every round, but this setting changes it; remove it")]
     public void AWalk_NeedsAGraphThatStays(string set, string fault) =>
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf("participation.kind=walk", set)));
 
@@ -68,14 +68,14 @@ public sealed class ExperimentRulesTests
 
     [Fact]
     public void AWalk_IsOfOneModel() => Assert.EndsWith(
-        ": participation.kind: walk passes one model from client to client, but gossip has a model on every node; use full",
+        ": participation.kind: walk needs an algorithm with a server, but gossip is decentralised; use another kind",
         Assert.Single(FaultsOf("algorithm.name=gossip", "participation.kind=walk", "topology.kind=ring")));
 
     [Theory]
-    [InlineData("local.steps=5", "local.steps: 5 is not allowed, because tracking takes exactly one step per round; use steps: 1")]
+    [InlineData("local.steps=5", "local.steps: tracking takes exactly one step per round; use steps: 1")]
     [InlineData("local.momentum=0.9", "local.momentum: tracking has no local momentum; remove it")]
-    [InlineData("topology.kind=one-peer-exponential", "topology.kind: tracking needs the same graph in every round; use exponential or another fixed kind")]
-    [InlineData("topology={ kind: erdos-renyi, p: 0.5, redraw_every: 3 }", "topology.redraw_every: tracking needs the same graph in every round; remove it")]
+    [InlineData("topology.kind=one-peer-exponential", "topology.kind: tracking needs the same graph in every round, but one-peer-exponential changes it; use a fixed kind, such as exponential")]
+    [InlineData("topology={ kind: erdos-renyi, p: 0.5, redraw_every: 3 }", "topology.redraw_every: tracking needs the same graph in every round, but this setting changes it; remove it")]
     public void DecentralisedMethods_AskForWhatTheyNeed(string set, string fault) =>
         Assert.EndsWith(": " + fault, Assert.Single(FaultsOf("algorithm.name=tracking", "local.steps=1", "topology.kind=ring", set)));
 

@@ -14,9 +14,9 @@ public sealed class ExternalClientRulesTests
     [Theory]
     [InlineData("data={ source: digits, clients: 0 }", "data.clients: 0 is out of range; allowed: an integer >= 1, or 0 with external_clients")]
     [InlineData("data={ source: digits, clients: 0, external_clients: 2, partition: { kind: iid } }", "data.partition: with clients: 0 there are no simulated clients to partition the data across; remove this key")]
-    [InlineData("data={ source: external, features: 64, classes: 10 }", "data.external_clients: source external has no simulated clients; set the number of external clients that will join")]
-    [InlineData("data={ source: external, features: 64, classes: 10, image: [1, 8, 9], external_clients: 2 }", "data.image: [1, 8, 9] is not a valid image shape for data.features; give [channels, height, width], whose product equals data.features")]
-    [InlineData("data={ source: external, features: 64, classes: 10, image: [8, 8], external_clients: 2 }", "data.image: [8, 8] is not a valid image shape for data.features; give [channels, height, width], whose product equals data.features")]
+    [InlineData("data={ source: external, features: 64, classes: 10 }", "data.external_clients: this source has no simulated clients; set the number of external clients that will join")]
+    [InlineData("data={ source: external, features: 64, classes: 10, image: [1, 8, 9], external_clients: 2 }", "data.image: [1, 8, 9] is not a valid image shape; give [channels, height, width], whose product equals data.features")]
+    [InlineData("data={ source: external, features: 64, classes: 10, image: [8, 8], external_clients: 2 }", "data.image: [8, 8] is not a valid image shape; give [channels, height, width], whose product equals data.features")]
     [InlineData("data.external_clients=-1", "data.external_clients: -1 is out of range; allowed: an integer >= 0 and <= 1000000")]
     [InlineData("data={ source: digits, clients: 2147483647, external_clients: 1, partition: { kind: pool, samples: 1 } }", "data.clients: 2147483647 simulated and 1 external clients exceed the limit of 2147483647; use fewer")]
     [InlineData("federation.min_clients=0", "federation.min_clients: 0 is out of range; allowed: an integer >= 1")]
@@ -25,10 +25,10 @@ public sealed class ExternalClientRulesTests
     public void WhatDoesNotFit_NamesTheKeyAndTheRemedy(string set, string fault) => Assert.EndsWith(": " + fault, Sample.FaultOf(set));
 
     [Theory]
-    [InlineData("participation={ kind: bernoulli, min: 0.1, mean: 0.2, label_alpha: 0.1 }", "participation.label_alpha: needs the class counts of all clients, which are unknown for external clients; use probability or probabilities")]
+    [InlineData("participation={ kind: bernoulli, min: 0.1, mean: 0.2, label_alpha: 0.1 }", "participation.label_alpha: label_alpha needs the data of all clients, but data.external_clients adds clients that keep theirs private; use probability instead")]
     [InlineData("participation={ kind: uniform, count: 7 }", "participation.count: cannot sample 7 of 6 clients; use at most 6")]
     [InlineData("participation={ kind: cyclic, probabilities: [1, 1, 1, 1] }", "participation.probabilities: 4 probabilities for 6 clients; give one per client")]
-    [InlineData("evaluation.per_client=true", "evaluation.per_client: the server cannot evaluate on the private data of external clients; use false")]
+    [InlineData("evaluation.per_client=true", "evaluation.per_client: this setting needs the data of all clients, but data.external_clients adds clients that keep theirs private; use false")]
     public void WhatExternalClientsRuleOut_IsRefused(string set, string fault) =>
         Assert.EndsWith(": " + fault, Sample.FaultOf("data.external_clients=2", set));
 
@@ -38,7 +38,7 @@ public sealed class ExternalClientRulesTests
         string[] oneBit = ["data.external_clients=2", "algorithm={ name: onebit_adam, warmup_rounds: 2 }", "local.steps=1"];
 
         Assert.EndsWith(
-            "algorithm.frozen_mask: zero_inputs needs the data of all clients, but external clients keep theirs private; use none",
+            "algorithm.frozen_mask: zero_inputs needs the data of all clients, but data.external_clients adds clients that keep theirs private; use none",
             Sample.FaultOf([.. oneBit, "algorithm.frozen_mask=zero_inputs"]));
         Assert.Equal(2, Sample.Load(oneBit).Data.ExternalClients);
     }

@@ -6,12 +6,12 @@ public sealed class GameRulesTests
     [Theory]
     [InlineData("evaluation.metrics=[f1]", "evaluation.metrics: a game model does not predict labels, so this cannot be measured; remove this key")]
     [InlineData("evaluation.stop_at_accuracy=0.9", "evaluation.stop_at_accuracy: a game model does not predict labels, so this cannot be measured; remove this key")]
-    [InlineData("attack={ kind: label_flip, count: 1 }", "attack.kind: label_flip changes labels, which a game model does not use; use another attack, such as sign_flip")]
-    [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: this needs loss values, but a game model has none; remove it")]
+    [InlineData("attack={ kind: label_flip, count: 1 }", "attack.kind: label_flip needs training labels to flip, but model.kind: game uses none; use another attack, such as sign_flip")]
+    [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: this setting needs loss values, but model.kind: game has none; remove it")]
     [InlineData("evaluation.per_client=true", "evaluation.per_client: this needs loss values, but a game model has none; remove it")]
-    [InlineData("participation={ kind: difficulty }", "participation.kind: difficulty needs loss values, but a game model has none; use another kind")]
-    [InlineData("model.regulariser={ kind: l2, lambda: 1 }", "model.regulariser: a regulariser is added to the loss, but a game model has none; include the term in the data instead")]
-    [InlineData("algorithm={ name: fedzo }", "algorithm.name: fedzo needs loss values, but a game model has none; use a gradient-based algorithm")]
+    [InlineData("participation={ kind: difficulty }", "participation.kind: difficulty needs loss values, but model.kind: game has none; use another kind")]
+    [InlineData("model.regulariser={ kind: l2, lambda: 1 }", "model.regulariser: this setting needs a loss to which it can add a penalty, but model.kind: game has none; remove it, or include the term in the data")]
+    [InlineData("algorithm={ name: fedzo }", "algorithm.name: fedzo needs loss values, but model.kind: game has none; use a gradient-based algorithm")]
     public void WhatNeedsLabelsOrLosses_IsRefused(string set, string fault) =>
         Assert.EndsWith(": " + fault, Sample.FaultOf("model={ kind: game }", set));
 

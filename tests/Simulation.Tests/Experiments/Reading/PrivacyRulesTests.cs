@@ -8,9 +8,9 @@ public sealed class PrivacyRulesTests
     private const string WithoutDelta = "algorithm={ name: dp_fedavg, clip: 1, noise_multiplier: 1 }";
 
     [Theory]
-    [InlineData("participation={ kind: uniform, count: 2 }", "participation.kind: the privacy accountant needs the same participation probability for every client")]
-    [InlineData("participation={ kind: markov, mean: 0.5, min: 0.5 }", "participation.kind: the privacy accountant needs the same participation probability")]
-    [InlineData("participation={ kind: bernoulli, probabilities: [1, 1, 1, 1, 1, 0.5] }", "participation.kind: the privacy accountant needs the same participation probability")]
+    [InlineData("participation={ kind: uniform, count: 2 }", "participation.kind: the privacy accountant needs the same independent participation probability for every client")]
+    [InlineData("participation={ kind: markov, mean: 0.5, min: 0.5 }", "participation.kind: the privacy accountant needs the same independent participation probability")]
+    [InlineData("participation={ kind: bernoulli, probabilities: [1, 1, 1, 1, 1, 0.5] }", "participation.kind: the privacy accountant needs the same independent participation probability")]
     [InlineData("compression.up={ kind: top_k, k: 10 }", "compression.up: ")]
     [InlineData(WithoutDelta, "algorithm.delta: missing; allowed: a number > 0 and < 1")]
     [InlineData("algorithm={ name: dp_fedavg, clip: 1, delta: 0.001 }", "algorithm: give exactly one of noise_multiplier, target_epsilon")]
@@ -20,13 +20,13 @@ public sealed class PrivacyRulesTests
 
     [Theory]
     [InlineData("local.privacy.sampling=shuffled", "local.privacy.sampling: the privacy accountant does not cover shuffled batches")]
-    [InlineData("data.normalise=true", "data.normalise: true computes statistics from the private samples; give values that do not depend on them")]
+    [InlineData("data.normalise=true", "data.normalise: local.privacy needs preprocessing that does not depend on the private samples, but normalise: true computes statistics from them; use {")]
     [InlineData("local.clip_norm=1", "local.clip_norm: cannot be combined with local.privacy.clip; remove it")]
     [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: depends on losses that local.privacy must keep private")]
     [InlineData("local.optimizer={ kind: sgd, sam: { rho: 0.1 } }", "local.optimizer.sam: uses each batch twice")]
     [InlineData("local.privacy={ kind: dicesgd, clip: 1, error_clip: 1, noise_multiplier: 1, delta: 0.1 }", "local.privacy.accounting: no privacy guarantee is known for dicesgd; use none")]
     [InlineData("participation={ kind: bernoulli, mean: 0.5, min: 0.1, label_alpha: 0.5 }", "participation.label_alpha: participation would depend on the private data")]
-    [InlineData("algorithm.name=scaffold", "local.privacy: scaffold uses the data in ways that local.privacy does not protect; use one of fedavg")]
+    [InlineData("algorithm.name=scaffold", "local.privacy: this setting needs an algorithm that uses the data only for gradient steps, but scaffold uses it in other ways, which are not protected; remove it, or use one of fedavg")]
     public void OfSamples(string set, string fault) => AssertFault("fedavg", fault, DpSgd, set);
 
     // What one client sends is counted, and the others that hold the sample send it, too.

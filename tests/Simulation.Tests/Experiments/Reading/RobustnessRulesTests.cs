@@ -3,8 +3,8 @@ namespace Starling.Simulation.Tests.Experiments.Reading;
 public sealed class RobustnessRulesTests
 {
     [Theory]
-    [InlineData("aggregation.kind=median", "algorithm.weighting: median weights all updates equally and does not support samples; use uniform")]
-    [InlineData("attack={ kind: ipm, count: 1 }", "algorithm.weighting: ipm weights all updates equally and does not support samples; use uniform")]
+    [InlineData("aggregation.kind=median", "algorithm.weighting: median needs equally weighted updates, but fedavg has weighting: samples; use uniform")]
+    [InlineData("attack={ kind: ipm, count: 1 }", "algorithm.weighting: ipm needs equally weighted updates, but fedavg has weighting: samples; use uniform")]
     [InlineData("aggregation={ kind: krum, attackers: 2 }", "aggregation.attackers: 2 attackers need at least 7 updates, but a round has 6; use at most 1")]
     [InlineData("aggregation={ kind: multi_krum, attackers: 1, select: 6 }", "aggregation.select: selecting 6 of 6 updates would include Byzantine ones; use at most 5")]
     [InlineData("attack={ kind: sign_flip, clients: [1, 6] }", "attack.clients: 6 is not one of the 6 simulated clients; use IDs from 0 to 5")]
@@ -14,9 +14,9 @@ public sealed class RobustnessRulesTests
     public void OfFedAvg(string set, string fault) => AssertFault("fedavg", fault, set);
 
     [Theory]
-    [InlineData("scaffold", "aggregation.kind=median", "aggregation: not supported by scaffold, which does more than average the updates; use one of fedavg")]
-    [InlineData("scaffold", "attack={ kind: sign_flip, count: 1 }", "attack: not supported by scaffold, which does more than average the updates; use one of fedavg")]
-    [InlineData("dfedavg", "attack={ kind: alie, z: 1, count: 1 }", "attack.kind: alie needs all updates of a round")]
+    [InlineData("scaffold", "aggregation.kind=median", "aggregation: median needs an algorithm that only averages the updates, but scaffold does more than that; remove it, or use one of fedavg")]
+    [InlineData("scaffold", "attack={ kind: sign_flip, count: 1 }", "attack: this setting needs an algorithm that only averages the updates, but scaffold does more than that; remove it, or use one of fedavg")]
+    [InlineData("dfedavg", "attack={ kind: alie, z: 1, count: 1 }", "attack.kind: alie needs an algorithm with a server, but dfedavg is decentralised")]
     public void OfOthers(string algorithm, string set, string fault) => AssertFault(algorithm, fault, set);
 
     [Fact]

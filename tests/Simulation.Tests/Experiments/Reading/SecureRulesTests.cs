@@ -7,7 +7,7 @@ public sealed class SecureRulesTests
 
     private static readonly Dictionary<string, string> _refused = new (string Why, string[] Names)[]
     {
-        ("it compresses updates", ["ef", "ef21", "ef21_sgdm", "econtrol", "signsgd", "onebit_adam"]),
+        ("compresses updates", ["ef", "ef21", "ef21_sgdm", "econtrol", "signsgd", "onebit_adam"]),
         ("adapters", ["flexlora"]),
         ("decodes individual updates", ["gradient_coding", "sequential_coding"]),
         ("clips each individual update", ["dp_fedavg"]),
@@ -30,7 +30,7 @@ public sealed class SecureRulesTests
         }
 
         var fault = Assert.Single(Assert.Throws<InputException>(() => Digits.Of(algorithm, Secure)).Faults);
-        Assert.Matches($"algorithm.name: {algorithm} cannot be used with secure_aggregation: .*{why}", fault);
+        Assert.Matches($"algorithm.name: secure_aggregation needs .*, but {algorithm} .*{why}", fault);
     }
 
     [Theory]
@@ -38,17 +38,17 @@ public sealed class SecureRulesTests
     [InlineData("aggregation.bucketing: bucketing needs individual updates", "aggregation.bucketing=2", "algorithm.weighting=uniform")]
     [InlineData("attack.kind: alie needs individual updates", "attack={ kind: alie, count: 1 }", "algorithm.weighting=uniform")]
     [InlineData("attack.kind: ipm needs individual updates", "attack={ kind: ipm, count: 1 }", "algorithm.weighting=uniform")]
-    [InlineData("federation.max_update_norm: this check needs individual updates", "federation.max_update_norm=5")]
-    [InlineData("compression.up: secure aggregation needs dense updates", "compression.up={ kind: sign }")]
-    [InlineData("algorithm.fragments: fragments upload part of the model", "algorithm={ name: diloco, fragments: 2 }")]
-    [InlineData("schedule.kind: secure_aggregation sums the updates of one round", Devices, "schedule.kind=asynchronous")]
+    [InlineData("federation.max_update_norm: this setting needs individual updates", "federation.max_update_norm=5")]
+    [InlineData("compression.up: secure_aggregation needs dense updates, but sign compresses them", "compression.up={ kind: sign }")]
+    [InlineData("algorithm.fragments: secure_aggregation needs dense updates, but this setting uploads only part of the model", "algorithm={ name: diloco, fragments: 2 }")]
+    [InlineData("schedule.kind: secure_aggregation needs synchronous rounds", Devices, "schedule.kind=asynchronous")]
     [InlineData("schedule.late: the masks", Devices, "schedule={ deadline: 1s, late: use }")]
     [InlineData("schedule.wait_for: secure aggregation needs at least 3 clients (federation.min_clients), but there are 2", Devices, "schedule.wait_for=2")]
-    [InlineData("devices.kind: durations cannot time", "devices={ kind: durations, seconds: [1, 1, 1, 1, 1, 1] }")]
+    [InlineData("devices.kind: secure_aggregation needs separate times for messages", "devices={ kind: durations, seconds: [1, 1, 1, 1, 1, 1] }")]
     [InlineData("network.all_reduce: secure_aggregation hides updates from a server, but all_reduce has no server", Devices, Links, "network.all_reduce=ring")]
     [InlineData("phase_seconds: 1.5 s is shorter than a round trip of up to 2 s", Devices, Links, "secure_aggregation.phase_seconds=1.5")]
-    [InlineData("participation.kind: difficulty makes every client reveal its loss", "participation={ kind: difficulty }")]
-    [InlineData("participation.kind: walk has one client per round", "participation={ kind: walk }", "topology.kind=ring")]
+    [InlineData("participation.kind: difficulty needs the loss of every client, but secure_aggregation does not protect it", "participation={ kind: difficulty }")]
+    [InlineData("participation.kind: secure_aggregation needs several clients per round to hide their updates, but walk has one", "participation={ kind: walk }", "topology.kind=ring")]
     [InlineData("algorithm.weighting: with secure_aggregation, each client weights its own", "algorithm.weighting=inverse_probability")]
     [InlineData("federation.min_clients: a sum of one or two updates does not hide them", "federation.min_clients=2")]
     [InlineData("data.clients: secure aggregation needs at least 7 clients (federation.min_clients), but there are 6", "federation.min_clients=7")]
@@ -61,7 +61,7 @@ public sealed class SecureRulesTests
     [InlineData("secure_aggregation.max_samples: missing", Outside)]
     [InlineData("secure_aggregation.max_samples: the limit is 10, but client", "secure_aggregation.max_samples=10")]
     [InlineData("drop_out: dropouts cannot be simulated with external clients", Outside, "secure_aggregation={ drop_out: 0.1, max_samples: 999 }")]
-    [InlineData("algorithm.name: fedgda_gt needs every client in every round, but secure aggregation cannot be retried", Outside, "algorithm={ name: fedgda_gt }")]
+    [InlineData("algorithm.name: fedgda_gt needs every client in every round, but a secure round cannot be retried", Outside, "algorithm={ name: fedgda_gt }")]
     public void WhatWouldMakeThePromiseOrANumberFalse_IsRefused(string fault, params string[] sets) => Assert.Contains(
         Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("fedavg", [Secure, .. sets]))).Faults,
         found => found.Contains(fault, StringComparison.Ordinal));

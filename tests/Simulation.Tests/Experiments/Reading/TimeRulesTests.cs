@@ -6,20 +6,20 @@ public sealed class TimeRulesTests
     private const string Devices = "devices={ kind: constant, per_sample: 1ms }";
 
     [Theory]
-    [InlineData("fedavg", "schedule.kind=asynchronous", "schedule.kind: asynchronous needs a devices section, which sets the clients' computation times")]
-    [InlineData("fedavg", "schedule={ deadline: 5s }", "schedule.deadline: needs a devices section")]
-    [InlineData("fedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit }", "network: needs a devices section")]
-    [InlineData("fedavg", "evaluation.stop_at_seconds=5s", "evaluation.stop_at_seconds: needs a devices section")]
-    [InlineData("fedasync", "schedule={ kind: buffered, size: 2 }", "fedasync aggregates one update at a time")]
+    [InlineData("fedavg", "schedule.kind=asynchronous", "schedule.kind: the asynchronous schedule needs the times at which updates arrive; add a devices section, which sets the clients' computation times")]
+    [InlineData("fedavg", "schedule={ deadline: 5s }", "schedule.deadline: this setting needs simulated time; add a devices section")]
+    [InlineData("fedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit }", "network: this setting needs simulated time; add a devices section")]
+    [InlineData("fedavg", "evaluation.stop_at_seconds=5s", "evaluation.stop_at_seconds: this setting needs a simulated clock; add a devices section")]
+    [InlineData("fedasync", "schedule={ kind: buffered, size: 2 }", "fedasync needs updates that are aggregated one at a time")]
     public void WithoutDevices_TimesAreRefused(string algorithm, string set, string fault) => Refuses(fault, algorithm, set);
 
     [Theory]
-    [InlineData("onebit_adam", "schedule.kind=asynchronous", "schedule.kind: onebit_adam needs synchronous rounds; use kind: rounds")]
-    [InlineData("onebit_adam", "schedule.deadline=5s", "schedule.deadline: onebit_adam needs every client in every round")]
-    [InlineData("onebit_adam", "availability={ kind: on-off, on: 1h, off: 1h }", "availability: onebit_adam needs every client in every round")]
-    [InlineData("dfedavg", "schedule.kind=rounds", "schedule: applies only to algorithms with a server, but dfedavg is decentralised")]
-    [InlineData("dfedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit, server: { up: 1Mbit } }", "network.server: dfedavg has no server")]
-    [InlineData("fedavg", "schedule={ over_selection: 1.5 }", "schedule.over_selection: needs participation: { kind: uniform }")]
+    [InlineData("onebit_adam", "schedule.kind=asynchronous", "schedule.kind: onebit_adam needs synchronous rounds, but the asynchronous schedule has none; use rounds")]
+    [InlineData("onebit_adam", "schedule.deadline=5s", "schedule.deadline: onebit_adam needs every selected client to finish its round")]
+    [InlineData("onebit_adam", "availability={ kind: on-off, on: 1h, off: 1h }", "availability: onebit_adam needs every selected client to finish its round")]
+    [InlineData("dfedavg", "schedule.kind=rounds", "schedule: this setting needs an algorithm with a server, but dfedavg is decentralised")]
+    [InlineData("dfedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit, server: { up: 1Mbit } }", "network.server: this setting needs an algorithm with a server, but dfedavg is decentralised")]
+    [InlineData("fedavg", "schedule={ over_selection: 1.5 }", "schedule.over_selection: this setting needs a fixed number of clients per round; use participation: { kind: uniform }")]
     [InlineData("fedavg", "schedule={ deadline: 1s, tolerate: { slowness: 1, at_most: 1 } }", "schedule.tolerate: cannot be combined with wait_for or deadline")]
     [InlineData("fedavg", "schedule={ kind: buffered, size: 7 }", "schedule.size: 6 clients cannot fill a buffer of 7 updates")]
     [InlineData("fedavg", "schedule={ kind: buffered, size: 4, concurrency: 3, refill: aggregation }", "because only 3 clients train at a time")]
@@ -34,7 +34,7 @@ public sealed class TimeRulesTests
 
     [Fact]
     public void DownlinkCompression_NeedsRounds() => Refuses(
-        "compression.down: needs schedule.kind: rounds", "fedavg", Devices, "schedule.kind=asynchronous", "compression.down={ kind: top_k, k: 5 }");
+        "compression.down: decoding a compressed difference needs synchronous rounds", "fedavg", Devices, "schedule.kind=asynchronous", "compression.down={ kind: top_k, k: 5 }");
 
     [Fact]
     public void MoreVersionsThanMemoryHolds_AreRefused() => Refuses(

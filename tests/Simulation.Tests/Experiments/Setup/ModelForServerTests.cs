@@ -78,7 +78,7 @@ public sealed class ModelForServerTests : IDisposable
 
     [Fact]
     public void SamplesOnTheServer_AreRefused() => Assert.Contains(
-        "only external clients can compute this model, but digits is a local dataset",
+        "model.kind: external needs data that only external clients hold; use data.source: external",
         Sample.FaultOf($"model={{ kind: external, path: {_folder.Write("a.safetensors", "")} }}"),
         StringComparison.Ordinal);
 

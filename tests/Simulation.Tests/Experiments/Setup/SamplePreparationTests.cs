@@ -93,7 +93,7 @@ public sealed class SamplePreparationTests : IDisposable
     [InlineData("data.normalise={ mean: [0.5] }", "set both mean and deviation")]
     [InlineData("data.normalise={ mean: [0.5], deviation: [0] }", "data.normalise.deviation[0]: 0 is out of range")]
     [InlineData("data.normalise=1", "data.normalise: this must be true or a mapping with the keys mean, deviation or null")]
-    [InlineData("data={ source: digits, clients: 0, external_clients: 2, normalise: true }", "true computes statistics from the samples of simulated clients, but there are none; give explicit values")]
+    [InlineData("data={ source: digits, clients: 0, external_clients: 2, normalise: true }", "true computes statistics from simulated clients, but there are none; give explicit values")]
     public void WhatTheFileTells_IsRefusedThere(string set, string expected) =>
         Assert.Contains(expected, Assert.Single(Assert.Throws<InputException>(() => Digits.Of("fedavg", set)).Faults));
 

@@ -36,7 +36,7 @@ public class ValidationTests
     {
         var fault = Assert.Throws<InputException>(() => ExperimentFile.Parse(Yaml, "x.yaml", ["data.external_clients=2"]));
 
-        Assert.StartsWith("x.yaml:6: evaluation.split: the server cannot hold out samples from the private data of external clients", Assert.Single(fault.Faults));
+        Assert.StartsWith("x.yaml:6: evaluation.split: this setting needs the data of all clients, but data.external_clients", Assert.Single(fault.Faults));
     }
 
     private static FederatedData Load(params string[] sets) => ExperimentSetup.LoadData(ExperimentFile.Parse(Yaml, "x.yaml", sets));

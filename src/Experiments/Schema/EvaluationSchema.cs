@@ -1,0 +1,73 @@
+namespace Starling.Experiments.Schema;
+
+/// <summary>The keys of <c>evaluation</c>, and their checks.</summary>
+internal static class EvaluationSchema
+{
+    public static SectionSpec Keys(Catalogue catalogue) => new(
+    [
+        Option.Count("every", 1, "Rounds between evaluations; 0: evaluate only after the last round.", min: 0),
+        Option.Choice(
+            "split", "test",
+            "The samples to evaluate on: the test set, or a validation set of 10% of the training samples, held out from training.",
+            "test", EvaluationSection.Validation) with { Traits = [Trait.ClientData.Needed.WithRemedy("use test")] },
+        Option.Choice(
+            "objective", "uniform",
+            "How the reported train_loss averages the clients' losses: equally (uniform) or weighted by sample count (samples). It does "
+                + "not change how updates are weighted.",
+            "uniform", "samples"),
+        Option.Count(
+            "clients", 10_000,
+            "Maximum number of clients on which train_loss is computed. Larger experiments use a fixed random subset of this size."),
+        ExperimentSchema.OrNull(Option.Positive("stop_at_accuracy", null, "Stop early at this test accuracy; null: run all rounds.")) with
+        {
+            Max = 1,
+        },
+        Option.Time("stop_at_seconds", null, "Stop early at this simulated time.") with
+        {
+            Required = false, MinExclusive = true, DefaultText = "no limit", Traits = [Trait.Clock.Needed],
+        },
+        new("metrics", OptionKind.Words, "Additional test metrics, written as columns of metrics.csv.")
+        {
+            Words = [.. catalogue.Metrics.Select(metric => metric.Name)],
+            DefaultText = "none",
+            Validate = v => CheckMetrics(v, catalogue.Metrics),
+        },
+        Option.Flag("per_client", false, "Also measure loss and accuracy on each client's training samples.") with
+        {
+            IsLater = true, Traits = [Trait.ClientData.Needed.WithRemedy("use false")],
+        },
+        Option.Flag("personalised", false, "Also evaluate each client's personalised model on that client's test samples.") with
+        {
+            IsLater = true, Traits = [Trait.ClientData.Needed.WithRemedy("use false")],
+        },
+        Option.Decay("client_test_fraction", 0, "Fraction of each client's samples that is held out as its test set.") with
+        {
+            IsLater = true,
+        },
+        new("fine_tune", OptionKind.Section, "Full-batch steps with which each client fine-tunes the global model before it is tested.")
+        {
+            Nullable = true,
+            Validate = CheckFineTuning,
+            Section = new([Option.Count("steps", null, "Number of steps."), Option.Positive("learning_rate", null, "Step size.")]),
+        },
+        Perturbation.EvaluationKey,
+    ]);
+
+    // The number of classes and the presence of test samples depend on the data, so ExperimentSetup checks them.
+    private static void CheckMetrics(Validation v, IReadOnlyList<Metric> metrics)
+    {
+        var ofClasses = v.Get<string>("model.loss") != "half_squared_error";
+        var why = ofClasses
+            ? "is a regression metric, but the loss is for classification"
+            : "is a classification metric, but half_squared_error is for regression";
+        var fitting = metrics.Where(metric => metric.OfClasses == ofClasses).Select(metric => metric.Name).ToList();
+        foreach (var wrong in v.Get<ValueList<string>>("evaluation.metrics")!.Except(fitting))
+            v.Reject("evaluation.metrics", $"{wrong} {why}; allowed: {string.Join(", ", fitting)}");
+    }
+
+    private static void CheckFineTuning(Validation v)
+    {
+        if (!v.IsSet("evaluation.personalised"))
+            v.Reject("evaluation.fine_tune", "needs evaluation.personalised: true; set that, or remove this key");
+    }
+}

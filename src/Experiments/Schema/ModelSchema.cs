@@ -1,0 +1,56 @@
+namespace Starling.Experiments.Schema;
+
+/// <summary>The keys of <c>model</c>, and the checks that apply to every kind of model.</summary>
+internal static class ModelSchema
+{
+    public static SectionSpec Keys(Catalogue catalogue) => ExperimentSchema.Kinds(
+        catalogue.Models,
+        "kind",
+        Option.Flag("bias", true, "Whether layers have a bias."),
+        Option.Choice("loss", "cross_entropy", "The loss function.", "cross_entropy", "logistic", "half_squared_error") with
+        {
+            Validate = CheckLoss,
+        },
+        new(
+            "init", OptionKind.WordOrFile,
+            "The initial parameters: random (from the seed), zeros, an NPZ file, a PyTorch state dict, or the final model of a run.")
+        {
+            Words = ["kaiming_uniform", "zeros", ModelSection.Stored],
+            Default = "kaiming_uniform",
+            DefaultText = "kaiming_uniform; for torchscript, stored (the parameters in its file)",
+            Format = FileFormat.Parameters,
+            TakesRun = true,
+        },
+        ExperimentSchema.Optional(
+            "regulariser", "A penalty on the parameters that is added to the training loss.",
+            ExperimentSchema.Kinds(catalogue.Regularisers),
+            v => v.Declare(v.Get<string>("model.regulariser.kind") == "none" ? [] : [Trait.Regularisation.Needed])),
+        PartLayout.Key);
+
+    public static void Validate(Validation v)
+    {
+        var kind = (ModelKind)v.Component.Kind!;
+        var (name, start) = (kind.Name, v.IsGiven("model.init") ? v.Get<WordOrFile>("model.init")?.Word : null);
+        if (start == ModelSection.Stored && !kind.HasOwnStart)
+            v.Reject("model.init", $"{name} has no stored parameters; use kaiming_uniform");
+        if (start == "kaiming_uniform" && kind.HasOwnStart)
+            v.Reject("model.init", $"Starling cannot initialise the layers of {name}; use stored, which loads them from the model file");
+        const string remedy = "use cpu or auto, or export it for model.kind: torchscript";
+        if (kind.IsInPython && v.Get<string>("device") is not (null or "auto" or "cpu"))
+            v.RejectIfNew("device", $"{name} is a Python model, which runs on the CPU only; {remedy}");
+        string[] ofLabels = ["evaluation.metrics", "evaluation.stop_at_accuracy"];
+        if (kind.HasOwnLoss)
+            v.Forbid($"a {name} model does not predict labels, so this cannot be measured; remove this key", ofLabels);
+    }
+
+    private static void CheckLoss(Validation v)
+    {
+        const string loss = "half_squared_error", regression = "is a regression loss";
+        if (v.Get<string>("model.loss") != loss)
+            return;
+        v.Declare(Trait.RegressionTargets.Needed.By(loss).WithRemedy("use cross_entropy"), Trait.ClassLabels.RuledOut(regression).By(loss));
+        v.Forbid($"{loss} {regression}, so there is no accuracy; remove this key", "evaluation.stop_at_accuracy");
+        if (v.IsGiven("data.classes") && !v.Lists(Trait.NoLocalData, ClaimKind.Provides))
+            v.Reject("data.classes", $"{loss} {regression}, so there are no classes; remove this key");
+    }
+}
