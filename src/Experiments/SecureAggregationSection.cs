@@ -12,4 +12,8 @@ public sealed record SecureAggregationSection(double Range, int Bits, int? MaxSa
 {
     /// <summary>The least <c>federation.min_clients</c>, and its default: a sum of one or two hides nobody.</summary>
     internal const int LeastClients = 3;
+
+    /// <summary>The error for a number of clients below <c>federation.min_clients</c>.</summary>
+    internal static string TooFew(long clients, long least) =>
+        $"secure aggregation needs at least {least} clients (federation.min_clients), but there are {clients}; use at least {least}";
 }

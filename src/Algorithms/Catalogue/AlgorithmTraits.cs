@@ -38,8 +38,6 @@ internal static class AlgorithmTraits
         CheckCompression(v, entry, entry.Name);
         CheckTime(v, entry, entry.Name);
         CheckOptions(v, entry);
-        if (entry.HidesClients)
-            PrivacyChecks.OfClients(v);
     }
 
     private static bool IsPersonalised(AlgorithmEntry entry) => entry.HasPersonalModels || entry.AdaptationOption is not null;

@@ -102,6 +102,9 @@ public sealed record SectionSpec(IReadOnlyList<Option> Keys)
     /// <summary>Mutually exclusive groups of keys. Exactly one group must be given, with all of its keys. Empty by default.</summary>
     public IReadOnlyList<string[]> ExactlyOne { get; init; } = [];
 
+    /// <summary>Whether the selected kind's claims and checks are skipped, because it is used outside its own section.</summary>
+    internal bool IgnoresTraits { get; init; }
+
     /// <summary>The selector as an option.</summary>
     public Option? SelectorKey => Selector is null ? null : new Option(Selector, OptionKind.Word, "Selects which of the other keys apply.")
     {

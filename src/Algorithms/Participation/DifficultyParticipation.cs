@@ -24,10 +24,7 @@ internal sealed class DifficultyParticipation(Population population, Pacing paci
             new("then", OptionKind.Section, "How participants are selected among the admitted clients.")
             {
                 // The traits of these kinds describe a choice among all clients, so they do not hold here.
-                Section = new([])
-                {
-                    Selector = "kind", DefaultKind = "full", Kinds = [.. _among.Select(kind => kind with { Traits = [], Validate = null })],
-                },
+                Section = new([]) { Selector = "kind", Kinds = _among, DefaultKind = "full", IgnoresTraits = true },
             },
         ],
         (o, population) => new DifficultyParticipation(

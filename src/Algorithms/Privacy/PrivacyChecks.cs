@@ -8,7 +8,7 @@ internal static class PrivacyChecks
     /// <summary>For client-level privacy, whose options are in the <c>algorithm</c> section.</summary>
     public static void OfClients(Validation v)
     {
-        if (CheckShared(v, "algorithm"))
+        if (v.Algorithm is { HidesClients: true } && CheckShared(v, "algorithm"))
             v.Declare(Trait.PoissonSampling.Needed.At("participation.kind").By("the privacy accountant"));
     }
 

@@ -48,7 +48,7 @@ internal sealed class Components
             // A section that is always present is known by its kind, and an optional one by its key.
             if (isSet)
                 _found.Add((option.Nullable ? owner : selected ?? owner, option.Traits, option.Validate));
-            if (selected is not null)
+            if (selected is not null && !inner!.Spec.IgnoresTraits)
                 _found.Add((selected, selected.Kind!.Claims, selected.Kind.Validate));
             if (inner is not null)
                 AddKeys(inner, key);

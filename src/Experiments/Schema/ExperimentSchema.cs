@@ -67,7 +67,7 @@ internal static class ExperimentSchema
             "bilevel", "Bilevel optimisation, such as learning hyperparameters during training.", BilevelSchema.Keys,
             BilevelSchema.Validate),
         Required("local", "The hyperparameters of local training.", LocalSchema.Keys, LocalSchema.Validate),
-        Required("algorithm", "The algorithm.", Kinds(catalogue.Algorithms, "name"), AlgorithmTraits.Validate),
+        Required("algorithm", "The algorithm.", Kinds(catalogue.Algorithms, "name"), CheckAlgorithm),
         new("compression", OptionKind.Section, "Sparsification or quantization of messages.")
         {
             Section = UpdateSchema.Compression(catalogue),
@@ -112,6 +112,12 @@ internal static class ExperimentSchema
 
     public static Option Optional(string name, string summary, SectionSpec section, Action<Validation> validate) =>
         new(name, OptionKind.Section, summary) { Section = section, Nullable = true, IsLater = true, Validate = validate };
+
+    private static void CheckAlgorithm(Validation v)
+    {
+        AlgorithmTraits.Validate(v);
+        PrivacyChecks.OfClients(v);
+    }
 
     private static Option Required(string name, string summary, SectionSpec section, Action<Validation> validate) =>
         new(name, OptionKind.Section, summary) { Section = section, Required = true, Validate = validate };

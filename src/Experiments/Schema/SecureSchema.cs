@@ -65,7 +65,7 @@ internal static class SecureSchema
         foreach (var key in (string[])[clients, "participation.count", "schedule.wait_for"])
         {
             if ((key == "data.clients" ? v.SimulatedClients : v.Get<long?>(key)) is { } count && count < least)
-                v.Reject(key, SecureSetup.TooFew(count, least));
+                v.Reject(key, SecureAggregationSection.TooFew(count, least));
         }
     }
 

@@ -35,10 +35,6 @@ internal static class SecureSetup
             external > 0 ? runtime.Settings.Problem.Clients - external : null);
     }
 
-    /// <summary>What is said of a number of clients below <c>federation.min_clients</c>.</summary>
-    public static string TooFew(long clients, long least) =>
-        $"secure aggregation needs at least {least} clients (federation.min_clients), but there are {clients}; use at least {least}";
-
     /// <summary>Whether updates are multiplied by the samples of their clients.</summary>
     public static bool WeighsBySamples(Experiment experiment) =>
         AlgorithmSetup.EntryOf(experiment).WeighsBySamples(experiment.Algorithm.Options["weighting"] as string);
@@ -49,8 +45,9 @@ internal static class SecureSetup
         var drawn = isCounted ? UniformParticipation.Count(experiment.Participation.Options, clients) : clients;
         var more = (decimal)(experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1);
         var most = (int)Math.Min(clients, Math.Ceiling(more * drawn));
+        var key = isCounted ? "participation" : "data";
         if (drawn < experiment.Federation.MinClients)
-            throw new InputException($"{(isCounted ? "participation" : "data")}: {TooFew(drawn, experiment.Federation.MinClients)}.");
+            throw new InputException($"{key}: {SecureAggregationSection.TooFew(drawn, experiment.Federation.MinClients)}.");
         return most <= SecureGrid.MostParticipants ? most : throw new InputException(
             $"participation: a round can have {most} participants, but the guarantees of secure_aggregation hold only up to "
             + $"{SecureGrid.MostParticipants}; sample fewer, for example with {{ kind: uniform, count: 1000 }}.");
