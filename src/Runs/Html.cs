@@ -23,10 +23,10 @@ internal static class Html
     }
 
     public static string Charts(IEnumerable<Chart> charts) =>
-        $"<div class=\"charts\">\n{string.Concat(charts.Select(chart => $"<figure>{Figure.Inline(chart)}</figure>\n"))}</div>\n";
+        $"<div class=\"charts\">\n{string.Concat(charts.Select(chart => Figure(ChartFigure.Draw(chart))))}</div>\n";
 
-    /// <summary>An SVG element over the whole width.</summary>
-    public static string Drawing(string svg) => $"<figure>{svg}</figure>\n";
+    /// <summary>A drawing over the whole width.</summary>
+    public static string Figure(Drawing drawing) => $"<figure>{SvgDrawing.Inline(drawing)}</figure>\n";
 
     public static string Facts(IEnumerable<(string Name, string Value)> facts)
     {

@@ -28,7 +28,7 @@ internal static class RunCharts
             ]),
             new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(ExtraColumns.Silent))]),
             new("Test accuracy over simulated time", new("", Unit.Seconds), Quantity.Accuracy, [
-                Series.Of("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
+                Series.Finite("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
             ]),
             new("Staleness of updates", Quantity.Rounds, new("", Unit.Number), records.Any(r => r.ExtraOf("staleness_max") > 0)
                 ? Known(
@@ -51,10 +51,8 @@ internal static class RunCharts
         if (tested.Length > 0)
         {
             yield return new("Clients by accuracy on their own test samples", Quantity.Accuracy, new("", Unit.Count), [
-                .. tested.Select(kind => Series.Of(kind.Model == "own" ? "personal models" : "global model", Outline(kind.Histogram)) with
-                {
-                    Dashed = kind.Model != "own",
-                }),
+                .. tested.Select(kind => Series.Finite(kind.Model == "own" ? "personal models" : "global model", Outline(kind.Histogram))
+                    with { Dashed = kind.Model != "own" }),
             ]);
         }
     }
@@ -84,9 +82,9 @@ internal static class RunCharts
     }
 
     private static Series Curve(string name, IReadOnlyList<RoundRecord> records, Func<RoundRecord, double?> value) =>
-        Series.Of(name, records.Select(r => ((double)r.Round, value(r))));
+        Series.Finite(name, records.Select(r => ((double)r.Round, value(r))));
 
-    private static Series Curve(string name, IReadOnlyList<(double X, double? Y)> points) => Series.Of(name, points);
+    private static Series Curve(string name, IReadOnlyList<(double X, double? Y)> points) => Series.Finite(name, points);
 
     private static Func<RoundRecord, double?> ExtraOf(RoundColumn column) => record => record.ExtraOf(column.Name);
 

@@ -28,7 +28,7 @@ internal sealed class RunReport(
         var text = File.ReadAllText(folder.Experiment);
         var requested = new RequestedMetrics(experiment).Columns;
         Chart[] charts = [.. RunCharts.Of(records, views.IsDecentralised, requested), .. RunCharts.OfClients(views.Accuracies)];
-        Figure.Write(folder.In("curves.svg"), charts);
+        ChartFigure.WriteSvg(folder.In("curves.svg"), charts);
         var curves = RunCurves.Of(records, views.IsDecentralised);
         var run = ListedRun.Of("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
         new ReportPage(experiment.Name, Subtitle(), [new(run, curves.Thin(), views)])
@@ -37,7 +37,7 @@ internal sealed class RunReport(
                 + (manifest.Observations.Count > 0 ? Html.Section("Observations", Html.List(manifest.Observations)) : ""),
             Static = Html.Charts(charts) + (views.Timeline.Count == 0
                 ? ""
-                : Html.Section("Simulated time", Html.Drawing(TimelineSvg.Draw(views.Timeline)) + Html.Paragraph(TimelineNote))),
+                : Html.Section("Simulated time", Html.Figure(TimelineFigure.Draw(views.Timeline)) + Html.Paragraph(TimelineNote))),
             Below = string.Concat(
                 Html.Section("Metrics", MetricsTable.Of(records, requested)),
                 Html.Section("Participation", ParticipationTables.Of(records, views)),
@@ -59,7 +59,7 @@ internal sealed class RunReport(
         " · ",
         experiment.Algorithm.Name,
         $"{views.Clients} {views.Member}s",
-        $"{PageNumbers.Count(views.Parameters)} parameters",
+        $"{NumberFormat.Count(views.Parameters)} parameters",
         $"{manifest.Rounds} rounds",
         $"seed {manifest.Seed}");
 
@@ -67,33 +67,33 @@ internal sealed class RunReport(
     private IEnumerable<(string Value, string Name)> Tiles()
     {
         if (manifest.Privacy is { Epsilon: { } epsilon, Delta: { } delta })
-            yield return (PageNumbers.Number(epsilon), $"epsilon, with delta {PageNumbers.Number(delta)}");
+            yield return (NumberFormat.Number(epsilon, 5), $"epsilon, with delta {NumberFormat.Number(delta, 5)}");
         var isStale = records.Any(r => r.ExtraOf("staleness_max") > 0);
         (string, string)? time = records is [.., { SimulatedSeconds: { } simulated }]
-            ? (PageNumbers.Seconds((double)simulated), "simulated time")
+            ? (NumberFormat.Duration((double)simulated, 3), "simulated time")
             : null;
         if (isStale && time is { } first)
             yield return first;
         if (isStale)
         {
             var sum = records.Sum(r => r.Participants * (r.ExtraOf("staleness_mean") ?? 0));
-            yield return (PageNumbers.Count(sum / records.Sum(r => r.Participants)), "mean staleness of updates");
+            yield return (NumberFormat.Count(sum / records.Sum(r => r.Participants)), "mean staleness of updates");
         }
 
         var last = records.LastOrDefault(r => r.TrainLoss is not null);
         if (last?.TestAccuracy is { } accuracy)
         {
-            yield return (PageNumbers.Percent(accuracy), "final test accuracy");
-            yield return (PageNumbers.Percent(records.Max(r => r.TestAccuracy)), "best test accuracy");
+            yield return (NumberFormat.Percent(accuracy, 2), "final test accuracy");
+            yield return (NumberFormat.Percent(records.Max(r => r.TestAccuracy), 2), "best test accuracy");
         }
 
-        yield return (PageNumbers.Number(last?.TrainLoss), "final training loss");
+        yield return (NumberFormat.Number(last?.TrainLoss, 5), "final training loss");
         if (!isStale && time is { } later)
             yield return later;
-        yield return (PageNumbers.Bytes(records.Sum(r => (double)r.BytesUp)), views.IsDecentralised ? "sent to neighbours" : "uploaded");
+        yield return (NumberFormat.Bytes(records.Sum(r => r.BytesUp), 2), views.IsDecentralised ? "sent to neighbours" : "uploaded");
         if (!views.IsDecentralised)
-            yield return (PageNumbers.Bytes(records.Sum(r => (double)r.BytesDown)), "downloaded");
-        yield return (PageNumbers.Seconds(manifest.WallSeconds), "wall time");
+            yield return (NumberFormat.Bytes(records.Sum(r => r.BytesDown), 2), "downloaded");
+        yield return (NumberFormat.Duration(manifest.WallSeconds, 3), "wall time");
     }
 
     private IEnumerable<(string Name, string Value)> Reproduction() =>
@@ -132,7 +132,8 @@ internal static class MetricsTable
         var best = isShare ? known.MaxBy(column.Of)! : known.MinBy(column.Of)!;
         return [column.Name.Replace('_', ' '), Text(known[^1]), Text(best), $"{best.Round}"];
 
-        string Text(RoundRecord r) => isShare ? PageNumbers.Percent((double?)column.Of(r)) : PageNumbers.Number((double?)column.Of(r));
+        string Text(RoundRecord r) =>
+            isShare ? NumberFormat.Percent((double?)column.Of(r), 2) : NumberFormat.Number((double?)column.Of(r), 5);
     }
 }
 
@@ -155,7 +156,7 @@ internal static class ParticipationTables
     private static IEnumerable<(string Name, string Value)> Summary(IReadOnlyList<RoundRecord> records, RunViews views)
     {
         var (counts, data, member) = (records.Select(r => r.Participants).DefaultIfEmpty().ToArray(), views.Data, views.Member);
-        yield return ("participants per round", $"mean {PageNumbers.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");
+        yield return ("participants per round", $"mean {NumberFormat.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");
         yield return ("rounds without participants", $"{records.Count(r => r.Participants == 0)}");
         if (records.Any(r => r.ExtraOf(ExtraColumns.Silent.Name) is not null))
             yield return ("client dropouts over all rounds", $"{records.Sum(r => r.ExtraOf(ExtraColumns.Silent.Name))}");
@@ -169,12 +170,12 @@ internal static class ParticipationTables
     private static string[] Row(BusyClient client, bool isDeclared) =>
     [
         $"{client.Client}",
-        PageNumbers.Count(client.Samples),
-        PageNumbers.Count(client.Rounds),
-        PageNumbers.Count(client.Steps),
-        .. isDeclared ? [PageNumbers.Number(client.Declared)] : (string[])[],
-        PageNumbers.Number(client.Measured),
-        PageNumbers.Bytes(client.BytesUp),
-        PageNumbers.Bytes(client.BytesDown),
+        NumberFormat.Count(client.Samples),
+        NumberFormat.Count(client.Rounds),
+        NumberFormat.Count(client.Steps),
+        .. isDeclared ? [NumberFormat.Number(client.Declared, 5)] : (string[])[],
+        NumberFormat.Number(client.Measured, 5),
+        NumberFormat.Bytes(client.BytesUp, 2),
+        NumberFormat.Bytes(client.BytesDown, 2),
     ];
 }

@@ -91,18 +91,18 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         if (!keepsTables)
             Study.Write(table, place);
         LoadRuns([.. table.Comparison.Arms.SelectMany(arm => arm.Runs).Select(run => run.Folder)], null)
-            ?.WriteHtml(Path.Combine(place, "comparison.html"), ComparedArms.Of(table));
+            ?.WriteHtml(Path.Combine(place, "comparison.html"), () => ComparedArms.FromTable(table));
     }
 
     private async Task CompareRunsAsync(ParseResult parsed, string[] directories, ComparisonOptions options, CancellationToken cancellation)
     {
-        // Page and terminal show the same; what cannot be compared is said on the terminal.
-        var compared = new Lazy<(ArmComparison Arms, IReadOnlyList<string> Notes)?>(() => CompareArms(directories, options));
+        // If the arms cannot be compared, the page is written without their table, and the terminal shows the error.
+        var table = new Lazy<StudyTable?>(() => StudyTable.FromRuns([.. directories.Where(Arm.HasRun).Select(StudyRun.Read)], options));
         var runs = await Task.Run(() => LoadRuns(directories, options.Target), cancellation);
         if (runs is not null)
         {
             var folder = Directory.CreateDirectory(parsed.GetValue(_output)!).FullName;
-            runs.WriteHtml(Path.Combine(folder, "comparison.html"), PageOf(compared));
+            runs.WriteHtml(Path.Combine(folder, "comparison.html"), () => table.Value is { } arms ? ComparedArms.FromTable(arms) : null);
             runs.WriteSvg(Path.Combine(folder, "comparison.svg"));
             if (parsed.GetValue(_json))
             {
@@ -111,7 +111,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             }
         }
 
-        await terminal.Out.WriteAsync(await Task.Run(() => TextOf(compared.Value), cancellation));
+        await terminal.Out.WriteAsync(await Task.Run(() => $"{table.Value}", cancellation));
         if (runs is null)
         {
             if (directories.Any(Arm.NeedsProgram))
@@ -120,7 +120,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         }
 
         Tables.Write(terminal, runs.Columns, runs.Table);
-        if (runs.Note is { } note)
+        if (runs.BoundNote is { } note)
             await terminal.Out.WriteLineAsync(note);
         await terminal.Out.WriteLineAsync($"curves: {Path.GetFullPath(Path.Combine(parsed.GetValue(_output)!, "comparison.html"))}");
     }
@@ -138,28 +138,6 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             return null;
         }
     }
-
-    // Null where no run is over.
-    private static (ArmComparison Arms, IReadOnlyList<string> Notes)? CompareArms(string[] directories, ComparisonOptions options)
-    {
-        var arms = Arm.Read(directories, out var notes);
-        return arms.Count == 0 ? null : (new(arms, options), notes);
-    }
-
-    private static ComparedArms? PageOf(Lazy<(ArmComparison Arms, IReadOnlyList<string> Notes)?> compared)
-    {
-        try
-        {
-            return compared.Value is var (arms, notes) ? ComparedArms.Of(new StudyTable(arms, notes)) : null;
-        }
-        catch (InputException)
-        {
-            return null;
-        }
-    }
-
-    private static string TextOf((ArmComparison Arms, IReadOnlyList<string> Notes)? compared) =>
-        compared is var (arms, notes) ? $"{new StudyTable(arms)}{string.Concat(notes.Select(note => $"{note}\n"))}" : "";
 
     private static object Json(ComparedRun run, ComparisonRow row, RunComparison runs) => new
     {

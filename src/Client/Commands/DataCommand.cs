@@ -44,7 +44,7 @@ internal sealed class DataCommand(Terminal terminal, Catalogue catalogue)
 
         string Where(CatalogueEntry entry) => entry.Files.Count == 0
             ? "ships with Starling"
-            : store.Locate(entry) ?? $"not downloaded ({TerminalNumbers.Bytes(entry.Bytes)})";
+            : store.Locate(entry) ?? $"not downloaded ({NumberFormat.Bytes(entry.Bytes)})";
     }
 
     private async Task FetchAsync(ParseResult parsed, CancellationToken cancellation)

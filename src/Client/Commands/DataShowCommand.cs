@@ -30,7 +30,7 @@ internal sealed class DataShowCommand(Terminal terminal, Catalogue catalogue)
         {
             file.Inputs.Check("--svg", svg);
             Directory.CreateDirectory(Path.GetDirectoryName(svg)!);
-            Figure.Write(svg, new PartitionSvg(report, file.Experiment.Name));
+            AtomicFile.Write(svg, SvgDrawing.ForScreen(PartitionFigure.Draw(report, file.Experiment.Name)));
         }
 
         if (parsed.GetValue(_json))

@@ -34,17 +34,15 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
     private static IEnumerable<(string Name, string Text)> Rows(TopologyReport report)
     {
         yield return ("nodes", $"{report.Nodes}");
-        yield return ("neighbours", $"{report.MinDegree} to {report.MaxDegree}, {Number(report.MeanDegree)} on average");
+        yield return ("neighbours", $"{report.MinDegree} to {report.MaxDegree}, {NumberFormat.Number(report.MeanDegree)} on average");
         yield return ("messages", $"{report.Messages} per mixing step");
-        yield return ("lambda", Number(report.Lambda));
-        yield return ("spectral gap", Number(report.SpectralGap));
+        yield return ("lambda", NumberFormat.Number(report.Lambda));
+        yield return ("spectral gap", NumberFormat.Number(report.SpectralGap));
         if (report.PeriodLength > 1)
-            yield return ("over a cycle", $"lambda {Number(report.PeriodLambda)} in {report.PeriodLength} mixing steps");
+            yield return ("over a cycle", $"lambda {NumberFormat.Number(report.PeriodLambda)} in {report.PeriodLength} mixing steps");
         if (!report.Fixed && report.PeriodLength == 1)
             yield return ("random", "the graph is resampled during a run; these figures are for the first graph");
         if (report.Note is { } note)
             yield return ("note", note);
     }
-
-    private static string Number(double value) => SignificantDigits.Of(value);
 }

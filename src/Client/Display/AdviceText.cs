@@ -46,14 +46,14 @@ internal static class AdviceText
     // With a quorum the slowest client does not set the pace.
     private static string[] Cells(AdviceRow row) =>
     [
-        $"{row.Pace.Choice.Steps}", row.Pace.Choice.Pattern, SignificantDigits.Of(row.Pace.SecondsPerStep, 3),
-        TerminalNumbers.Percent(row.Pace.Choice.Quorum is null ? row.Pace.Computing : null),
-        row.Run?.Reached is { } reached ? $"{reached.Round}" : "-", row.Run?.Miss ?? Time(row),
+        $"{row.Pace.Choice.Steps}", row.Pace.Choice.Pattern, NumberFormat.Number(row.Pace.SecondsPerStep, 3),
+        NumberFormat.Percent(row.Pace.Choice.Quorum is null ? row.Pace.Computing : null),
+        row.Run?.Reached is { } reached ? $"{reached.Round}" : NumberFormat.Missing, row.Run?.Miss ?? Time(row),
     ];
 
     private static IEnumerable<string> ByPace(LinkAdvice advice, Pace best)
     {
-        var enough = SignificantDigits.Percent(Adviser.Enough, 0);
+        var enough = NumberFormat.Percent(Adviser.Enough, 0);
         yield return best.Computing >= Adviser.Enough
             ? $"Advice: {Name(best)}. This is the fewest steps with which clients compute {enough} of the time."
             : $"Advice: {Name(best)}. No option lets clients compute {enough} of the time; "
@@ -71,10 +71,9 @@ internal static class AdviceText
     }
 
     private static string Second(Pace pace, double ratio) =>
-        $"Runner-up: {Name(pace)}, which takes {(ratio == 1 ? "as long" : $"{TerminalNumbers.Percent(ratio - 1)} longer")}.";
+        $"Runner-up: {Name(pace)}, which takes {(ratio == 1 ? "as long" : $"{NumberFormat.Percent(ratio - 1)} longer")}.";
 
     private static string Name(Pace pace) => $"{pace.Choice.Steps} step{(pace.Choice.Steps == 1 ? "" : "s")}, {pace.Choice.Pattern}";
 
-    private static string Time(AdviceRow row) =>
-        TerminalNumbers.Duration(row.Nanoseconds is { } time ? TimeSpan.FromSeconds(time / 1e9) : null);
+    private static string Time(AdviceRow row) => NumberFormat.Duration(row.Nanoseconds / 1e9);
 }

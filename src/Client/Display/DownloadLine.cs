@@ -5,7 +5,7 @@ internal sealed class DownloadLine(Terminal terminal) : IProgress<DownloadProgre
 {
     public void Report(DownloadProgress value)
     {
-        terminal.Raw.Write($"\r{value.File.Name}: {TerminalNumbers.Bytes(value.Done)} of {TerminalNumbers.Bytes(value.File.Bytes)}   ");
+        terminal.Raw.Write($"\r{value.File.Name}: {NumberFormat.Bytes(value.Done)} of {NumberFormat.Bytes(value.File.Bytes)}   ");
         if (value.Done == value.File.Bytes)
             terminal.Out.WriteLine();
     }

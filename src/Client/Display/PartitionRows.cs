@@ -60,7 +60,7 @@ internal static class PartitionRows
     private static string Number(double value) => value switch
     {
         >= 1 => $"{value}",
-        > 0 and < 0.005 => SignificantDigits.Of(value, 1),
-        _ => $"{value:0.00}",
+        > 0 and < 0.005 => NumberFormat.Number(value, 1),
+        _ => NumberFormat.Fixed(value, 2),
     };
 }

@@ -33,13 +33,16 @@ internal sealed class RunProgress(PlanView plan)
     /// <summary>Rounds per second since this process began.</summary>
     public double Rate => (Round - plan.DoneRounds) / Math.Max(_clock.Elapsed.TotalSeconds, 1e-3);
 
-    /// <summary>Time left at this rate; null before the first round.</summary>
-    public TimeSpan? Left => Rate > 0 ? TimeSpan.FromSeconds(Math.Min((plan.Rounds - Round) / Rate, 1e9)) : null;
+    /// <summary>Seconds left at this rate; null before the first round.</summary>
+    public double? Left => Rate > 0 ? Math.Min((plan.Rounds - Round) / Rate, 1e9) : null;
+
+    private string Speed =>
+        Rate >= 1 ? $"{NumberFormat.Fixed(Rate, 1)} rounds/s" : $"{NumberFormat.Fixed(1 / Math.Max(Rate, 1e-9), 1)} s/round";
 
     /// <summary>How the run stands, in one line.</summary>
     public override string ToString() =>
-        $"accuracy {TerminalNumbers.Percent(Accuracy)}, loss {TerminalNumbers.Loss(TrainLoss ?? TestLoss)}, "
-        + $"{TerminalNumbers.Bytes(Bytes)}, {TerminalNumbers.Rate(Rate)}, {TerminalNumbers.Duration(Left)} left";
+        $"accuracy {NumberFormat.Percent(Accuracy)}, loss {NumberFormat.Number(TrainLoss ?? TestLoss)}, "
+        + $"{NumberFormat.Bytes(Bytes)}, {Speed}, {NumberFormat.Duration(Left)} left";
 
     /// <summary>Adds a finished round; values that were not evaluated keep their last value.</summary>
     public void Add(RoundRecord round)

@@ -80,6 +80,6 @@ internal sealed class StudyDisplay(Terminal terminal, Study study) : IDisposable
     }
 
     private string Left() => study is { Worked: > 0 and var worked, Progress: < 1 and var done }
-        ? $", about {TerminalNumbers.Duration(_clock.Elapsed * ((1 - done) / worked))} left"
+        ? $", about {NumberFormat.Duration(_clock.Elapsed.TotalSeconds * ((1 - done) / worked))} left"
         : "";
 }

@@ -10,15 +10,16 @@ internal static class Summary
     {
         var isDecentralised = progress.Plan.IsDecentralised;
         string[] links = isDecentralised ? ["sent"] : ["up", "down"];
+        long[] bytes = isDecentralised ? [progress.Bytes] : [progress.BytesUp, progress.BytesDown];
         Tables.Write(terminal, ["rounds", "accuracy", "best", "train loss", "test loss", .. links, "time"], [(string[])
         [
             $"{progress.Round}",
-            TerminalNumbers.Percent(progress.Accuracy),
-            TerminalNumbers.Percent(progress.BestAccuracy),
-            TerminalNumbers.Loss(progress.TrainLoss),
-            TerminalNumbers.Loss(progress.TestLoss),
-            .. (isDecentralised ? [progress.Bytes] : (long[])[progress.BytesUp, progress.BytesDown]).Select(TerminalNumbers.Bytes),
-            TerminalNumbers.Duration(TimeSpan.FromSeconds(end.WallSeconds)),
+            NumberFormat.Percent(progress.Accuracy),
+            NumberFormat.Percent(progress.BestAccuracy),
+            NumberFormat.Number(progress.TrainLoss),
+            NumberFormat.Number(progress.TestLoss),
+            .. bytes.Select(count => NumberFormat.Bytes(count)),
+            NumberFormat.Duration(end.WallSeconds),
         ]]);
         var observations = end.Observations;
         foreach (var observation in observations.Take(Observations))

@@ -35,7 +35,7 @@ internal sealed record TargetRun(RoundRecord? Reached, string? Miss)
             { } late when late.SimulatedNanoseconds > limit => new(null, "later"),
             { } reached => new(reached, null),
             _ when Manifest.Read(folder.Manifest).Status == "diverged" => new(null, "diverged"),
-            _ => new(null, $"only {TerminalNumbers.Loss(records.Min(LossOf))}"),
+            _ => new(null, $"only {NumberFormat.Number(records.Min(LossOf))}"),
         };
 
         bool Decides(RoundRecord record) => LossOf(record) <= target || record.SimulatedNanoseconds > limit;

@@ -1,3 +1,5 @@
+using static Starling.Reports.NumberFormat;
+
 namespace Starling.Reports.Observations;
 
 /// <summary>Who took part, and whether nodes agree.</summary>
@@ -86,7 +88,7 @@ internal static class ClientObservations
     {
         { Fixed: false } => " A denser graph improves consensus.",
         { SpectralGap: > 0.99 } => "",
-        _ => $" A denser graph improves consensus: the spectral gap is {SignificantDigits.Of(graph.SpectralGap, 2)}, compared with 1 "
+        _ => $" A denser graph improves consensus: the spectral gap is {Number(graph.SpectralGap, 2)}, compared with 1 "
             + "for a complete graph.",
     };
 
@@ -98,6 +100,4 @@ internal static class ClientObservations
         <= Listed => $"Clients {string.Join(", ", clients[..^1])} and {clients[^1]}",
         _ => $"{clients.Length} of {of} clients ({string.Join(", ", clients[..Listed])}, …)",
     };
-
-    private static string Percent(double share) => SignificantDigits.Percent(share, 1);
 }

@@ -1,3 +1,5 @@
+using static Starling.Reports.NumberFormat;
+
 namespace Starling.Reports.Observations;
 
 /// <summary>What simulated time and bytes went into.</summary>
@@ -89,6 +91,4 @@ internal static class CostObservations
         && run.Experiment.Network?.AllReduce is null && run.Algorithm.CycleOf?.Invoke(run.Experiment.Algorithm.Options) is null;
 
     private static bool IsCompressed(CompressorSection section) => section.Kind != "none";
-
-    private static string Percent(double share) => SignificantDigits.Percent(share, 1);
 }

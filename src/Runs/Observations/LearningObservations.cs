@@ -1,3 +1,5 @@
+using static Starling.Reports.NumberFormat;
+
 namespace Starling.Reports.Observations;
 
 /// <summary>Whether the model has learned, and would learn more.</summary>
@@ -122,9 +124,5 @@ internal static class LearningObservations
             ? $", which raises epsilon from {Number(now.Epsilon)} to {Number(run.Privacy.After(rounds)!.Epsilon)}"
             : "";
 
-    private static string Percent(double? share) => SignificantDigits.Percent(share!.Value, 1);
-
-    private static string Points(double share) => SignificantDigits.Of(100 * share, 2);
-
-    private static string Number(double? value) => SignificantDigits.Of(value!.Value);
+    private static string Points(double share) => Number(100 * share, 2);
 }

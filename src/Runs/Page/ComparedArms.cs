@@ -16,15 +16,13 @@ internal sealed record ComparedArms(
     public static ComparedArms Of(IReadOnlyList<StudyRun> runs)
     {
         var arms = Arm.Of(runs, out var notes);
-        if (arms.Count == 0)
-            return new([], [], notes, "");
-        return Of(new StudyTable(new(arms, new()), notes));
+        return arms.Count == 0 ? new([], [], notes, "") : FromTable(new(new(arms, new()), notes));
     }
 
-    /// <summary>What a table says.</summary>
-    public static ComparedArms Of(StudyTable table) => new(
+    public static ComparedArms FromTable(StudyTable table) => new(
         [.. table.Headings],
-        [.. table.Comparison.Rows.Zip(table.Comparison.Arms, (row, arm) => ComparedArm.Of(row, arm, [.. table.Cells(row)]))],
+        [.. table.Comparison.Rows.Zip(table.Comparison.Arms, (row, arm) => new ComparedArm(Arm.GroupOf(arm.Runs[0]),
+            [.. table.Cells(row)], row.Verdict, row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High))],
         table.Notes, table.Caption + Shortened(table.Comparison));
 
     // The list above has results of whole runs, which look like a contradiction.
@@ -45,9 +43,4 @@ internal sealed record ComparedArms(
 /// <param name="Low">Lower end of the interval of the difference, or null.</param>
 /// <param name="High">Its upper end.</param>
 internal sealed record ComparedArm(
-    string Group, IReadOnlyList<string> Cells, string Verdict, double? Difference, double? Low, double? High)
-{
-    /// <summary>The row of an arm.</summary>
-    public static ComparedArm Of(ArmRow row, Arm arm, IReadOnlyList<string> cells) =>
-        new(Arm.GroupOf(arm.Runs[0]), cells, row.Verdict, row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High);
-}
+    string Group, IReadOnlyList<string> Cells, string Verdict, double? Difference, double? Low, double? High);

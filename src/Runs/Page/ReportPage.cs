@@ -27,7 +27,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
     {
         var isOne = Runs.Count == 1;
         var script = PageFiles.ReportScript;
-        var style = $"\n{PageFiles.Style}\n{ChartStyle.Css}\n";
+        var style = $"\n{PageFiles.Style}\n{SvgDrawing.Css}\n";
         using var file = new AtomicFile(path);
         using (var html = new StreamWriter(file.Stream, leaveOpen: true))
         {

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Starling.Reports.Studies;
 
 namespace Starling.Reports.Page;
 
@@ -57,21 +58,8 @@ internal sealed record RunCurves(
     /// <param name="isDecentralised">Whether there is no server.</param>
     public static RunCurves Of(IReadOnlyList<RoundRecord> records, bool isDecentralised)
     {
-        var columns = RoundRecord.Columns.ToDictionary(column => column.Name);
         var names = RoundRecord.Columns.Select(column => column.Name).Concat(records.SelectMany(record => record.Extra?.Keys ?? []));
-        return OfColumns([.. _members, .. MetricCurve.Among(names)], Column, isDecentralised);
-
-        double?[] Column(string name)
-        {
-            var (values, column) = (new double?[records.Count], columns.GetValueOrDefault(name));
-            for (var i = 0; i < values.Length; i++)
-            {
-                var value = column is null ? records[i].ExtraOf(name) : column.Of(records[i]);
-                values[i] = value is null ? null : Convert.ToDouble(value, CultureInfo.InvariantCulture);
-            }
-
-            return values;
-        }
+        return OfColumns([.. _members, .. MetricCurve.Among(names)], name => StudyRun.ReadColumn(records, name), isDecentralised);
     }
 
     /// <summary>The rounds from a given one on.</summary>

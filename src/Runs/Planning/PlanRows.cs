@@ -1,3 +1,5 @@
+using static Starling.Reports.NumberFormat;
+
 namespace Starling.Reports.Planning;
 
 /// <summary>A plan as rows of name and text.</summary>
@@ -22,7 +24,7 @@ internal static class PlanRows
         foreach (var note in setup.Notes)
             yield return ("note", note);
         var backend = BackendOf(setup.Architecture.Path);
-        yield return ("parameters", $"{dim:N0} ({TerminalNumbers.Bytes(4L * dim)}), {backend}");
+        yield return ("parameters", $"{dim:N0} ({NumberFormat.Bytes(4L * dim)}), {backend}");
         if (setup.Problem.Parts?.Layout is { } parts)
         {
             var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - dim:N0} of these are in adapters";
@@ -40,8 +42,8 @@ internal static class PlanRows
         if (setup.Secure is not null)
             yield return ("secure aggregation", SecurePlan.Row(setup));
         yield return ("total", InAll(experiment, plan));
-        var states = $"{TerminalNumbers.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
-        yield return ("memory", $"{TerminalNumbers.Bytes(memory.Data)} of data, {states}");
+        var states = $"{NumberFormat.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
+        yield return ("memory", $"{NumberFormat.Bytes(memory.Data)} of data, {states}");
         yield return ("disk", Disk(plan.Disk));
         yield return ("kernels", $"{setup.Kernels}");
         foreach (var row in plan.Time is { } time ? TimeRows.Of(time, setup) : [])
@@ -64,23 +66,23 @@ internal static class PlanRows
                 ? "per round"
                 : "per round on average";
         if (setup.Time?.AllReduce is not null)
-            return $"{TerminalNumbers.Bytes(traffic.MessageUp)} from each client to others, {Bytes(traffic.RoundUp)} {everyRound}";
+            return $"{NumberFormat.Bytes(traffic.MessageUp)} from each client to others, {Bytes(traffic.RoundUp)} {everyRound}";
         return plan.Topology is null
             ? $"{Bytes(new Messages(traffic.MessageUp, traffic.MessageDown))} per participant and round"
                 + (plan.Late is null ? "" : " if it misses no round") + $", {Bytes(traffic.RoundUp + traffic.RoundDown)} {everyRound}"
-            : $"{TerminalNumbers.Bytes(traffic.MessageUp)} to "
+            : $"{NumberFormat.Bytes(traffic.MessageUp)} to "
                 + $"{(setup.NewExchanges is null ? "each neighbour per round" : "the other node per exchange")}, "
                 + $"{Bytes(traffic.RoundUp)} {everyRound}";
     }
 
-    private static string Bytes(Messages sent) => $"{TerminalNumbers.Bytes(sent.Up)} up and {TerminalNumbers.Bytes(sent.Down)} down";
+    private static string Bytes(Messages sent) => $"{NumberFormat.Bytes(sent.Up)} up and {NumberFormat.Bytes(sent.Down)} down";
 
-    private static string Bytes(double mean) => TerminalNumbers.Bytes((long)Math.Round(mean));
+    private static string Bytes(double mean) => NumberFormat.Bytes((long)Math.Round(mean));
 
     // Participation is known beforehand; the replies of external clients and an early stop are not.
     private static string InAll(Experiment experiment, RunPlan plan)
     {
-        var sent = !experiment.IsDecentralised ? Bytes(new Messages(plan.TotalUp, plan.TotalDown)) : TerminalNumbers.Bytes(plan.TotalUp);
+        var sent = !experiment.IsDecentralised ? Bytes(new Messages(plan.TotalUp, plan.TotalDown)) : NumberFormat.Bytes(plan.TotalUp);
         var bytes = $"{sent} over all rounds";
         if (experiment is { Data.ExternalClients: > 0, Schedule.Kind: not "rounds" })
             return $"about {bytes}; the number of updates is not known in advance";
@@ -98,8 +100,8 @@ internal static class PlanRows
                 $"at least {bytes}, if every external client replies in time; missed and retried rounds add to this",
             (true, { } goal) =>
                 $"{bytes}, if every external client replies in time and no round reaches an accuracy of "
-                    + $"{SignificantDigits.Percent(goal, 1)}",
-            (false, { } goal) => $"at most {bytes}; fewer if the run stops early at an accuracy of {SignificantDigits.Percent(goal, 1)}",
+                    + $"{Percent(goal)}",
+            (false, { } goal) => $"at most {bytes}; fewer if the run stops early at an accuracy of {Percent(goal)}",
             _ => bytes,
         };
     }
@@ -110,13 +112,11 @@ internal static class PlanRows
         : $"{steps.Min} to {steps.Max} local steps (mean {Number(steps.Mean)})";
 
     private static string Disk(DiskPlan disk) =>
-        $"{TerminalNumbers.Bytes(disk.Models)} of models, {TerminalNumbers.Bytes(disk.States)} of state during the run"
-        + (disk.Trajectory == 0 ? "" : $", {TerminalNumbers.Bytes(disk.Trajectory)} for output.trajectory")
-        + (disk.Evaluation == 0 ? "" : $", about {TerminalNumbers.Bytes(disk.Evaluation)} of evaluation results");
+        $"{NumberFormat.Bytes(disk.Models)} of models, {NumberFormat.Bytes(disk.States)} of state during the run"
+        + (disk.Trajectory == 0 ? "" : $", {NumberFormat.Bytes(disk.Trajectory)} for output.trajectory")
+        + (disk.Evaluation == 0 ? "" : $", about {NumberFormat.Bytes(disk.Evaluation)} of evaluation results");
 
     private static string Clients(MemoryPlan memory) => memory.ClientState == 0
         ? "no client state"
-        : $"{TerminalNumbers.Bytes(memory.ClientStates)} of client states ({TerminalNumbers.Bytes(memory.ClientState)} each)";
-
-    private static string Number(double value) => SignificantDigits.Of(value);
+        : $"{NumberFormat.Bytes(memory.ClientStates)} of client states ({NumberFormat.Bytes(memory.ClientState)} each)";
 }

@@ -33,5 +33,5 @@ internal static class PrivacyRows
     public static string? Guarantee(ManifestPrivacy? privacy) => privacy is not { Epsilon: { } epsilon, Delta: { } delta } ? null
         : $"epsilon {Number(epsilon)} with delta {Number(delta)}, for adding or removing one {privacy.Hides}";
 
-    private static string Number(double value) => double.IsInfinity(value) ? "inf" : SignificantDigits.Of(value);
+    private static string Number(double value) => double.IsInfinity(value) ? "inf" : NumberFormat.Number(value);
 }

@@ -25,7 +25,7 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
 
         var isFixed = setup.Experiment.Participation.Kind is "full" or "uniform" && setup.Time is not { TakesAll: false };
         return $"{(isFixed ? "" : "up to ")}{clients} clients, {stay}; quantization step {grid.Step:G2}; "
-            + $"{TerminalNumbers.Bytes(course.Up(0) - rounds.Integers)} up and {TerminalNumbers.Bytes(course.Down(0))} down "
+            + $"{NumberFormat.Bytes(course.Up(0) - rounds.Integers)} up and {NumberFormat.Bytes(course.Down(0))} down "
             + "of overhead per participant";
     }
 

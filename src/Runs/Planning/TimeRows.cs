@@ -1,3 +1,5 @@
+using static Starling.Reports.NumberFormat;
+
 namespace Starling.Reports.Planning;
 
 /// <summary>A plan of simulated time as rows of name and text.</summary>
@@ -8,7 +10,7 @@ internal static class TimeRows
     public static IEnumerable<(string Name, string Text)> Of(TimePlan plan, RunSetup setup)
     {
         if (plan.Seconds is { } seconds)
-            yield return ("simulated", $"{TerminalNumbers.Duration(TimeSpan.FromSeconds((double)seconds))} in total{Idle(plan)}");
+            yield return ("simulated", $"{Duration((double)seconds)} in total{Idle(plan)}");
         foreach (var row in setup.Time?.AllReduce is { } pattern ? Exchange(pattern, plan, setup) : [])
             yield return row;
         if (setup.Experiment.IsDecentralised)
@@ -32,13 +34,13 @@ internal static class TimeRows
         var bytes = pattern.BytesOfAll(DryRun.Of(setup).Rounds[0].First.Up, clients) / clients;
         var computing = plan.IdleShare is { } idle ? $"; clients compute {Percent(1 - idle)} of the time" : "";
         yield return (
-            "all-reduce", $"{pattern.Word}, {pattern.Steps} steps and {TerminalNumbers.Bytes(bytes)} per client and round{computing}");
+            "all-reduce", $"{pattern.Word}, {pattern.Steps} steps and {Bytes(bytes)} per client and round{computing}");
         var turns = AlgorithmSetup.EntryOf(setup.Experiment).CycleOf?.Invoke(setup.Experiment.Algorithm.Options) ?? 1;
         var plain = 8L * (setup.Problem.Layout.Dim / turns) * (clients - 1) / clients;
         if (setup.Experiment.Compression.Up.Kind != "none" && bytes >= plain)
         {
             yield return ("note", $"compression.up: it saves nothing with {clients} clients, who forward each other's updates; "
-                + $"without it, each sends {TerminalNumbers.Bytes(plain)}");
+                + $"without it, each sends {Bytes(plain)}");
         }
     }
 
@@ -50,8 +52,6 @@ internal static class TimeRows
         var mean = staleness.Select((count, late) => (double)count * late).Sum() / updates;
         var first = staleness.Take(Shown).Select((count, late) => $"{late}: {Percent((double)count / updates)}");
         var rest = staleness.Count > Shown ? ", …" : "";
-        return $"mean {SignificantDigits.Of(mean)}, at most {staleness.Count - 1} ({string.Join(", ", first)}{rest})";
+        return $"mean {Number(mean)}, at most {staleness.Count - 1} ({string.Join(", ", first)}{rest})";
     }
-
-    private static string Percent(double share) => SignificantDigits.Percent(share, 1);
 }

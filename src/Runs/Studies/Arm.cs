@@ -10,29 +10,21 @@ internal sealed record ArmOrigin(double Level, IReadOnlyList<string> TunedKeys);
 /// <param name="Runs">Its runs, of which no two have the same seed, by ascending seed.</param>
 internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
 {
-    // More of them make no name.
-    private const int MostKeys = 3;
-
     /// <summary>The keys of the experiment, but for the seed.</summary>
     public IReadOnlyDictionary<string, string> Keys => Runs[0].Keys;
 
     /// <summary>What the study that made the runs knows about them; null if no study did.</summary>
     public ArmOrigin? Origin { get; init; }
 
-    /// <summary>Reads runs, and groups them by all keys that change a result, except the seed.</summary>
-    /// <param name="directories">Run directories, in the order in which arms are wanted.</param>
-    /// <param name="notes">Sentences on the runs that are left out.</param>
-    /// <returns>The arms; none where no run is over.</returns>
-    public static IReadOnlyList<Arm> Read(IReadOnlyList<string> directories, out IReadOnlyList<string> notes) =>
-        Of([.. directories.Where(HasRun).Select(StudyRun.Read)], out notes);
-
-    /// <summary>Groups runs in the same way.</summary>
+    /// <summary>Groups runs by all keys that affect a result, except the seed. Runs that have not ended are left out.</summary>
+    /// <param name="runs">The runs, in the order in which the arms are wanted.</param>
+    /// <param name="notes">Sentences about the runs that were left out.</param>
     public static IReadOnlyList<Arm> Of(IReadOnlyList<StudyRun> runs, out IReadOnlyList<string> notes)
     {
         var groups = runs.Where(run => run.IsOver).GroupBy(GroupOf).SelectMany(group => ByInputs([.. group])).ToArray();
         Arm[] arms =
         [
-            .. NamesOf([.. groups.Select(group => group[0].Keys)])
+            .. ExperimentLabels.ForArms([.. groups.Select(group => group[0].Keys)])
                 .Zip(groups, (name, group) => Of(name, group) with { Origin = StudyFile.OriginOf(group[0].Folder) }),
         ];
         var (open, repeated) = (runs.Count(run => !run.IsOver), groups.Sum(group => group.Length) - arms.Sum(arm => arm.Runs.Count));
@@ -72,34 +64,4 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
             : [runs];
 
     private static string InputsOf(StudyRun run) => string.Concat(run.Inputs.Values);
-
-    /// <summary>The shortest names that tell experiments apart.</summary>
-    /// <param name="experiments">The keys of each.</param>
-    internal static string[] NamesOf(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments)
-    {
-        string[][] forms =
-        [
-            Texts("name"), Texts("algorithm.name"), Texts("name", "algorithm.name"),
-            Labels(experiments, Configuration.Contrasting(experiments)), Labels(experiments, Configuration.Differing(experiments)),
-        ];
-        return forms.FirstOrDefault(names => names.Distinct().Count() == names.Length && !names.Contains(""))
-            ?? [.. Texts("name").Select((name, i) => $"{name} {i + 1}")];
-
-        string[] Texts(params string[] keys) =>
-            [.. experiments.Select(experiment => string.Join(' ', keys.Select(key => experiment.GetValueOrDefault(key, ""))))];
-    }
-
-    // The algorithm, and the keys whose values differ, as in "fedprox mu 0.1".
-    private static string[] Labels(IReadOnlyList<IReadOnlyDictionary<string, string>> experiments, IEnumerable<string> differing)
-    {
-        var keys = differing.Where(key => key is not ("name" or "algorithm.name") && !Configuration.IsIdle(key)).ToArray();
-        return keys.Length > MostKeys ? [""] :
-        [
-            .. experiments.Select(experiment => string.Join(' ',
-            [
-                experiment.GetValueOrDefault("algorithm.name", ""),
-                .. keys.Where(experiment.ContainsKey).Select(key => $"{key.Split('.')[^1]} {experiment[key]}"),
-            ])),
-        ];
-    }
 }

@@ -43,12 +43,8 @@ internal sealed class ArmComparison
         StudyRun[] runs = [.. Arms.SelectMany(RunsOf)];
         Measure = (options.AsFormat1 && runs.All(run => run.IsDiverged) ? Measure.All[0] : Measure.Of(runs))
             ?? throw new InputException("These runs have no evaluation metric in common; evaluate them on test samples.");
-        if (options.Target is { } wanted && !(wanted > 0 && (wanted <= 1 || !Measure.IsShare)))
-        {
-            var most = Measure.IsShare ? " and <= 1" : "";
-            throw new InputException($"--target: {wanted} is not a valid {Measure.Title}; use a number > 0{most}.");
-        }
-
+        if (Measure.TargetError(options.Target) is { } error)
+            throw new InputException($"--target: {error}");
         _bySeed = runs.Where(run => !HasDiverged(run) && !options.AsFormat1).ToLookup(run => run.Seed);
         _cheapest = CheapestAt(options.At);
         Most = Spent(_cheapest, options.At) ?? 0;
@@ -83,6 +79,10 @@ internal sealed class ArmComparison
 
     /// <summary>A row for each arm, the baseline first.</summary>
     public IReadOnlyList<ArmRow> Rows { get; }
+
+    /// <summary>One sentence for each reason why arms cannot be compared with the baseline.</summary>
+    public IEnumerable<string> Obstacles => Rows.Where(row => row.Obstacle is not null).GroupBy(row => row.Obstacle!, row => row.Name)
+        .Select(names => $"{string.Join(", ", names)} cannot be compared with {Arms[0].Name}: {names.Key.Explanation}.");
 
     /// <summary>The runs of an arm that count.</summary>
     public IReadOnlyList<StudyRun> RunsOf(Arm arm) =>

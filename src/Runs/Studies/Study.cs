@@ -145,7 +145,7 @@ internal sealed class Study
         AtomicFile.Write(Path.Combine(folder, "table.tex"), table.Latex());
         AtomicFile.Write(Path.Combine(folder, "table.csv"), new StudyCsv(table.Comparison).Arms());
         AtomicFile.Write(Path.Combine(folder, "runs.csv"), new StudyCsv(table.Comparison).Runs());
-        AtomicFile.Write(Path.Combine(folder, "figure.svg"), SvgDrawing.Write(figure));
+        AtomicFile.Write(Path.Combine(folder, "figure.svg"), SvgDrawing.ForPrint(figure));
         AtomicFile.Write(Path.Combine(folder, "figure.pdf"), PdfDrawing.Write(figure));
     }
 

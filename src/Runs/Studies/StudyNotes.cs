@@ -12,7 +12,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     private Arm Baseline => comparison.Arms[0];
 
     /// <summary>All lines.</summary>
-    public IEnumerable<string> All() => [.. Obstacles(), .. EqualBudgets(), .. Doubts(), .. Advice()];
+    public IEnumerable<string> All() => [.. comparison.Obstacles, .. Caveats(), .. EqualBudgets(), .. Doubts(), .. Advice()];
 
     /// <summary>What the numbers of the table are.</summary>
     public string Caption()
@@ -25,7 +25,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             return $"{first}, from a single seed. Another seed may change the ranking; add --seeds 5.";
         var paired = comparison.Arms.Count == 1 ? "" : " Differences are paired by seed. Their confidence intervals "
             + "and verdicts hold jointly for all arms "
-            + $"at {SignificantDigits.Of(100 * (1 - comparison.Level))} %.";
+            + $"at {NumberFormat.Level(1 - comparison.Level)}.";
         var target = comparison.Target is null ? "" : $" \"to {numbers.Target}\": median rounds to reach it.";
         return $"{first}, ± standard deviation over {seeds} seeds.{paired}{target}";
     }
@@ -39,10 +39,10 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 
     private string Most() => comparison.Options.At switch
     {
-        Budget.Bytes => PageNumbers.Bytes(comparison.Most, "0.#"),
-        Budget.Gradients => $"{PageNumbers.Count(Math.Round(comparison.Most))} gradients",
-        Budget.Seconds => $"{PageNumbers.Seconds(comparison.Most)} of simulated time",
-        _ => $"{PageNumbers.Count(comparison.Most)} rounds",
+        Budget.Bytes => NumberFormat.Bytes(comparison.Most),
+        Budget.Gradients => $"{NumberFormat.Count(Math.Round(comparison.Most))} gradients",
+        Budget.Seconds => $"{NumberFormat.Duration(comparison.Most, 3)} of simulated time",
+        _ => $"{NumberFormat.Count(comparison.Most)} rounds",
     };
 
     // Whoever took more has the baseline's budget, whoever took less its own.
@@ -71,10 +71,8 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 
     private static string NameOf(Budget budget) => budget == Budget.Seconds ? "simulated time" : budget.ToString().ToLowerInvariant();
 
-    private IEnumerable<string> Obstacles()
+    private IEnumerable<string> Caveats()
     {
-        foreach (var names in comparison.Rows.Where(row => row.Obstacle is not null).GroupBy(row => row.Obstacle!, row => row.Name))
-            yield return $"{string.Join(", ", names)} cannot be compared with {Baseline.Name}: {names.Key.Explanation}.";
         Arm[] untrained = [.. comparison.Arms.Where(arm => Comparability.IsUntrained(comparison.Measure, arm.Runs[0]))];
         if (untrained.Length > 0)
         {

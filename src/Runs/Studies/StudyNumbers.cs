@@ -21,8 +21,8 @@ internal sealed class StudyNumbers
     {
         (_unit, _decimals) = comparison.Measure.IsShare ? (100, 1) : (1, DecimalsOf(comparison.Rows));
         Target = comparison.Target is not { } target ? "target"
-            : comparison.Measure.IsShare ? $"{SignificantDigits.Of(100 * target, 12)} %"
-            : SignificantDigits.Of(target, 12);
+            : comparison.Measure.IsShare ? NumberFormat.Level(target)
+            : NumberFormat.Number(target, 12);
     }
 
     /// <summary>The result to which rounds are counted.</summary>
@@ -47,7 +47,7 @@ internal sealed class StudyNumbers
     }
 
     private static string Format(double value, int decimals, bool isTiny) =>
-        value.ToString(value != 0 && (isTiny || Math.Abs(value) >= Large) ? "0.0e0" : $"F{decimals}", CultureInfo.InvariantCulture);
+        value != 0 && (isTiny || Math.Abs(value) >= Large) ? NumberFormat.Scientific(value) : NumberFormat.Fixed(value, decimals);
 
     // Two digits of the largest deviation, or four of the value if nothing deviates.
     private static int DecimalsOf(IReadOnlyList<ArmRow> rows)

@@ -18,9 +18,10 @@ internal sealed class StudyRun
     private readonly Dictionary<string, double?[]> _values;
     private readonly Dictionary<Budget, double?[]> _spent;
 
-    private StudyRun(string folder, Manifest manifest, string experiment, Dictionary<string, double?[]> values)
+    private StudyRun(string folder, Manifest manifest, string experiment, double?[][] columns)
     {
-        (Folder, Manifest, _values) = (folder, manifest, values);
+        var values = _columns.Zip(columns).ToDictionary();
+        (Folder, Manifest, ExperimentText, _values) = (folder, manifest, experiment, values);
         Keys = Configuration.Of(experiment).DistinctBy(key => key.Name).ToDictionary();
 
         // What a node sends is what its neighbour receives, and counts once.
@@ -40,7 +41,10 @@ internal sealed class StudyRun
     /// <summary>What ran.</summary>
     public Manifest Manifest { get; }
 
-    /// <summary>The experiment as resolved.</summary>
+    /// <summary>The text of the resolved experiment file.</summary>
+    public string ExperimentText { get; }
+
+    /// <summary>The keys of the resolved experiment file.</summary>
     public IReadOnlyDictionary<string, string> Keys { get; }
 
     /// <summary>The experiment's seed.</summary>
@@ -77,20 +81,26 @@ internal sealed class StudyRun
         var manifest = Manifest.Read(folder.Manifest);
         if (RunFolder.Lacks(folder.Experiment))
             throw RunFolder.Lacking(folder.Experiment);
-        return Of(folder.Path, manifest, File.ReadAllText(folder.Experiment), MetricsCsv.ReadNumbers(folder.Metrics, _columns));
+        return new(folder.Path, manifest, File.ReadAllText(folder.Experiment), MetricsCsv.ReadNumbers(folder.Metrics, _columns));
     }
 
-    /// <summary>A run of which a server has the rounds.</summary>
-    /// <param name="id">Its id.</param>
-    /// <param name="manifest">What ran.</param>
-    /// <param name="experiment">Its experiment.yaml, as resolved.</param>
-    /// <param name="records">Its rounds.</param>
-    public static StudyRun Of(string id, Manifest manifest, string experiment, IReadOnlyList<RoundRecord> records)
+    /// <summary>Makes a run from rounds that are in memory.</summary>
+    /// <param name="id">Its directory, or its id on a server.</param>
+    /// <param name="experiment">The text of its resolved experiment file.</param>
+    public static StudyRun Of(string id, Manifest manifest, string experiment, IReadOnlyList<RoundRecord> records) =>
+        new(id, manifest, experiment, Array.ConvertAll(_columns, name => ReadColumn(records, name)));
+
+    /// <summary>The value of a column of metrics.csv in each round, or null where it was not measured.</summary>
+    public static double?[] ReadColumn(IReadOnlyList<RoundRecord> records, string name)
     {
-        var known = RoundRecord.Columns.ToDictionary(column => column.Name);
-        return Of(id, manifest, experiment, Array.ConvertAll(_columns, name => records.Select(record =>
-            (known.TryGetValue(name, out var column) ? column.Of(record) : record.ExtraOf(name)) is { } value
-                ? Convert.ToDouble(value, CultureInfo.InvariantCulture) : (double?)null).ToArray()));
+        var (values, column) = (new double?[records.Count], RoundRecord.Columns.FirstOrDefault(known => known.Name == name));
+        for (var i = 0; i < values.Length; i++)
+        {
+            var value = column is null ? records[i].ExtraOf(name) : column.Of(records[i]);
+            values[i] = value is null ? null : Convert.ToDouble(value, CultureInfo.InvariantCulture);
+        }
+
+        return values;
     }
 
     /// <summary>A run that diverged on a server, which writes no manifest for it.</summary>
@@ -112,15 +122,15 @@ internal sealed class StudyRun
         return Of(id, manifest, experiment, records);
     }
 
-    private static StudyRun Of(string folder, Manifest manifest, string experiment, double?[][] numbers) => new(
-        folder, manifest, experiment, _columns.Zip(numbers).ToDictionary());
-
     /// <summary>Whether something was evaluated, and says how good this run is.</summary>
     public bool Has(Measure measure) =>
         measure.Judges(Keys.GetValueOrDefault("data.source")) && _values[measure.Column].Any(value => value is not null);
 
     /// <summary>What the whole run took; null where nobody knows.</summary>
     public double? Total(Budget budget) => _spent[budget].LastOrDefault();
+
+    /// <summary>What was spent until each round; null where it is unknown.</summary>
+    public IReadOnlyList<double?> Spent(Budget budget) => _spent[budget];
 
     /// <summary>The evaluations, and what was spent until each; none where nobody knows that.</summary>
     public IEnumerable<Evaluation> Curve(Measure measure, Budget budget) =>

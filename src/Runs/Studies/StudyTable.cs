@@ -35,6 +35,11 @@ internal sealed class StudyTable
         _columns = [.. columns.OfType<Column>()];
     }
 
+    /// <summary>Groups runs into arms and compares them; null if no run has ended.</summary>
+    /// <exception cref="InputException">They have no metric in common, or an option does not fit them.</exception>
+    public static StudyTable? FromRuns(IReadOnlyList<StudyRun> runs, ComparisonOptions options) =>
+        Arm.Of(runs, out var notes) is { Count: > 0 } arms ? new(new(arms, options), notes) : null;
+
     /// <summary>The arms.</summary>
     public ArmComparison Comparison { get; }
 
@@ -143,8 +148,8 @@ internal sealed class StudyTable
     private static string Times(double? spent, double? baseline) => (baseline is 0 ? null : spent / baseline) switch
     {
         null => "–",
-        double ratio and > 0 and < 0.2 => $"×{SignificantDigits.Of(ratio, 2)}",
-        double ratio => $"×{ratio.ToString("0.0", CultureInfo.InvariantCulture)}",
+        double ratio and > 0 and < 0.2 => $"×{NumberFormat.Number(ratio, 2)}",
+        double ratio => $"×{NumberFormat.Fixed(ratio, 1)}",
     };
 
     private static string Diverged(ArmRow row) => $"{row.Diverged} of {row.Seeds} diverged";
@@ -157,7 +162,7 @@ internal sealed class StudyTable
         : row.Difference is null ? "" : _numbers.Signed(row.Difference, withInterval: !row.HasTooFewSeeds(row.Difference));
 
     private static string Reached(ArmRow row) =>
-        (double.IsFinite(row.RoundsToTarget) ? PageNumbers.Count(row.RoundsToTarget) : "–")
+        (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : "–")
         + (row.Reached == row.Seeds ? "" : $" ({row.Reached}/{row.Seeds})");
 
     private int WidthOf(Column[] columns) => WidthsOf(columns).Sum(width => width + 2) - 2;

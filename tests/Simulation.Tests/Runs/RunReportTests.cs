@@ -67,8 +67,8 @@ public sealed class RunReportTests : IDisposable
     {
         var figure = XElement.Load(Path.Combine(Run(algorithm), "curves.svg"));
         var title = figure.Descendants().Where(e => (string?)e.Attribute("class") == "title");
-        Assert.Equal(titles, title.Select(e => ((XText)e.FirstNode!).Value));
-        var lines = figure.Descendants().Where(e => e.Name.LocalName == "polyline").ToArray();
+        Assert.Equal(titles, title.Select(e => e.Value.Split(" (")[0]));
+        var lines = figure.Descendants().Where(e => e.Name.LocalName == "title").Select(name => name.ElementsAfterSelf().First()).ToArray();
         Assert.NotEmpty(lines);
         Assert.All(lines, line => Assert.Equal(5, line.Attribute("points")!.Value.Split(' ').Length));
     }

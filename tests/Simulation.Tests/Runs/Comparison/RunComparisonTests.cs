@@ -72,6 +72,22 @@ public sealed class RunComparisonTests : IDisposable
     }
 
     [Fact]
+    public void Labels_NameDifferingKeys_ButNotThoseThatAffectNoResult() => Assert.Equal(
+        ["digits learning_rate 0.5 seed 7", "digits learning_rate 0.25 seed 7", "digits learning_rate 0.25 seed 8"],
+        LabelsOf(
+            Run("fedavg", "local.learning_rate=0.5", "max_memory=1GB"), Run("fedavg", "local.learning_rate=0.25", "max_memory=2GB"),
+            Run("fedavg", "local.learning_rate=0.25", "seed=8")));
+
+    [Fact]
+    public void RunsThatAStudyWouldNotCompare_GetANote()
+    {
+        var comparison = RunComparison.Load([Run("fedavg"), Run("fedavg", "name=other", "evaluation.split=validation")], target: 1);
+
+        Assert.Equal("other cannot be compared with digits: their test sets differ; use the same one in all arms.", comparison.Note);
+        Assert.EndsWith(comparison.Note, comparison.ToString());
+    }
+
+    [Fact]
     public void Load_NamesEveryBadDirectory()
     {
         var good = Run("fedavg");
@@ -93,7 +109,7 @@ public sealed class RunComparisonTests : IDisposable
         var (svg, html) = (Path.Combine(_folder.Path, "c.svg"), Path.Combine(_folder.Path, "c.html"));
         comparison.WriteSvg(svg);
         comparison.WriteHtml(html);
-        var lines = XElement.Load(svg).Descendants().Where(e => e.Name.LocalName == "polyline").ToArray();
+        var lines = XElement.Load(svg).Descendants().Where(e => e.Name.LocalName == "title").Select(name => name.ElementsAfterSelf().First()).ToArray();
         Assert.Equal((4 * 3) + 1, lines.Length);
         Assert.All(lines, line => Assert.Equal(5, line.Attribute("points")!.Value.Split(' ').Length));
         Assert.All(comparison.Rows, row => Assert.Contains($"<td>{row.Label}</td>", File.ReadAllText(html)));

@@ -168,7 +168,7 @@ public sealed class ComparabilityTests : IDisposable
         var row = table.Comparison.Rows[1];
         Assert.Equal(("incomparable", reason, null), (row.Verdict, row.Wording, row.Difference));
         Assert.NotNull(row.Mean);
-        Assert.All([table.ToString(), table.Markdown(), table.Latex(), ComparedArms.Of(table).Arms[1].Cells[3]], text => Assert.Contains(reason, text));
+        Assert.All([table.ToString(), table.Markdown(), table.Latex(), ComparedArms.FromTable(table).Arms[1].Cells[3]], text => Assert.Contains(reason, text));
         Study.Write(table, _folder.Path);
         Assert.Empty(StoredResults.FaultsIn(_folder.Path, table.Comparison));
         return table;

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using PdfSharp.Drawing;
 using PdfSharp.Pdf;
 
-namespace Starling.Reports.Studies;
+namespace Starling.Reports.Charts;
 
 /// <summary>Writes a drawing as a PDF of one page with embedded fonts, as publishers require. Equal drawings give equal bytes.</summary>
 internal static partial class PdfDrawing
@@ -16,55 +16,62 @@ internal static partial class PdfDrawing
         var page = document.AddPage();
         (page.Width, page.Height) = (XUnit.FromPoint(drawing.Width), XUnit.FromPoint(drawing.Height));
         using (var graphics = XGraphics.FromPdfPage(page))
-            Draw(graphics, drawing.Shapes);
+            Draw(graphics, new Group(drawing.Shapes));
         using var file = new MemoryStream();
         document.Save(file);
         return WithoutRandomNames(file.ToArray());
     }
 
-    private static void Draw(XGraphics graphics, IReadOnlyList<Shape> shapes)
+    private static void Draw(XGraphics graphics, Shape shape)
     {
-        foreach (var shape in shapes)
+        var state = graphics.Save();
+        switch (shape)
         {
-            switch (shape)
-            {
-                case Line line:
-                    graphics.DrawLines(PenOf(line), PointsOf(line.Points));
-                    break;
-                case Area area:
-                    graphics.DrawPolygon(BrushOf(area.Colour, area.Opacity), PointsOf(area.Points), XFillMode.Winding);
-                    break;
-                case Dot { Centre: var centre, Radius: var radius } dot:
-                    graphics.DrawEllipse(BrushOf(dot.Colour), centre.X - radius, centre.Y - radius, 2 * radius, 2 * radius);
-                    break;
-                case Label label:
-                    var x = label.Place.X
-                        - (FigureFont.WidthOf(label.Text) * label.Anchor switch { Anchor.Start => 0, Anchor.End => 1, _ => 0.5 });
-                    var font = label.IsBold ? FigureFont.Bold : FigureFont.Regular;
-                    graphics.DrawString(FigureFont.Printable(label.Text), font, BrushOf(label.Colour), x, label.Place.Y);
-                    break;
-                case Clipped clipped:
-                    var state = graphics.Save();
-                    graphics.IntersectClip(new XRect(clipped.Corner.X, clipped.Corner.Y, clipped.Width, clipped.Height));
-                    Draw(graphics, clipped.Shapes);
-                    graphics.Restore(state);
-                    break;
-            }
+            case Line line:
+                graphics.DrawLines(PenOf(line.Pen), PointsOf(line.Points));
+                break;
+            case Area area:
+                graphics.DrawPolygon(BrushOf(area.Colour, area.Opacity), PointsOf(area.Points), XFillMode.Winding);
+                break;
+            case Boxes boxes:
+                graphics.DrawRectangles(BrushOf(boxes.Colour, boxes.Opacity), Array.ConvertAll(boxes.Items, RectOf));
+                break;
+            case Dot(var (x, y), var radius, var colour):
+                graphics.DrawEllipse(BrushOf(colour), x - radius, y - radius, 2 * radius, 2 * radius);
+                break;
+            case Label { Text: not "" } label:
+                if (label.IsVertical)
+                    graphics.RotateAtTransform(-90, new(label.X, label.Y));
+                var (text, font) = (FigureFont.Printable(label.Text), label.IsTitle ? FigureFont.Bold : FigureFont.Regular);
+                var shift = graphics.MeasureString(text, font).Width * label.Anchor switch { Anchor.Start => 0, Anchor.End => 1, _ => 0.5 };
+                graphics.DrawString(text, font, BrushOf(label.Colour), label.X - shift, label.Y);
+                break;
+            case Group group:
+                graphics.TranslateTransform(group.Offset.X, group.Offset.Y);
+                if (group.Clip is { } clip)
+                    graphics.IntersectClip(RectOf(clip));
+                foreach (var inner in group.Shapes)
+                    Draw(graphics, inner);
+                break;
         }
+
+        graphics.Restore(state);
     }
 
     // PDFsharp measures dashes in line widths.
-    private static XPen PenOf(Line line)
+    private static XPen PenOf(Pen line)
     {
         var pen = new XPen(ColourOf(line.Colour), line.Thickness) { LineJoin = XLineJoin.Round };
-        if (line.Dashes.Count > 0)
+        if (line.Dashes.Length > 0)
             pen.DashPattern = [.. line.Dashes.Select(length => length / line.Thickness)];
         return pen;
     }
 
     private static XSolidBrush BrushOf(string colour, double opacity = 1) => new(ColourOf(colour, opacity));
 
-    private static XPoint[] PointsOf(IReadOnlyList<Point> points) => [.. points.Select(point => new XPoint(point.X, point.Y))];
+    private static XRect RectOf(Box box) => new(box.X, box.Y, box.Width, box.Height);
+
+    private static XPoint[] PointsOf(Point[] points) => [.. points.Select(point => new XPoint(point.X, point.Y))];
 
     private static XColor ColourOf(string colour, double opacity = 1)
     {
