@@ -45,20 +45,5 @@ internal static class AlgorithmText
             .Select((line, i) => i == 0 ? $"  {entry.Name}".PadRight(indent) + line[indent..] : line));
     }
 
-    private static IEnumerable<string> Wrapped(string text, int indent, int width = Width)
-    {
-        var line = new string(' ', indent);
-        foreach (var word in text.Split(' '))
-        {
-            if (line.Length > indent && line.Length + 1 + word.Length > width)
-            {
-                yield return line;
-                line = new string(' ', indent);
-            }
-
-            line += line.Length > indent ? $" {word}" : word;
-        }
-
-        yield return line;
-    }
+    private static IEnumerable<string> Wrapped(string text, int indent, int width = Width) => TextLayout.Wrap(text, width, indent, indent);
 }

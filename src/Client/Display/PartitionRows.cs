@@ -12,10 +12,10 @@ internal static class PartitionRows
         Tables.WriteNames(terminal, Summary(report, external));
         var labels = Enumerable.Range(0, Math.Min(report.Classes, MostClasses)).Select(label => label == 0 ? "class 0" : $"{label}");
         var clients = Enumerable.Range(0, Math.Min(report.Clients, MostClients)).Select(report.Client);
-        Tables.WriteNumbers(
+        Tables.Write(
             terminal,
             ["client", "samples", .. report.Classes == 0 ? [] : (string[])["distance"], .. labels],
-            clients.Select(Row));
+            clients.Select(Row), numeric: true);
         if (report.Clients > MostClients || report.Classes > MostClasses)
             terminal.Out.WriteLine($"… and {Rest(report)}; --json lists all");
     }

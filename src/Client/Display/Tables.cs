@@ -8,21 +8,12 @@ internal static class Tables
     // Do not wrap tables in files and pipes.
     private const int WidthOfFiles = 160;
 
-    public static void Write(Terminal terminal, IEnumerable<string> headings, IEnumerable<IEnumerable<string>> rows)
+    /// <param name="numeric">Whether the columns are narrow and right-aligned, for a table of many numbers.</param>
+    public static void Write(Terminal terminal, IEnumerable<string> headings, IEnumerable<IEnumerable<string>> rows, bool numeric = false)
     {
         var table = new Table { Border = TableBorder.Simple };
-        table.AddColumns([.. headings.Select(Shown)]);
-        foreach (var row in rows)
-            table.AddRow([.. row.Select(Shown)]);
-        ConsoleOf(terminal).Write(table);
-    }
-
-    /// <summary>Writes a table of many numbers, which stand to the right of narrow columns.</summary>
-    public static void WriteNumbers(Terminal terminal, IEnumerable<string> headings, IEnumerable<IEnumerable<string>> rows)
-    {
-        var table = new Table { Border = TableBorder.Simple };
-        foreach (var heading in headings)
-            table.AddColumn(new TableColumn(Shown(heading)) { Alignment = Justify.Right, Padding = new(0, 0), NoWrap = true });
+        foreach (var heading in headings.Select(Shown))
+            table.AddColumn(numeric ? new(heading) { Alignment = Justify.Right, Padding = new(0, 0), NoWrap = true } : new(heading));
         foreach (var row in rows)
             table.AddRow([.. row.Select(Shown)]);
         ConsoleOf(terminal).Write(table);

@@ -52,13 +52,8 @@ public sealed class RunComparison
     public IEnumerable<IReadOnlyList<string>> Table => Rows.Select(row => HasTimes ? row.Cells : row.Cells[..^1]);
 
     /// <summary><see cref="Table"/> as text, a line for each run.</summary>
-    public override string ToString()
-    {
-        IReadOnlyList<string>[] lines = [Columns, .. Table];
-        var widths = Columns.Select((_, column) => lines.Max(line => line[column].Length)).ToArray();
-        var rows = lines.Select(line => string.Join("  ", line.Zip(widths, (cell, width) => cell.PadRight(width))).TrimEnd());
-        return string.Join(Environment.NewLine, Note is { } note ? rows.Append(note) : rows);
-    }
+    public override string ToString() =>
+        string.Join(Environment.NewLine, TextLayout.Align([Columns, .. Table]).Append(Note).OfType<string>());
 
     /// <summary>Footnotes for <see cref="Table"/>, one per line, such as why runs are not comparable; null if there are none.</summary>
     public string? Note

@@ -3,7 +3,7 @@ namespace Starling.Reports.Studies;
 /// <summary>The table of a study, for a terminal, Markdown and LaTeX.</summary>
 internal sealed class StudyTable
 {
-    private const int Width = 80;
+    private const int Width = 79;
 
     // A table that is wider than this loses its last columns, down to LeastColumns.
     private const int TableWidth = 88;
@@ -66,7 +66,10 @@ internal sealed class StudyTable
             columns = columns[..^1];
         var (keys, notes) = Comparison.Rows.Count > 2 ? (KeyTables(), _notes) : ([], [.. Notes]);
         IEnumerable<string>[] paragraphs =
-            [Lines(columns), .. keys.Select(Lines), notes.SelectMany(note => Wrapped(note, "  ")), Wrapped(Caption, "")];
+        [
+            Lines(columns), .. keys.Select(Lines),
+            notes.SelectMany(note => TextLayout.Wrap(note, Width, indent: 2)), TextLayout.Wrap(Caption, Width),
+        ];
         return string.Join("\n\n", paragraphs.Where(lines => lines.Any()).Select(lines => string.Join('\n', lines))) + "\n";
     }
 
@@ -136,13 +139,9 @@ internal sealed class StudyTable
 
     private IEnumerable<string> Lines(Column[] columns)
     {
-        var widths = WidthsOf(columns);
-        var head = Line(columns.Select(column => column.Heading));
-        string[] rows = [.. Comparison.Rows.Select(row => Line(columns.Select(column => column.Cell(row))))];
-        return [head, new string('─', rows.Append(head).Max(line => line.Length)), .. rows];
-
-        string Line(IEnumerable<string> cells) => string.Join("  ", cells.Select((cell, i) =>
-            columns[i].IsText ? cell.PadRight(widths[i]) : cell.PadLeft(widths[i]))).TrimEnd();
+        var cells = Comparison.Rows.Select(row => Array.ConvertAll(columns, column => column.Cell(row)));
+        var lines = TextLayout.Align([Array.ConvertAll(columns, column => column.Heading), .. cells], i => !columns[i].IsText);
+        return [lines[0], new string('─', lines.Max(line => line.Length)), .. lines[1..]];
     }
 
     private static string Times(double? spent, double? baseline) => (baseline is 0 ? null : spent / baseline) switch
@@ -165,29 +164,8 @@ internal sealed class StudyTable
         (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : "–")
         + (row.Reached == row.Seeds ? "" : $" ({row.Reached}/{row.Seeds})");
 
-    private int WidthOf(Column[] columns) => WidthsOf(columns).Sum(width => width + 2) - 2;
-
-    private int[] WidthsOf(Column[] columns) =>
-        [.. columns.Select(column => Comparison.Rows.Select(column.Cell).Append(column.Heading).Max(cell => cell.Length))];
-
-    private static IEnumerable<string> Wrapped(string text, string indent)
-    {
-        var line = "";
-        foreach (var word in text.Split(' '))
-        {
-            if (line.Length > indent.Length && line.Length + 1 + word.Length > Width - 1)
-            {
-                yield return line;
-                line = indent + word;
-            }
-            else
-            {
-                line = line == "" ? word : $"{line} {word}";
-            }
-        }
-
-        yield return line;
-    }
+    private int WidthOf(Column[] columns) =>
+        columns.Sum(column => Comparison.Rows.Select(column.Cell).Append(column.Heading).Max(cell => cell.Length) + 2) - 2;
 
     private sealed record Column(string Heading, bool IsText, Func<ArmRow, string> Cell);
 }
