@@ -17,7 +17,7 @@ internal static class FileKind
     private const string Text = "a text file";
     private const string Pickle = "a Python pickle";
     private const string SafeTensors = "a safetensors file";
-    private const int Looked = 512;
+    private const int HeaderLength = 512;
 
     private static readonly (byte[] Magic, string Name)[] Kinds =
     [
@@ -45,9 +45,9 @@ internal static class FileKind
     /// <summary>What the file is, such as <c>a single NPY array</c>; null where nothing is known of it. Leaves the position at 0.</summary>
     public static string? Of(Stream file)
     {
-        var start = new byte[Looked];
+        var start = new byte[HeaderLength];
         file.Seek(0, SeekOrigin.Begin);
-        var length = file.ReadAtLeast(start, Looked, throwOnEndOfStream: false);
+        var length = file.ReadAtLeast(start, HeaderLength, throwOnEndOfStream: false);
         file.Seek(0, SeekOrigin.Begin);
         return Of(start.AsSpan(0, length), file.Length);
     }

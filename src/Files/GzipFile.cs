@@ -11,7 +11,7 @@ internal static class GzipFile
     // Else .NET takes a file that ends too early for a whole one, and rows are missing.
     [ModuleInitializer]
     [SuppressMessage("Usage", "CA2255", Justification = "It must be set before the first file is read, whoever reads it.")]
-    internal static void RefuseTruncatedFiles() => AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
+    internal static void RejectTruncatedFiles() => AppContext.SetSwitch("System.IO.Compression.UseStrictValidation", true);
 
     /// <summary>The plain content, and the most bytes it can have; the caller keeps <paramref name="file"/> open.</summary>
     public static (Stream Content, long MaxBytes) Plain(Stream file)

@@ -136,7 +136,7 @@ internal sealed class LeafSamples
             case JsonTokenType.StartArray or JsonTokenType.EndArray:
                 break;
             default:
-                throw Refused("the sample must be a list of numbers or a string, as in FEMNIST, Shakespeare and Synthetic");
+                throw Rejected("the sample must be a list of numbers or a string, as in FEMNIST, Shakespeare and Synthetic");
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed class LeafSamples
 
     private int PlaceOf(char letter) => Alphabet.IndexOf(letter) is >= 0 and var place
         ? place
-        : throw Refused($"character '{letter}' is not one of the {Alphabet.Length} characters of LEAF's Shakespeare dataset; replace it");
+        : throw Rejected($"character '{letter}' is not one of the {Alphabet.Length} characters of LEAF's Shakespeare dataset; replace it");
 
     private void EndSample(int end)
     {
@@ -156,13 +156,13 @@ internal sealed class LeafSamples
         Width = Width == 0 ? width : Width;
         if (width != Width || (_letters.Count > 0 && _numbers.Count > 0))
         {
-            throw Refused(
+            throw Rejected(
                 $"the sample has {width} values and earlier samples have {Width}, or their types differ; all samples must have the same "
                 + "length and type");
         }
 
         if (end > Array.MaxLength - width)
-            throw Refused($"the samples so far contain {end} numbers, which is too many for one array in memory; use fewer users");
+            throw Rejected($"the samples so far contain {end} numbers, which is too many for one array in memory; use fewer users");
         (_start, _samples) = (end, _samples + 1);
     }
 
@@ -170,18 +170,18 @@ internal sealed class LeafSamples
     {
         var text = json.TokenType == JsonTokenType.String ? json.GetString()! : null;
         if (IsText)
-            _labels.Add(text is [var next] ? PlaceOf(next) : throw Refused("the label (y) of a text sample must be a single character"));
+            _labels.Add(text is [var next] ? PlaceOf(next) : throw Rejected("the label (y) of a text sample must be a single character"));
         else if (text is not null)
             _texts.Add(text);
         else if (json.TokenType == JsonTokenType.Number)
             _labels.Add(Finite(ref json));
         else if (json.TokenType is not (JsonTokenType.StartArray or JsonTokenType.EndArray) || json.CurrentDepth > 3)
-            throw Refused("the label (y) must be a number or a string");
+            throw Rejected("the label (y) must be a number or a string");
     }
 
     private double Finite(ref Utf8JsonReader json) => json.TryGetDouble(out var number) && float.IsFinite((float)number)
         ? number
-        : throw Refused($"'{Encoding.UTF8.GetString(json.ValueSpan)}' is not a finite number in float32 (at most 3.4e38)");
+        : throw Rejected($"'{Encoding.UTF8.GetString(json.ValueSpan)}' is not a finite number in float32 (at most 3.4e38)");
 
-    private InputException Refused(string problem) => new($"{_file}, user '{_names[1]}', sample {_samples}: {problem}.");
+    private InputException Rejected(string problem) => new($"{_file}, user '{_names[1]}', sample {_samples}: {problem}.");
 }

@@ -82,7 +82,7 @@ internal sealed class LibsvmFile
             _text.AsSpan(start, end - start).CopyTo(_text);
             _length = end - start;
             if (_length == _text.Length)
-                Array.Resize(ref _text, _length < MaxLine ? 2 * _length : throw Refused("the next line is longer than 1 GiB"));
+                Array.Resize(ref _text, _length < MaxLine ? 2 * _length : throw Rejected("the next line is longer than 1 GiB"));
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class LibsvmFile
         var label = Word(ref text);
         if (label.IsEmpty)
             return;
-        _labels.Add(Number(label, out var value) ? value : throw Refused($"label '{Text(label)}' must be a single finite number"));
+        _labels.Add(Number(label, out var value) ? value : throw Rejected($"label '{Text(label)}' must be a single finite number"));
         for (var last = 0; Word(ref text) is { IsEmpty: false } cell;)
             last = AddCell(cell, last);
         _ends.Add(_cells.Count);
@@ -117,13 +117,13 @@ internal sealed class LibsvmFile
     {
         var colon = cell.IndexOf((byte)':');
         if (colon < 0 || !int.TryParse(cell[..colon], NumberStyles.None, CultureInfo.InvariantCulture, out var index))
-            throw Refused(cell.StartsWith("qid:"u8)
+            throw Rejected(cell.StartsWith("qid:"u8)
                 ? $"'{Text(cell)}' groups samples for ranking, which is not supported; remove qid from all lines"
                 : $"'{Text(cell)}' does not have the form index:value");
         if (index <= last || index > _features)
-            throw Refused(IndexProblem(index, last));
+            throw Rejected(IndexProblem(index, last));
         if (!Number(cell[(colon + 1)..], out var value))
-            throw Refused($"value '{Text(cell[(colon + 1)..])}' at index {index} is not a finite number in float32");
+            throw Rejected($"value '{Text(cell[(colon + 1)..])}' at index {index} is not a finite number in float32");
         _cells.Add((index, value));
         LargestIndex = Math.Max(LargestIndex, index);
         return index;
@@ -152,5 +152,5 @@ internal sealed class LibsvmFile
 
     private static string Text(ReadOnlySpan<byte> word) => Encoding.UTF8.GetString(word[..Math.Min(word.Length, 40)]);
 
-    private InputException Refused(string problem) => new($"{_path}, line {_line}: {problem}.");
+    private InputException Rejected(string problem) => new($"{_path}, line {_line}: {problem}.");
 }

@@ -33,7 +33,7 @@ internal sealed class ParquetFile : IDisposable
                     $"{path}: expected a Parquet file, but found {kind ?? "another type of file"}; set data.source to match the file.");
             }
 
-            if (!ParquetFooter.IsWhole(file))
+            if (!ParquetFooter.IsComplete(file))
                 throw new InputException($"{path}: the file is damaged or truncated; download or copy it again.");
             _reader = Run(() => ParquetReader.CreateAsync(file));
             Columns = Run(() => Task.FromResult(ParquetColumn.AllOf(_reader, laterRules)));

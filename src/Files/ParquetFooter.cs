@@ -9,7 +9,7 @@ internal static class ParquetFooter
     private const int Tail = 8;
 
     /// <summary>Whether the description is there and has an end. Leaves the position at 0.</summary>
-    public static bool IsWhole(Stream file)
+    public static bool IsComplete(Stream file)
     {
         Span<byte> tail = stackalloc byte[Tail];
         file.Seek(-Math.Min(Tail, file.Length), SeekOrigin.End);

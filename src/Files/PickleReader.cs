@@ -90,7 +90,7 @@ internal sealed partial class PickleReader
         0x93 => Member(Pop()),
         (byte)'R' => Call((List<object?>)Pop()!),
         (byte)'Q' when _objects.Stored is { } stored => stored((List<object?>)Pop()!),
-        _ => throw Refused($"instruction 0x{code:x2}"),
+        _ => throw Rejected($"instruction 0x{code:x2}"),
     };
 
     // Instructions that put values together.
@@ -99,7 +99,7 @@ internal sealed partial class PickleReader
         switch (code)
         {
             case 0x80 when _bytes.ReadByte() is var protocol:
-                return protocol <= MaxProtocol ? true : throw Refused($"protocol {protocol}");
+                return protocol <= MaxProtocol ? true : throw Rejected($"protocol {protocol}");
             case 0x95:
                 _bytes.ReadInt64();
                 return true;
@@ -222,9 +222,9 @@ internal sealed partial class PickleReader
 
     private object? Call(List<object?> arguments) => ((Func<List<object?>, object?>)Pop()!)(arguments);
 
-    private object Function(string name) => _objects.Functions.GetValueOrDefault(name) ?? throw Refused(name);
+    private object Function(string name) => _objects.Functions.GetValueOrDefault(name) ?? throw Rejected(name);
 
-    private InputException Refused(string what) => new($"{_path}: the pickle contains {what}, but only {_objects.Remedy}.");
+    private InputException Rejected(string what) => new($"{_path}: the pickle contains {what}, but only {_objects.Remedy}.");
 }
 
 /// <summary>The objects that a pickle may hold beside values. Their code is the caller's; nothing of the pickle is run.</summary>

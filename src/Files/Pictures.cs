@@ -25,8 +25,8 @@ internal sealed class Pictures(int count, bool asStored = false)
     public void Add(string where, byte[] content)
     {
         var stored = ShapeOf(where, content);
-        var turn = asStored ? default : PictureTurn.Of(content);
-        var shape = turn.SwapsAxes ? stored with { Height = stored.Width, Width = stored.Height } : stored;
+        var orientation = asStored ? default : ExifOrientation.Read(content);
+        var shape = orientation.SwapsAxes ? stored with { Height = stored.Width, Width = stored.Height } : stored;
         if (_added == 0)
             Begin(where, shape);
         if (shape != Shape)
@@ -39,7 +39,7 @@ internal sealed class Pictures(int count, bool asStored = false)
         var (pixels, area) = (Decode(where, content), shape.Height * shape.Width);
         var into = Bytes.AsSpan(_added++ * shape.Size, shape.Size);
         for (var i = 0; i < pixels.Length; i++)
-            into[(i % shape.Channels * area) + turn.PlaceOf(i / shape.Channels, stored)] = pixels[i];
+            into[(i % shape.Channels * area) + orientation.PlaceOf(i / shape.Channels, stored)] = pixels[i];
     }
 
     private void Begin(string where, ImageShape shape)
@@ -58,7 +58,7 @@ internal sealed class Pictures(int count, bool asStored = false)
                 $"{where}: expected a PNG or JPEG image, but found {kind ?? "another type of file"}; convert it, or remove it.");
         }
 
-        if (!(kind == "a PNG image" ? IsWholePng(content) : IsWholeJpeg(content)))
+        if (!(kind == "a PNG image" ? IsCompletePng(content) : IsCompleteJpeg(content)))
             throw Damaged(where);
         if (Guard(where, () => ImageInfo.FromStream(new MemoryStream(content))) is not { } info)
             throw Damaged(where);
@@ -86,7 +86,7 @@ internal sealed class Pictures(int count, bool asStored = false)
     }
 
     // The decoder does not look at the checksums of PNG, nor whether a JPEG file ends early.
-    private static bool IsWholePng(ReadOnlySpan<byte> content)
+    private static bool IsCompletePng(ReadOnlySpan<byte> content)
     {
         const int signature = 8, frame = 12;
         for (var rest = content[Math.Min(signature, content.Length)..]; rest.Length >= frame;)
@@ -106,7 +106,7 @@ internal sealed class Pictures(int count, bool asStored = false)
     }
 
     // Neither mark can stand within the pixels: there, a zero follows each 0xff.
-    private static bool IsWholeJpeg(ReadOnlySpan<byte> content) =>
+    private static bool IsCompleteJpeg(ReadOnlySpan<byte> content) =>
         content.LastIndexOf((ReadOnlySpan<byte>)[0xff, 0xd9]) > content.LastIndexOf((ReadOnlySpan<byte>)[0xff, 0xda]);
 
     private static string Text(ImageShape shape) =>

@@ -45,13 +45,13 @@ internal static class AlgorithmsCommand
         var entry = catalogue.Algorithms.FirstOrDefault(entry => entry.Name == name) ?? throw new InputException(
             $"name: unknown algorithm '{name}'; `starling algorithms` lists all algorithms"
             + Spelling.Suggest(name, catalogue.Algorithms.Select(entry => entry.Name)));
-        foreach (var line in AlgorithmText.Of(entry, catalogue.Program))
+        foreach (var line in AlgorithmText.Describe(entry, catalogue.Program))
             terminal.Out.WriteLine(line);
     }
 
     private static async Task WriteAsync(string folder, Catalogue catalogue, CancellationToken cancellation)
     {
-        var pages = AlgorithmPages.Of(catalogue).ToList();
+        var pages = AlgorithmPages.Render(catalogue).ToList();
         InputGuard.Of(catalogue).Check("--pages", pages.Select(page => Path.Combine(folder, page.Path)));
         Directory.CreateDirectory(Path.Combine(folder, "algorithms"));
         foreach (var (path, text) in pages)

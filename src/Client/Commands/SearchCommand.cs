@@ -33,7 +33,7 @@ internal sealed class SearchCommand(Terminal terminal, Catalogue catalogue, RunO
                 var runner = new StudyRunner(folder, [trial], elsewhere, runs);
                 var run = StudyRun.Read((await runner.RunAsync(_ => { }, cancellation)).Single());
                 runs.Add(run.Folder);
-                Warn(Measure.Of([run]) is { } measure && Comparability.IsUntrained(measure, run) ? Search.Untrained : null);
+                Warn(Measure.FirstInCommon([run]) is { } measure && Comparability.IsUntrained(measure, run) ? Search.Untrained : null);
                 JsonLines.Write(terminal, AnswerOf(run, runs.Count));
             }
             catch (InputException e)

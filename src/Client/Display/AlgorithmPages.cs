@@ -65,10 +65,10 @@ internal static class AlgorithmPages
         "See [how the algorithms were checked](../algorithms.md#how-the-algorithms-were-checked) for what each type of evidence means.";
 
     /// <summary>The pages, by their paths in the folder docs.</summary>
-    public static IEnumerable<(string Path, string Text)> Of(Catalogue catalogue)
+    public static IEnumerable<(string Path, string Text)> Render(Catalogue catalogue)
     {
         yield return ("algorithms.md", Index(catalogue));
-        yield return ("experiment-file.md", ExperimentPage.Of(catalogue));
+        yield return ("experiment-file.md", ExperimentPage.Render(catalogue));
         foreach (var entry in catalogue.Algorithms)
             yield return ($"algorithms/{entry.Name}.md", Page(entry));
     }

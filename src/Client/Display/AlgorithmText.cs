@@ -7,7 +7,7 @@ internal static class AlgorithmText
 
     /// <summary>The lines.</summary>
     /// <param name="program">The user's program that the example needs; null: none.</param>
-    public static IEnumerable<string> Of(AlgorithmEntry entry, ProgramSource? program)
+    public static IEnumerable<string> Describe(AlgorithmEntry entry, ProgramSource? program)
     {
         var options = entry.Options
             .Select(key => (key.Name, (string[])[key.Summary, $"{AlgorithmPages.Values(key)}; {Default(key)}"]));

@@ -4,12 +4,12 @@ namespace Starling.Client.Display;
 internal static partial class ExperimentPage
 {
     /// <summary>The page's text, with a table of keys wherever it has the path of a section between double braces.</summary>
-    public static string Of(Catalogue catalogue)
+    public static string Render(Catalogue catalogue)
     {
         var text = Template.Read("experiment-file.md");
         var headings = Heading().Matches(text).Select(heading => heading.Groups[1].Value).ToHashSet();
         var table = new KeyTable(headings.Contains);
-        return Place().Replace(text, place => table.Of(place.Groups[1].Value, Section(catalogue, place.Groups[1].Value)));
+        return Place().Replace(text, place => table.Render(place.Groups[1].Value, Section(catalogue, place.Groups[1].Value)));
     }
 
     private static SectionSpec Section(Catalogue catalogue, string path) =>

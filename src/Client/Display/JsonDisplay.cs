@@ -24,7 +24,7 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
 
     private void Write(string what, object content, params string[] without)
     {
-        var line = JsonLines.Of(content);
+        var line = JsonLines.Serialize(content);
         line.Insert(0, "event", what);
         if (line["extra"] is JsonObject extra)
         {

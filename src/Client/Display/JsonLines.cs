@@ -16,11 +16,11 @@ internal static class JsonLines
     public static Option<bool> Option() => new("--json") { Description = "Print one JSON object per line." };
 
     /// <summary>An object whose properties are in snake_case.</summary>
-    public static JsonObject Of(object content) => JsonSerializer.SerializeToNode(content, _json)!.AsObject();
+    public static JsonObject Serialize(object content) => JsonSerializer.SerializeToNode(content, _json)!.AsObject();
 
     public static void Write(Terminal terminal, params IEnumerable<object> contents)
     {
         foreach (var content in contents)
-            terminal.Out.WriteLine(Of(content).ToJsonString());
+            terminal.Out.WriteLine(Serialize(content).ToJsonString());
     }
 }

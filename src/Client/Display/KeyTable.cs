@@ -21,7 +21,7 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
 
     /// <summary>The table as Markdown.</summary>
     /// <param name="path">The section's keys from the root of the file, with dots between them; empty for the root.</param>
-    public string Of(string path, SectionSpec section)
+    public string Render(string path, SectionSpec section)
     {
         var rows = Rows(section, path, "").ToArray();
         var hasKinds = rows.Any(row => row.With.Length > 0);

@@ -32,7 +32,7 @@ internal sealed class LiveDisplay(Terminal terminal) : IRunDisplay
     public void Finished(RoundRecord round, RunProgress progress)
     {
         _bar!.Description = Tables.Shown(
-            $"{round.Round}/{progress.Plan.Rounds}  {Sparkline.Of(progress.Curve, CurveWidth)}  {progress}");
+            $"{round.Round}/{progress.Plan.Rounds}  {Sparkline.Draw(progress.Curve, CurveWidth)}  {progress}");
         _bar.Value = round.Round;
     }
 

@@ -8,7 +8,7 @@ internal static class Sparkline
     /// <summary>Draws values, of which each character shows the last one of its stretch.</summary>
     /// <param name="values">The values in their order.</param>
     /// <param name="width">Most characters.</param>
-    public static string Of(IReadOnlyList<double> values, int width)
+    public static string Draw(IReadOnlyList<double> values, int width)
     {
         var count = Math.Min(width, values.Count);
         var shown = Enumerable.Range(1, count).Select(i => values[((int)((long)values.Count * i / count)) - 1]).ToArray();

@@ -30,7 +30,7 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
     /// <summary>Checks a question, and loads its experiment.</summary>
     /// <param name="steps">The numbers to try, each at least 1; null: the powers of 2 up to 512 that the algorithm allows.</param>
     /// <exception cref="InputException">The experiment is none whose clients could add up among themselves; all faults.</exception>
-    public static AdviceTask Of(Experiment file, IReadOnlyList<string> links, IReadOnlyList<int>? steps, double? target)
+    public static AdviceTask Create(Experiment file, IReadOnlyList<string> links, IReadOnlyList<int>? steps, double? target)
     {
         var (entry, late) = (AlgorithmSetup.EntryOf(file), AlgorithmSetup.LateSteps(file));
         var most = entry.Kind == AlgorithmKind.OneStep || entry.NeedsSingleStep ? 1 : int.MaxValue;

@@ -98,7 +98,7 @@ internal sealed class Adviser
         TargetRun Train(Experiment experiment, long? limit)
         {
             progress(experiment.Name);
-            return TargetRun.Of(experiment, _task.Target!.Value, limit, cancellation);
+            return TargetRun.Train(experiment, _task.Target!.Value, limit, cancellation);
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed class Adviser
         {
             Parallel.For(
                 0, choices.Length, new() { MaxDegreeOfParallelism = threads, CancellationToken = cancellation },
-                i => paces[i] = Pace.Of(choices[i], _choices));
+                i => paces[i] = Pace.Simulate(choices[i], _choices));
         }
         catch (AggregateException e)
         {

@@ -19,7 +19,7 @@ internal sealed record Pace(Choice Choice, long Begin, long End, long Work)
     public double Computing => Math.Min(1, (double)Work / (End - Begin));
 
     /// <summary>Runs the clock of a choice.</summary>
-    public static Pace Of(Choice choice, Choices choices)
+    public static Pace Simulate(Choice choice, Choices choices)
     {
         var (begin, end, work, isRegular) = (0L, 0L, new long[choices.Clients], choices.IsRegular(choice));
         foreach (var (index, round) in choices.Clock(choice).Take(Rounds).Index())

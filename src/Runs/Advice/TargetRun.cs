@@ -14,7 +14,7 @@ internal sealed record TargetRun(RoundRecord? Reached, string? Miss)
     /// <param name="target">Test loss; where nothing is tested, training loss.</param>
     /// <param name="limit">Simulated nanoseconds after which it is given up; null: none.</param>
     /// <param name="cancellation">Stops the run.</param>
-    public static TargetRun Of(Experiment experiment, double target, long? limit, CancellationToken cancellation)
+    public static TargetRun Train(Experiment experiment, double target, long? limit, CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var watch = new Watch(Decides, stop);

@@ -22,7 +22,8 @@ internal static class PartitionFigure
                 counts[column, label / classes.Each] += (double)count / clients.ItemsIn(column);
         }
 
-        var x = new Axis(0, clients.End, clients.Ticks(24), clients.Each == 1 ? "client" : $"client (each column averages {clients.Each})");
+        var caption = clients.Each == 1 ? "client" : $"client (each column averages {clients.Each} clients)";
+        var x = new Axis(0, clients.End, clients.Ticks(24), caption);
         var y = new Axis(0, sizes.Max(), [new(0, "0"), new(sizes.Max(), NumberFormat.Count(sizes.Max()))], "samples");
         var bars = new Plot(new(Left, BarTop, clients.Length, BarHeight), x, y);
         var map = report.Classes == 0 ? bars : new Plot(

@@ -10,7 +10,7 @@ internal static class Legend
     public const double Indent = 20;
 
     // Every run draws a legend, and measuring its text would load the PDF library, so widths are estimated.
-    private const double CharacterWidth = 0.55 * Drawing.FontSize, RowHeight = 12, Gap = 10;
+    private const double CharacterWidth = 0.55 * Drawing.FontSize, RowHeight = 12, Gap = 12;
 
     /// <summary>Draws one entry, centred on the height <paramref name="y"/>.</summary>
     public static Shape[] Entry(double x, double y, string name, Pen pen) =>

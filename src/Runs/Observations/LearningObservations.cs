@@ -41,7 +41,7 @@ internal static class LearningObservations
     /// <summary>Training loss fell while test loss rose.</summary>
     public static Observation Overfits { get; } = new("overfits", run =>
     {
-        if (Trend.Of(run.Records, r => r.TestLoss) is not { } test || test.Last - test.EarlyLowest < test.Chance
+        if (Trend.FromRecords(run.Records, r => r.TestLoss) is not { } test || test.Last - test.EarlyLowest < test.Chance
             || test.Last < (1 + NotableLoss) * test.EarlyLowest)
             return null;
         var (best, last) = (run.Records.Where(r => r.TestLoss is not null).MinBy(r => r.TestLoss)!, run.Records[^1]);
@@ -64,7 +64,7 @@ internal static class LearningObservations
             return null;
         return $"Test accuracy peaked in round {best.Round} ({Percent(best.TestAccuracy)}) and then fell to "
             + $"{Percent(last.TestAccuracy)}. The saved model is from the last round"
-            + (run.CanGoOn ? $"; rerun with `--set rounds={best.Round}` to get the better one." : ".");
+            + (run.CanResume ? $"; rerun with `--set rounds={best.Round}` to get the better one." : ".");
     });
 
     /// <summary>Accuracy goes up and down from one evaluation to the next.</summary>
@@ -92,7 +92,7 @@ internal static class LearningObservations
         if (Accuracy(run) is { } accuracy && accuracy.Last - accuracy.Before >= Math.Max(Notable, accuracy.Chance))
             return Improved(run, "Test accuracy was still rising", accuracy, share => Percent(share));
         var isTested = run.Records[^1].TestLoss is not null;
-        return Trend.Of(run.Records, r => isTested ? r.TestLoss : r.TrainLoss) is { } loss && loss.First > loss.Last
+        return Trend.FromRecords(run.Records, r => isTested ? r.TestLoss : r.TrainLoss) is { } loss && loss.First > loss.Last
             && loss.Before - loss.Last >= new[] { Pace * (loss.First - loss.Last), Notable * loss.Last, loss.Chance }.Max()
                 ? Improved(run, $"{(isTested ? "Test" : "Training")} loss was still falling", loss, value => Number(value))
                 : null;
@@ -105,7 +105,7 @@ internal static class LearningObservations
         _ => "A different aggregation rule may withstand the attack.",
     };
 
-    private static Trend? Accuracy(ObservedRun run) => Trend.Of(run.Records, r => r.TestAccuracy);
+    private static Trend? Accuracy(ObservedRun run) => Trend.FromRecords(run.Records, r => r.TestAccuracy);
 
     private static string Improved(ObservedRun run, string what, Trend trend, Func<double, string> text)
     {
@@ -113,7 +113,7 @@ internal static class LearningObservations
         var program = run.Experiment.Catalogue.Program is { } file ? $" {file.Name}" : "";
         return $"{what} at the end: it averaged {text(trend.Last)} in the last {rounds} rounds and {text(trend.Before)} in the "
             + $"previous {rounds}. "
-            + (run.CanGoOn
+            + (run.CanResume
                 ? $"Continue training with `starling resume{program} RUN_DIR --rounds {more}`{Price(run, more)}."
                 : $"Rerun with `--set rounds={more}`.");
     }

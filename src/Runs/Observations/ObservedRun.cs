@@ -20,7 +20,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     public IReadOnlyList<ClientTime>? Times { get; init; }
 
     /// <summary>Whether <c>starling resume --rounds</c> can go on beyond the end.</summary>
-    public bool CanGoOn { get; init; }
+    public bool CanResume { get; init; }
 
     /// <summary>What it promises of differential privacy; null where it hides nobody.</summary>
     public PrivacyAccount? Privacy { get; init; }
@@ -45,7 +45,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     public static ObservedRun Of(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records, ClientTotals totals) =>
         new(setup.Experiment, setup.Clients, records, totals)
         {
-            CanGoOn = File.Exists(folder.Checkpoint) && Simulator.KeyOfAllRounds(setup.Experiment) is null
+            CanResume = File.Exists(folder.Checkpoint) && Simulator.KeyOfAllRounds(setup.Experiment) is null
                 && setup is { TargetEpsilon: null } and not { NeedsProbabilities: true, Time.IsInRounds: false },
             Privacy = setup.Privacy,
             TestSamples = setup.Data.Test?.Count ?? 0,

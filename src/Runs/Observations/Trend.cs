@@ -15,7 +15,7 @@ internal sealed class Trend
     /// <summary>The trend of a metric; null where it was evaluated in fewer than 20 rounds.</summary>
     /// <param name="records">All rounds.</param>
     /// <param name="metric">Its value in a round, or null.</param>
-    public static Trend? Of(IReadOnlyList<RoundRecord> records, Func<RoundRecord, double?> metric)
+    public static Trend? FromRecords(IReadOnlyList<RoundRecord> records, Func<RoundRecord, double?> metric)
     {
         (int, double)[] points = [.. from r in records let value = metric(r) where value is not null select (r.Round, value.Value)];
         return points.Length < Fewest ? null : new(points);

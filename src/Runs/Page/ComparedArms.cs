@@ -15,7 +15,7 @@ internal sealed record ComparedArms(
     /// <exception cref="InputException">Nothing that all have says how good they are.</exception>
     public static ComparedArms Of(IReadOnlyList<StudyRun> runs)
     {
-        var arms = Arm.Of(runs, out var notes);
+        var arms = Arm.GroupRuns(runs, out var notes);
         return arms.Count == 0 ? new([], [], notes, "") : FromTable(new(new(arms, new()), notes));
     }
 

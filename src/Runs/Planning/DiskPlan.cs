@@ -10,7 +10,7 @@ namespace Starling.Reports.Planning;
 /// </param>
 public sealed record DiskPlan(long Models, long States, long Trajectory, long Evaluation)
 {
-    internal static DiskPlan Of(RunSetup setup, DryRun dry)
+    internal static DiskPlan Estimate(RunSetup setup, DryRun dry)
     {
         var (rounds, model) = (setup.Experiment.Rounds, 4L * setup.Architecture.Layout.Dim);
         var models = setup.IsGossip ? setup.Clients : 1;

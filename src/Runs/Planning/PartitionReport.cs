@@ -22,11 +22,11 @@ public sealed class PartitionReport
             var share = Client(client);
             shares[client] = (share.Samples, share.Classes ?? 0, share.Distance ?? 0);
         });
-        SamplesPerClient = Spread.Of(shares.Select(share => (double)share.Samples));
+        SamplesPerClient = Spread.FromValues(shares.Select(share => (double)share.Samples));
         if (Classes == 0)
             return;
-        ClassesPerClient = Spread.Of(shares.Select(share => (double)share.Classes));
-        Distance = Spread.Of(shares.Select(share => share.Distance));
+        ClassesPerClient = Spread.FromValues(shares.Select(share => (double)share.Classes));
+        Distance = Spread.FromValues(shares.Select(share => share.Distance));
     }
 
     /// <summary>Number of simulated clients.</summary>
@@ -99,7 +99,7 @@ public sealed record ClientShare(int Client, int Samples, int? Classes, double? 
 /// <param name="Max">The maximum.</param>
 public sealed record Spread(double Min, double Median, double Max)
 {
-    internal static Spread Of(IEnumerable<double> values)
+    internal static Spread FromValues(IEnumerable<double> values)
     {
         var sorted = values.Order().ToArray();
         return new(sorted[0], (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2, sorted[^1]);

@@ -43,17 +43,17 @@ public sealed record RunPlan(
         var time = setup.Time is null or { IsReal: true } ? null : TimePlan.Of(setup);
         return new(
             setup.Time is { TakesAll: false } && time is not null ? (double)time.Updates / time.Rounds : ExpectedParticipants(setup),
-            StepPlan.Of(setup),
-            SamplePlan.Of(setup),
+            StepPlan.FromSetup(setup),
+            SamplePlan.FromSetup(setup),
             traffic.Plans,
             traffic.Late,
             traffic.Total.Up,
             traffic.Total.Down,
-            MemoryPlan.Of(setup, dry),
+            MemoryPlan.Estimate(setup, dry),
             setup.Mixing is { } mixing ? TopologyReport.Of(mixing) : null,
             time)
         {
-            Disk = DiskPlan.Of(setup, dry),
+            Disk = DiskPlan.Estimate(setup, dry),
         };
     }
 
@@ -75,7 +75,7 @@ public sealed record RunPlan(
 /// <param name="Largest">Training samples of the largest simulated client.</param>
 public sealed record SamplePlan(int Train, int Test, int Smallest, int Largest)
 {
-    internal static SamplePlan Of(RunSetup setup)
+    internal static SamplePlan FromSetup(RunSetup setup)
     {
         var test = setup.Data.Test?.Count ?? 0;
         var counts = Enumerable.Range(0, setup.SimulatedClients).Select(setup.Data.Partition.Count).ToArray();
@@ -90,7 +90,7 @@ public sealed record SamplePlan(int Train, int Test, int Smallest, int Largest)
 public sealed record StepPlan(int Min, int Max, double Mean)
 {
     /// <summary>Over simulated clients; null where there are none and the steps follow from samples.</summary>
-    internal static StepPlan? Of(RunSetup setup)
+    internal static StepPlan? FromSetup(RunSetup setup)
     {
         if (setup.Local.Steps is { } fixedSteps)
             return new(fixedSteps, fixedSteps, fixedSteps);
@@ -109,6 +109,6 @@ public sealed record StepPlan(int Min, int Max, double Mean)
 /// </param>
 public sealed record MemoryPlan(long Data, long ServerState, long ClientState, long ClientStates)
 {
-    internal static MemoryPlan Of(RunSetup setup, DryRun dry) => new(
+    internal static MemoryPlan Estimate(RunSetup setup, DryRun dry) => new(
         setup.Data.Train.Bytes + (setup.Data.Test?.Bytes ?? 0), dry.ServerState, dry.ClientState, dry.ClientState * setup.SimulatedClients);
 }

@@ -19,15 +19,15 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>Groups runs by all keys that affect a result, except the seed. Runs that have not ended are left out.</summary>
     /// <param name="runs">The runs, in the order in which the arms are wanted.</param>
     /// <param name="notes">Sentences about the runs that were left out.</param>
-    public static IReadOnlyList<Arm> Of(IReadOnlyList<StudyRun> runs, out IReadOnlyList<string> notes)
+    public static IReadOnlyList<Arm> GroupRuns(IReadOnlyList<StudyRun> runs, out IReadOnlyList<string> notes)
     {
-        var groups = runs.Where(run => run.IsOver).GroupBy(GroupOf).SelectMany(group => ByInputs([.. group])).ToArray();
+        var groups = runs.Where(run => run.HasEnded).GroupBy(GroupOf).SelectMany(group => ByInputs([.. group])).ToArray();
         Arm[] arms =
         [
             .. ExperimentLabels.ForArms([.. groups.Select(group => group[0].Keys)])
-                .Zip(groups, (name, group) => Of(name, group) with { Origin = StudyFile.OriginOf(group[0].Folder) }),
+                .Zip(groups, (name, group) => FromRuns(name, group) with { Origin = StudyFile.OriginOf(group[0].Folder) }),
         ];
-        var (open, repeated) = (runs.Count(run => !run.IsOver), groups.Sum(group => group.Length) - arms.Sum(arm => arm.Runs.Count));
+        var (open, repeated) = (runs.Count(run => !run.HasEnded), groups.Sum(group => group.Length) - arms.Sum(arm => arm.Runs.Count));
         string?[] found =
         [
             open > 0 ? $"Incomplete runs excluded: {open}. Finish them with `starling resume`." : null,
@@ -54,7 +54,7 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
         HasRun(directory) && Manifest.Read(new RunFolder(Path.GetFullPath(directory)).Manifest) is { Status: "diverged", Rounds: 0 };
 
     /// <summary>An arm with the first run of each seed.</summary>
-    public static Arm Of(string name, IReadOnlyList<StudyRun> runs) =>
+    public static Arm FromRuns(string name, IReadOnlyList<StudyRun> runs) =>
         new(name, [.. runs.DistinctBy(run => run.Seed).OrderBy(run => run.Seed)]);
 
     // A file may belong to a seed, as a pretrained model does. If one seed has two versions, the files make different experiments.

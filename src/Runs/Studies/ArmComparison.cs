@@ -41,7 +41,7 @@ internal sealed class ArmComparison
         Arms = [baseline, .. arms.Where(arm => arm != baseline)];
         Seeds = [.. Arms.Select(arm => arm.Runs.Select(run => run.Seed)).Aggregate((some, others) => some.Intersect(others)).Order()];
         StudyRun[] runs = [.. Arms.SelectMany(RunsOf)];
-        Measure = (options.AsFormat1 && runs.All(run => run.IsDiverged) ? Measure.All[0] : Measure.Of(runs))
+        Measure = (options.AsFormat1 && runs.All(run => run.IsDiverged) ? Measure.All[0] : Measure.FirstInCommon(runs))
             ?? throw new InputException("These runs have no evaluation metric in common; evaluate them on test samples.");
         if (Measure.TargetError(options.Target) is { } error)
             throw new InputException($"--target: {error}");
@@ -108,7 +108,7 @@ internal sealed class ArmComparison
         var isPaired = Seeds.Count > 0 && results[0] is not null;
         var compared = Enumerable.Range(1, Arms.Count - 1)
             .Where(i => isPaired && results[i] is not null && ObstacleOf(Arms[i], budget, whose) is null).ToArray();
-        var found = PairedDifference.Of(
+        var found = PairedDifference.HolmTest(
             [.. compared.Select(i => results[i]!.Zip(results[0]!, (arm, baseline) => arm - baseline).ToArray())], Arms.Count - 1, Level);
         return [.. Enumerable.Range(1, Arms.Count - 1).Select(i => Array.IndexOf(compared, i) is >= 0 and var place ? found[place] : null)];
     }
@@ -117,7 +117,7 @@ internal sealed class ArmComparison
     public double? ResultOf(StudyRun run, RunResultKind kind) => ScoreOf(run, kind, Options.At, _cheapest)?.Value;
 
     private RunScore? ScoreOf(StudyRun run, RunResultKind kind, Budget budget, Arm whose) =>
-        new Scoring(Measure, kind, budget, Limit(budget, whose, run.Seed)).Of(run, _bySeed[run.Seed]);
+        new Scoring(Measure, kind, budget, Limit(budget, whose, run.Seed)).Score(run, _bySeed[run.Seed]);
 
     // By ascending seed; null if one is missing.
     private double[]? Results(Arm arm, Budget budget, Arm whose)

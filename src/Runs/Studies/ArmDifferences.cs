@@ -12,7 +12,7 @@ internal static class ArmDifferences
     private static readonly string[] _selectors = ["kind", "name", "source"];
 
     /// <summary>The differences, in the order of the experiment file. An algorithm that is just the name of its arm is left out.</summary>
-    public static IReadOnlyList<ArmDifference> Of(IReadOnlyList<Arm> arms)
+    public static IReadOnlyList<ArmDifference> Find(IReadOnlyList<Arm> arms)
     {
         IReadOnlyDictionary<string, string>[] experiments = [.. arms.Select(arm => arm.Keys)];
         return

@@ -21,14 +21,14 @@ internal sealed record PairedDifference(double Mean, double Deviation, double? P
     /// <param name="differences">Of each arm, a difference for each seed.</param>
     /// <param name="arms">All arms beside the baseline, also those of which there are no differences.</param>
     /// <param name="level">Probability of any false claim.</param>
-    public static PairedDifference[] Of(IReadOnlyList<double[]> differences, int arms, double level)
+    public static PairedDifference[] HolmTest(IReadOnlyList<double[]> differences, int arms, double level)
     {
         var found = differences.Select(Untested).ToArray();
-        var (left, goesOn, alpha) = (arms, true, level);
+        var (left, rejects, alpha) = (arms, true, level);
         foreach (var arm in Enumerable.Range(0, found.Length).Where(arm => found[arm].P is not null).OrderBy(arm => found[arm].P))
         {
-            alpha = goesOn ? level / left-- : alpha;
-            goesOn = goesOn && found[arm].P < alpha;
+            alpha = rejects ? level / left-- : alpha;
+            rejects = rejects && found[arm].P < alpha;
             var seeds = differences[arm].Length;
             found[arm] = found[arm] with
             {

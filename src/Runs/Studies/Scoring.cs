@@ -21,7 +21,7 @@ internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budge
     /// <summary>The result of a run, or null if it has no evaluation in the scored part.</summary>
     /// <param name="run">The run.</param>
     /// <param name="others">The runs that it is compared with. If they have no evaluated round in common, it uses all of its own.</param>
-    public RunScore? Of(StudyRun run, params IEnumerable<StudyRun> others)
+    public RunScore? Score(StudyRun run, params IEnumerable<StudyRun> others)
     {
         Evaluation[] own = [.. Scored(run)];
         StudyRun[] sparser = [.. others.Where(other => !run.HasScheduleOf(other) && Scored(other).Any())];

@@ -11,12 +11,12 @@ internal sealed record Candidate(IReadOnlyDictionary<string, string> Values, Exp
 /// <summary>The outcome of a trial.</summary>
 /// <param name="Values">The values by their keys.</param>
 /// <param name="Result">Its result on validation samples; null if it diverged.</param>
-internal sealed record Tried(IReadOnlyDictionary<string, string> Values, double? Result);
+internal sealed record TrialResult(IReadOnlyDictionary<string, string> Values, double? Result);
 
 /// <summary>What a search found for an arm.</summary>
 /// <param name="Chosen">The best values.</param>
 /// <param name="Tried">All trials, in order.</param>
-internal sealed record Found(IReadOnlyDictionary<string, string> Chosen, IReadOnlyList<Tried> Tried)
+internal sealed record TuningResult(IReadOnlyDictionary<string, string> Chosen, IReadOnlyList<TrialResult> Tried)
 {
     /// <summary>A key whose values could not be ranked because they change the unit of the loss, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -74,7 +74,7 @@ internal static class Search
     /// <param name="arm">The arm.</param>
     /// <param name="runs">The trial of each of its distinct candidates.</param>
     /// <exception cref="InputException">All of them diverged.</exception>
-    public static (Candidate Best, Found Found) Choose(PlannedArm arm, IReadOnlyList<StudyRun> runs)
+    public static (Candidate Best, TuningResult Tuning) Choose(PlannedArm arm, IReadOnlyList<StudyRun> runs)
     {
         var (candidates, (measure, results)) = (arm.Distinct, ResultsOf(runs));
         int[] finished = [.. Enumerable.Range(0, runs.Count).Where(i => results[i] is not null)];
@@ -87,7 +87,7 @@ internal static class Search
         var ranked = finished.ToLookup(i => Comparability.OtherUnit(measure!, runs[i].Keys, unit));
         var result = measure!.Best(ranked[null].Select(i => results[i]!.Value));
         var best = candidates[ranked[null].First(i => results[i] == result)];
-        return (best, new(best.Values, [.. candidates.Zip(results, (one, value) => new Tried(one.Values, value))])
+        return (best, new(best.Values, [.. candidates.Zip(results, (one, value) => new TrialResult(one.Values, value))])
         {
             Unranked = ranked.Select(group => group.Key).FirstOrDefault(key => key is not null),
         });
@@ -96,34 +96,34 @@ internal static class Search
     /// <summary>The results of runs by the first measure that all of them have; null for one that diverged.</summary>
     public static (Measure? Measure, double?[] Results) ResultsOf(IReadOnlyList<StudyRun> runs)
     {
-        var measure = Measure.Of(runs);
+        var measure = Measure.FirstInCommon(runs);
         return (measure, [.. runs.Select(run => measure is null || run.DivergesIn(measure) ? null
-            : new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Of(run, runs.Where(IsPeerOf(run)))?.Value)]);
+            : new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Score(run, runs.Where(IsPeerOf(run)))?.Value)]);
 
         static Func<StudyRun, bool> IsPeerOf(StudyRun run) => other => !other.IsDiverged && other.Rounds == run.Rounds;
     }
 
     /// <summary>The notes below a table of tuned arms.</summary>
-    public static IEnumerable<string> Notes(IReadOnlyList<(string Arm, Found Found, bool IsPrivate)> arms)
+    public static IEnumerable<string> Notes(IReadOnlyList<(string Arm, TuningResult Tuning, bool IsPrivate)> arms)
     {
-        foreach (var same in arms.GroupBy(arm => (arm.Found.Tried.Count, Keys: string.Join(' ', arm.Found.Chosen.Keys))))
+        foreach (var same in arms.GroupBy(arm => (arm.Tuning.Tried.Count, Keys: string.Join(' ', arm.Tuning.Chosen.Keys))))
         {
-            var chosen = same.First().Found.Chosen.Keys.Select(key =>
-                $"{key} {string.Join(", ", same.Select(arm => $"{arm.Found.Chosen[key]} for {arm.Arm}"))}");
+            var chosen = same.First().Tuning.Chosen.Keys.Select(key =>
+                $"{key} {string.Join(", ", same.Select(arm => $"{arm.Tuning.Chosen[key]} for {arm.Arm}"))}");
             yield return $"Chosen among {same.Key.Count} tuning candidates: {string.Join("; ", chosen)}.";
         }
 
-        foreach (var warning in arms.SelectMany(arm => arm.Found.Chosen.Keys).Distinct().Select(WarningOf).OfType<string>())
+        foreach (var warning in arms.SelectMany(arm => arm.Tuning.Chosen.Keys).Distinct().Select(WarningOf).OfType<string>())
             yield return warning;
-        foreach (var note in arms.SelectMany(arm => NotesOn(arm.Found, arm.IsPrivate).Select(note => $"{arm.Arm}: {note}")))
+        foreach (var note in arms.SelectMany(arm => NotesOn(arm.Tuning, arm.IsPrivate).Select(note => $"{arm.Arm}: {note}")))
             yield return note;
-        var (fewest, most) = (arms.Min(arm => arm.Found.Tried.Count), arms.Max(arm => arm.Found.Tried.Count));
-        var others = arms.Where(arm => arm.Found.Tried.Count < most).Select(arm => arm.Arm);
+        var (fewest, most) = (arms.Min(arm => arm.Tuning.Tried.Count), arms.Max(arm => arm.Tuning.Tried.Count));
+        var others = arms.Where(arm => arm.Tuning.Tried.Count < most).Select(arm => arm.Arm);
         if (fewest < most)
             yield return $"Fewer values were tried for {string.Join(", ", others)} than for the others.";
     }
 
-    private static IEnumerable<string> NotesOn(Found found, bool isPrivate)
+    private static IEnumerable<string> NotesOn(TuningResult found, bool isPrivate)
     {
         if (found.Unranked is { } unit)
             yield return $"{unit} changes what the loss measures, so its values cannot be ranked, and only one was considered.";
@@ -140,7 +140,7 @@ internal static class Search
     private static Dictionary<string, string> KeysOf(Experiment experiment) =>
         Configuration.Of(ResolvedExperimentWriter.Write(experiment, path => path)).DistinctBy(key => key.Name).ToDictionary();
 
-    private static (string End, string Further)? EndOf(Found found, string key)
+    private static (string End, string Further)? EndOf(TuningResult found, string key)
     {
         var values = found.Tried.Select(tried => NumberOf(tried.Values[key])).Distinct().ToArray();
         return values.Length < 2 || values.Contains(null) ? null

@@ -11,29 +11,29 @@ internal static partial class StoredResults
     /// <summary>Returns one sentence for each missing file and each mismatch.</summary>
     /// <param name="folder">The study directory.</param>
     /// <param name="comparison">The results computed from the recorded rounds.</param>
-    public static IEnumerable<string> FaultsIn(string folder, ArmComparison comparison) =>
-        StudyPackage.Results.SelectMany(name => FaultsOf(name, Path.Combine(folder, name), comparison));
+    public static IEnumerable<string> ErrorsIn(string folder, ArmComparison comparison) =>
+        StudyPackage.Results.SelectMany(name => ErrorsOf(name, Path.Combine(folder, name), comparison));
 
-    private static IEnumerable<string> FaultsOf(string name, string path, ArmComparison comparison)
+    private static IEnumerable<string> ErrorsOf(string name, string path, ArmComparison comparison)
     {
         if (!File.Exists(path))
             return [$"{name}: the file is missing."];
         return name switch
         {
-            "table.csv" => CsvFaults(name, File.ReadAllText(path), new StudyCsv(comparison).Arms()),
-            "runs.csv" => CsvFaults(name, File.ReadAllText(path), new StudyCsv(comparison).Runs()),
-            "table.txt" or "table.md" or "table.tex" => RowFaults(name, File.ReadAllLines(path), comparison),
+            "table.csv" => CsvErrors(name, File.ReadAllText(path), new StudyCsv(comparison).Arms()),
+            "runs.csv" => CsvErrors(name, File.ReadAllText(path), new StudyCsv(comparison).Runs()),
+            "table.txt" or "table.md" or "table.tex" => RowErrors(name, File.ReadAllLines(path), comparison),
             _ => [],
         };
     }
 
-    private static IEnumerable<string> CsvFaults(string name, string stored, string expected)
+    private static IEnumerable<string> CsvErrors(string name, string stored, string expected)
     {
         if (stored.ReplaceLineEndings("\n") != expected.ReplaceLineEndings("\n"))
             yield return $"{name}: its values do not match the runs.";
     }
 
-    private static IEnumerable<string> RowFaults(string name, string[] stored, ArmComparison comparison)
+    private static IEnumerable<string> RowErrors(string name, string[] stored, ArmComparison comparison)
     {
         var lines = stored.SkipWhile(line => !RuleBelowHeadings().IsMatch(line)).Skip(1).ToArray();
         foreach (var (i, row) in comparison.Rows.Index())

@@ -49,7 +49,7 @@ internal sealed class Study
     {
         (Folder, _arms, _elsewhere) = (folder, arms, elsewhere);
         var former = StudyFile.Read(folder);
-        string[] faults = [.. StudyRules.FaultsOf(arms), .. former is null ? [] : StudyRules.FaultsOf(arms, former, folder)];
+        string[] faults = [.. StudyRules.ErrorsOf(arms), .. former is null ? [] : StudyRules.ErrorsOf(arms, former, folder)];
         if (faults.Length > 0)
             throw new InputException(faults);
         Warnings = [.. StudyRules.WarningsOf(arms).Distinct()];
@@ -123,8 +123,8 @@ internal sealed class Study
             [
                 .. _file.Arms.Select((arm, i) => arm with
                 {
-                    Search = found[i].Found,
-                    Runs = [.. _file.Seeds.Select((seed, j) => StudiedRun.Of(seed, folders[(j * _arms.Count) + i], Folder))],
+                    Search = found[i].Tuning,
+                    Runs = [.. _file.Seeds.Select((seed, j) => StudiedRun.FromDirectory(seed, folders[(j * _arms.Count) + i], Folder))],
                 }),
             ],
         };
@@ -159,10 +159,11 @@ internal sealed class Study
         ],
         _elsewhere);
 
-    private async Task<IReadOnlyList<(Candidate Best, Found? Found)>> ChooseAsync(Action<StudyStep> ended, CancellationToken cancellation)
+    private async Task<IReadOnlyList<(Candidate Best, TuningResult? Tuning)>> ChooseAsync(
+        Action<StudyStep> ended, CancellationToken cancellation)
     {
         if (_trials.Length == 0)
-            return [.. _arms.Select(arm => (arm.Candidates[0], (Found?)null))];
+            return [.. _arms.Select(arm => (arm.Candidates[0], (TuningResult?)null))];
         _runner = new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere);
         var folders = await _runner.RunAsync(run => ended(new(run, ++_done, IsTrial: true)), cancellation);
         _before = (_runner.Rounds, _runner.RoundsRun);
@@ -170,7 +171,7 @@ internal sealed class Study
         return
         [
             .. _arms.Select(arm => arm.Distinct.Count == 1
-                ? (arm.Candidates[0], (Found?)null)
+                ? (arm.Candidates[0], (TuningResult?)null)
                 : Search.Choose(arm, [.. arm.Distinct.Select(_ => runs.Dequeue())])),
         ];
     }

@@ -139,7 +139,7 @@ internal sealed record StudyFile
             faults.Add($"{folder}: runs of {string.Join(", ", missing)} are missing; rerun the study command to complete them.");
         return faults.Count > 0 ? throw new InputException(faults) :
         [
-            .. Arms.Select(arm => Arm.Of(arm.Name, [.. arm.Runs.Select(run => StudyRun.Read(Path.Combine(folder, run.Folder)))]) with
+            .. Arms.Select(arm => Arm.FromRuns(arm.Name, [.. arm.Runs.Select(run => StudyRun.Read(Path.Combine(folder, run.Folder)))]) with
             {
                 Origin = OriginOf(arm),
             }),
@@ -161,7 +161,7 @@ internal sealed record StudyArm(string Name, string File, IReadOnlyList<StudiedR
 
     /// <summary>What a search found; null: nothing was tried.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public Found? Search { get; init; }
+    public TuningResult? Search { get; init; }
 }
 
 /// <summary>A run in study.json.</summary>
@@ -174,7 +174,7 @@ internal sealed record StudiedRun(ulong Seed, string Folder, string MetricsSha25
     /// <param name="seed">Its seed.</param>
     /// <param name="directory">Its run directory.</param>
     /// <param name="study">The folder of the study.</param>
-    public static StudiedRun Of(ulong seed, string directory, string study) =>
+    public static StudiedRun FromDirectory(ulong seed, string directory, string study) =>
         new(seed, Path.GetRelativePath(study, directory).Replace('\\', '/'), HashOf(new RunFolder(directory).Metrics));
 
     /// <summary>SHA-256 of a file, lower-case hexadecimal.</summary>

@@ -4,7 +4,7 @@ namespace Starling.Reports.Studies;
 internal static class StudyRules
 {
     /// <summary>One fault for each group of arms that differ only in their names, or in keys that do not affect the result.</summary>
-    public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms) =>
+    public static IEnumerable<string> ErrorsOf(IReadOnlyList<PlannedArm> arms) =>
         from alike in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => TextOf(arm.Experiment))
         where alike.Count() > 1
         from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
@@ -27,7 +27,7 @@ internal static class StudyRules
     /// <param name="arms">The arms.</param>
     /// <param name="former">The study.</param>
     /// <param name="folder">Its folder.</param>
-    public static IEnumerable<string> FaultsOf(IReadOnlyList<PlannedArm> arms, StudyFile former, string folder)
+    public static IEnumerable<string> ErrorsOf(IReadOnlyList<PlannedArm> arms, StudyFile former, string folder)
     {
         var remedy = $"choose another directory with --out, or delete {Path.Combine(folder, StudyFile.Name)} to start over (runs are kept)";
         if (former.Baseline != arms[0].Name)

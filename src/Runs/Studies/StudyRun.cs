@@ -71,7 +71,7 @@ internal sealed class StudyRun
     public IReadOnlyDictionary<string, string> Inputs => field ??= InputVersions.In(new RunFolder(Folder).Inputs);
 
     /// <summary>Whether the run has come to its end, good or bad.</summary>
-    public bool IsOver => IsDiverged || Manifest.Hashes.Final is not null;
+    public bool HasEnded => IsDiverged || Manifest.Hashes.Final is not null;
 
     /// <summary>Reads a run directory.</summary>
     /// <exception cref="InputException">It holds no run, or a damaged one.</exception>

@@ -18,7 +18,7 @@ internal sealed class StudyTable
     /// <param name="remarks">Further notes, one sentence each.</param>
     public StudyTable(ArmComparison comparison, params IReadOnlyList<string> remarks)
     {
-        (Comparison, _numbers, Differences) = (comparison, new(comparison), ArmDifferences.Of(comparison.Arms));
+        (Comparison, _numbers, Differences) = (comparison, new(comparison), ArmDifferences.Find(comparison.Arms));
         var notes = new StudyNotes(comparison, _numbers);
         (_notes, Caption) = ([.. notes.All(), .. remarks], notes.Caption());
         var (baseline, several) = (comparison.Rows[0], comparison.Rows.Count > 1);
@@ -38,7 +38,7 @@ internal sealed class StudyTable
     /// <summary>Groups runs into arms and compares them; null if no run has ended.</summary>
     /// <exception cref="InputException">They have no metric in common, or an option does not fit them.</exception>
     public static StudyTable? FromRuns(IReadOnlyList<StudyRun> runs, ComparisonOptions options) =>
-        Arm.Of(runs, out var notes) is { Count: > 0 } arms ? new(new(arms, options), notes) : null;
+        Arm.GroupRuns(runs, out var notes) is { Count: > 0 } arms ? new(new(arms, options), notes) : null;
 
     /// <summary>The arms.</summary>
     public ArmComparison Comparison { get; }

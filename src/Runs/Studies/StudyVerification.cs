@@ -56,7 +56,7 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
             + (run.Second.FirstDifference is { } round ? $"round {round} is the first that differs."
                 : run.First.Run.IsDiverged ? "it is recorded as diverged, but it does not diverge."
                 : "the final parameters differ."));
-        return new(count, [.. differing, .. StoredResults.FaultsIn(folder, stored)], results.All(result => result.SameKernels))
+        return new(count, [.. differing, .. StoredResults.ErrorsIn(folder, stored)], results.All(result => result.SameKernels))
         {
             Diverged = runs.Count(run => run.Run.IsDiverged),
             Notes =
@@ -109,7 +109,7 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
                 yield return $"{arm.Name}: its tuning runs stopped early, which favours slow learners. Rerun the study to tune it again.";
         }
 
-        foreach (var difference in ArmDifferences.Of(today.Arms).Where(key => key.Values.Contains(Configuration.Unset)))
+        foreach (var difference in ArmDifferences.Find(today.Arms).Where(key => key.Values.Contains(Configuration.Unset)))
             yield return $"The stored table may not mention that {difference.Name} differs between the arms. {remedy}";
     }
 }

@@ -15,7 +15,7 @@ public sealed record ClientAccuracies(string Model, string Samples, int Clients,
 
     /// <summary>What a run has measured.</summary>
     /// <param name="folder">Its directory.</param>
-    internal static IReadOnlyList<ClientAccuracies> Of(RunFolder folder) =>
+    internal static IReadOnlyList<ClientAccuracies> Read(RunFolder folder) =>
     [
         .. Read(folder.In("evaluation.npz"), ("client_accuracy", "common", "training")),
         .. Read(folder.In("personal_clients.npz"), ("personal_accuracy", "own", "test"), ("global_accuracy", "common", "test")),
@@ -27,10 +27,10 @@ public sealed record ClientAccuracies(string Model, string Samples, int Clients,
             return [];
         using var npz = NpzReader.Open(path);
         return [.. wanted.Where(kind => npz.Contains(kind.Array))
-            .Select(kind => Of(kind.Model, kind.Samples, npz.ReadLastRow<double>(kind.Array)))];
+            .Select(kind => Summarise(kind.Model, kind.Samples, npz.ReadLastRow<double>(kind.Array)))];
     }
 
-    private static ClientAccuracies Of(string model, string samples, double[] accuracies)
+    private static ClientAccuracies Summarise(string model, string samples, double[] accuracies)
     {
         var histogram = new int[Bars];
         foreach (var accuracy in accuracies)

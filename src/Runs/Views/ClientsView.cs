@@ -16,7 +16,7 @@ public sealed record ClientsView(
     private const int Listed = 10;
 
     /// <summary>The clients of a run.</summary>
-    internal static ClientsView Of(RunSoFar run)
+    internal static ClientsView FromRun(RunSoFar run)
     {
         var (setup, totals) = (run.Setup, run.Totals);
         var samples = Enumerable.Range(0, setup.SimulatedClients).Select(setup.Data.Partition.Count).Order().ToArray();
@@ -25,7 +25,7 @@ public sealed record ClientsView(
             setup.Clients - samples.Length, setup.Clients - totals.Participants.Count(client => totals.Of(client).Rounds > 0),
             [
                 .. totals.Participants.OrderByDescending(client => BusyClient.StepsOf(client, setup, totals)).ThenBy(client => client)
-                    .Take(Listed).Select(client => BusyClient.Of(client, setup, totals, run.Records.Count)),
+                    .Take(Listed).Select(client => BusyClient.FromTotals(client, setup, totals, run.Records.Count)),
             ]);
     }
 
@@ -58,7 +58,7 @@ public sealed record ClientsView(
 public sealed record BusyClient(
     int Client, long? Samples, int Rounds, long? Steps, double? Declared, double Measured, long BytesUp, long BytesDown)
 {
-    internal static BusyClient Of(int client, RunSetup setup, ClientTotals totals, int rounds)
+    internal static BusyClient FromTotals(int client, RunSetup setup, ClientTotals totals, int rounds)
     {
         var (taken, up, down) = totals.Of(client);
         return new(

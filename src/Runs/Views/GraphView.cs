@@ -18,7 +18,7 @@ public sealed record GraphView(
     /// <param name="mixing">Its mixing matrices.</param>
     /// <param name="mixings">Mixings in a round.</param>
     /// <param name="models">Its models.</param>
-    internal static GraphView Of(MixingSchedule mixing, int mixings, IModels models)
+    internal static GraphView FromMixing(MixingSchedule mixing, int mixings, IModels models)
     {
         var (w, report, mean) = (mixing.First, TopologyReport.Of(mixing), models.Model);
         double[] distances = [.. models.NodeModels.Select(model => Distance(Numbers(model), Numbers(mean)))];

@@ -22,7 +22,7 @@ public sealed record HeatMap(int Rows, int Columns, int RowsEach, int ColumnsEac
     /// <param name="count">Rows or columns of the table.</param>
     internal static int Each(int count) => Math.Max(1, (count + MostCells - 1) / MostCells);
 
-    internal static HeatMap Of(int rows, int columns, double[] values)
+    internal static HeatMap FromValues(int rows, int columns, double[] values)
     {
         var max = values.Where(double.IsFinite).DefaultIfEmpty().Max();
         return new(rows, columns, Each(rows), Each(columns), max, Array.ConvertAll(values, value => !double.IsFinite(value)
@@ -50,14 +50,14 @@ internal sealed class HeatMapSums(int rows, int columns)
     }
 
     /// <summary>The mean of the entries that were added; cells without any are empty.</summary>
-    public HeatMap Means() => HeatMap.Of(rows, columns, [.. _sums.Zip(_counts, (sum, count) => count == 0 ? double.NaN : sum / count)]);
+    public HeatMap Means() => HeatMap.FromValues(rows, columns, [.. _sums.Zip(_counts, (sum, count) => count == 0 ? double.NaN : sum / count)]);
 
     /// <summary>The sum of the entries in each of the table's rows, the mean over the rows of a cell.</summary>
     public HeatMap MeansOverRows() =>
-        HeatMap.Of(rows, columns, [.. _sums.Select((sum, cell) => sum / Size(cell / _width, _rowsEach, rows))]);
+        HeatMap.FromValues(rows, columns, [.. _sums.Select((sum, cell) => sum / Size(cell / _width, _rowsEach, rows))]);
 
     /// <summary>The share of the table's entries that were added; cells without any are empty.</summary>
-    public HeatMap Shares() => HeatMap.Of(rows, columns, [.. _counts.Select((count, cell) => count == 0
+    public HeatMap Shares() => HeatMap.FromValues(rows, columns, [.. _counts.Select((count, cell) => count == 0
         ? double.NaN
         : (double)count / (Size(cell / _width, _rowsEach, rows) * Size(cell % _width, _columnsEach, columns)))]);
 

@@ -12,7 +12,7 @@ public sealed record ParticipationView(HeatMap Taken, HeatMap? Staleness, double
     /// <summary>The participation in a run.</summary>
     /// <param name="folder">Its directory, with events.npz where it has simulated time.</param>
     /// <param name="run">The run so far.</param>
-    internal static ParticipationView Of(RunFolder folder, RunSoFar run)
+    internal static ParticipationView Read(RunFolder folder, RunSoFar run)
     {
         var (setup, records) = (run.Setup, run.Records);
         var (sums, each) = (new HeatMapSums(setup.Clients, records.Count), HeatMap.Each(setup.Clients));

@@ -33,12 +33,12 @@ public sealed record RunViews
         ObjectivePath = run.Setup.Architecture.Path,
         Remark = run.Models.Remark,
         Guarantee = PrivacyRows.Guarantee(run.Setup.Privacy?.Manifest(run.Records.Count)),
-        Participation = ParticipationView.Of(folder, run),
-        Data = ClientsView.Of(run),
-        Accuracies = ClientAccuracies.Of(folder),
-        Graph = run.Setup.Mixing is { } mixing ? GraphView.Of(mixing, run.Setup.Gossip.Phases, run.Models) : null,
-        Timeline = timeline is null ? [] : TimedRound.Of(timeline),
-        Traffic = TrafficView.Of(run.Setup, run.Records),
+        Participation = ParticipationView.Read(folder, run),
+        Data = ClientsView.FromRun(run),
+        Accuracies = ClientAccuracies.Read(folder),
+        Graph = run.Setup.Mixing is { } mixing ? GraphView.FromMixing(mixing, run.Setup.Gossip.Phases, run.Models) : null,
+        Timeline = timeline is null ? [] : TimedRound.FromTimeline(timeline),
+        Traffic = TrafficView.FromRecords(run.Setup, run.Records),
     };
 
     /// <summary>Number of clients or nodes N.</summary>

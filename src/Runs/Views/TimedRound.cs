@@ -15,7 +15,7 @@ public sealed record TimedRound(int Round, double Start, double End, int? Critic
     private const int MostUpdates = 100;
 
     /// <summary>The first rounds of a timeline.</summary>
-    internal static IReadOnlyList<TimedRound> Of(Timeline timeline) =>
+    internal static IReadOnlyList<TimedRound> FromTimeline(Timeline timeline) =>
     [
         .. timeline.Aggregations.Take(MostRounds).Select((aggregation, index) => new TimedRound(
             index + 1, index == 0 ? 0 : Seconds(timeline.Aggregations[index - 1].Time!.Value), Seconds(aggregation.Time!.Value),

@@ -11,7 +11,7 @@ namespace Starling.Reports.Views;
 public sealed record TrafficView(
     long Up, long Down, long WastedUp, long WastedDown, long Updates, IReadOnlyList<SentField> UpBy, IReadOnlyList<SentField> DownBy)
 {
-    internal static TrafficView Of(RunSetup setup, IReadOnlyList<RoundRecord> records)
+    internal static TrafficView FromRecords(RunSetup setup, IReadOnlyList<RoundRecord> records)
     {
         var (up, down) = (records.Sum(record => record.BytesUp), records.Sum(record => record.BytesDown));
         var updates = records.Sum(record => (long)record.Participants);
@@ -22,8 +22,8 @@ public sealed record TrafficView(
         // Participants alone send and receive where all are waited for; nodes send as many messages as they have neighbours.
         long? messages = setup is { IsGossip: false, HasExternalClients: false, Time: null or { TakesAll: true } } ? updates : null;
         return new(
-            up, down, Extra("wasted_up"), Extra("wasted_down"), updates, SentField.Of(fields.Up, up, messages),
-            SentField.Of(fields.Down, down, messages));
+            up, down, Extra("wasted_up"), Extra("wasted_down"), updates, SentField.FromMessage(fields.Up, up, messages),
+            SentField.FromMessage(fields.Down, down, messages));
 
         long Extra(string column) => records.Sum(record => (long)(record.Extra?.GetValueOrDefault(column) ?? 0));
     }
@@ -38,7 +38,7 @@ public sealed record SentField(string Name, long Bytes)
     /// <param name="fields">The fields.</param>
     /// <param name="bytes">Bytes of all messages.</param>
     /// <param name="messages">Number of messages; null: not known.</param>
-    internal static IReadOnlyList<SentField> Of(IReadOnlyList<MessageField> fields, long bytes, long? messages)
+    internal static IReadOnlyList<SentField> FromMessage(IReadOnlyList<MessageField> fields, long bytes, long? messages)
     {
         var (known, packets) = (fields.Sum(field => (long)(field.Bytes ?? 0)), fields.Count(field => field.IsPacket));
         if (fields.Count < 2 || fields.Any(field => field is { Bytes: null, IsPacket: false }))

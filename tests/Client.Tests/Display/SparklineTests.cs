@@ -9,5 +9,5 @@ public sealed class SparklineTests
     [InlineData("▁▅█", 8, new[] { 0, 0.5, 1 })]
     [InlineData("▁█", 2, new[] { 9.0, 1, 9, 2 })]
     public void Curves_GoFromTheLowestToTheHighestValue(string expected, int width, double[] values) =>
-        Assert.Equal(expected, Sparkline.Of(values, width));
+        Assert.Equal(expected, Sparkline.Draw(values, width));
 }

@@ -20,7 +20,7 @@ public sealed class PaceTests : IDisposable
             from b in Enumerable.Range(0, 4)
             select $"{a},{b},{random.Next(1, 50)}Mbit,{random.Next(1, 20)}ms\n"));
         var file = Digits.Of("diloco", "data.clients=4", "model={ kind: mlp, hidden: [8] }", "devices={ kind: constant, per_sample: 50us }", set);
-        var task = AdviceTask.Of(file, [table], [2, 64], target: null);
+        var task = AdviceTask.Create(file, [table], [2, 64], target: null);
         var files = AdviceFiles.In(_folder.Path, new([table]));
         var links = MeasuredLinks.Read([table], 4);
         File.WriteAllText(files.Links, links.Edges());
@@ -33,7 +33,7 @@ public sealed class PaceTests : IDisposable
             var rounds = Enumerable.Range(0, Pace.Rounds).Select(_ => clock.Next()).ToArray();
             var work = Enumerable.Range(0, 4).Max(i => rounds[2..].Sum(round => round.Updates[i].Trained - round.Updates[i].Received));
 
-            Assert.Equal(new(choice, rounds[1].Time!.Value, rounds[^1].Time!.Value, work), Pace.Of(choice, choices));
+            Assert.Equal(new(choice, rounds[1].Time!.Value, rounds[^1].Time!.Value, work), Pace.Simulate(choice, choices));
         }
     }
 }

@@ -47,7 +47,7 @@ public sealed class ObservationTests
                 + "0.62. Train for fewer rounds, or set local.weight_decay.",
             Run(t => _round with { TrainLoss = 1.0 / t, TestLoss = 0.5 + (Math.Abs(t - 40) / 1500.0) })),
         ["has_fallen"] = (
-            Run(t => _round with { TestAccuracy = 0.9 - (Math.Abs(t - 40) / 1000.0) }) with { CanGoOn = true },
+            Run(t => _round with { TestAccuracy = 0.9 - (Math.Abs(t - 40) / 1000.0) }) with { CanResume = true },
             "Test accuracy peaked in round 40 (90.0 %) and then fell to 84.0 %. The saved model is from the last round; rerun "
                 + "with `--set rounds=40` to get the better one.",
             Run(t => _round with { TestAccuracy = 0.9 - (Math.Abs(t - 40) / 3000.0) })),
@@ -57,10 +57,10 @@ public sealed class ObservationTests
                 + "that does not help, a smaller local.learning_rate.",
             Run(t => _round with { TestAccuracy = t % 2 == 0 ? 0.85 : 0.81, Participants = 3 })),
         ["still_improves"] = (
-            Run(t => _round with { TestAccuracy = 0.5 + (0.002 * t) }) with { CanGoOn = true },
+            Run(t => _round with { TestAccuracy = 0.5 + (0.002 * t) }) with { CanResume = true },
             "Test accuracy was still rising at the end: it averaged 69.1 % in the last 10 rounds and 67.1 % in the previous 10. "
                 + "Continue training with `starling resume RUN_DIR --rounds 200`.",
-            Run(t => _round with { TestAccuracy = 0.5 + (0.0009 * t) }) with { CanGoOn = true }),
+            Run(t => _round with { TestAccuracy = 0.5 + (0.0009 * t) }) with { CanResume = true }),
         ["never_took_part"] = (
             Run(_ => _round, participants: [0, 1, 2, 4]),
             "Clients 3 and 5 never participated, so the model learned nothing from their data. Use more rounds, or more "
@@ -142,7 +142,7 @@ public sealed class ObservationTests
     {
         var account = ExperimentSetup.Load(
             Digits.Of("fedavg", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 2, delta: 0.001 }")).Privacy!;
-        var run = Run(t => _round with { TestAccuracy = 0.002 * t }) with { CanGoOn = true, Privacy = account };
+        var run = Run(t => _round with { TestAccuracy = 0.002 * t }) with { CanResume = true, Privacy = account };
 
         Assert.Matches(
             "resume RUN_DIR --rounds 200`, which raises epsilon from [0-9.]+ to [0-9.]+[.]$", LearningObservations.StillImproves.In(run)!);

@@ -49,7 +49,7 @@ public sealed class ComparabilityTests : IDisposable
             File.WriteAllText(Path.Combine(Directory.CreateDirectory(new RunFolder(arm.Runs[0].Folder).Inputs).FullName, "net.py"), arm.Name);
 
         Assert.Equal("net.py differs: version ca978112 in a, version 3e23e816 in b.", new StudyTable(new(arms, new())).Notes[0]);
-        Assert.Equal(2, Starling.Reports.Studies.Arm.Of([arms[0].Runs[0], arms[1].Runs[0]], out _).Count);
+        Assert.Equal(2, Starling.Reports.Studies.Arm.GroupRuns([arms[0].Runs[0], arms[1].Runs[0]], out _).Count);
     }
 
     [Theory]
@@ -170,7 +170,7 @@ public sealed class ComparabilityTests : IDisposable
         Assert.NotNull(row.Mean);
         Assert.All([table.ToString(), table.Markdown(), table.Latex(), ComparedArms.FromTable(table).Arms[1].Cells[3]], text => Assert.Contains(reason, text));
         Study.Write(table, _folder.Path);
-        Assert.Empty(StoredResults.FaultsIn(_folder.Path, table.Comparison));
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
         return table;
     }
 

@@ -9,7 +9,7 @@ public class PairedDifferenceTests
     [Fact]
     public void Intervals_StandAtTheLevelsOfHolmsSteps()
     {
-        var found = PairedDifference.Of(_points, arms: 3, level: 0.05);
+        var found = PairedDifference.HolmTest(_points, arms: 3, level: 0.05);
 
         Check(found[0], 0.570, 1.4484, 0.4286, 0.05 / 2, -1.694, 2.834);
         Check(found[1], 2.100, 1.6016, 0.0427, 0.05 / 2, -0.404, 4.604);
@@ -19,18 +19,18 @@ public class PairedDifferenceTests
     [Fact]
     public void EqualDifferences_HaveNoInterval()
     {
-        var found = PairedDifference.Of([[0.1 + 0.2, 0.3, 0.3], [0, 0, 0], [1, 2, 4]], arms: 3, level: 0.05);
+        var found = PairedDifference.HolmTest([[0.1 + 0.2, 0.3, 0.3], [0, 0, 0], [1, 2, 4]], arms: 3, level: 0.05);
 
         Assert.Equal([null, null], found[..2].Select(difference => difference.HalfWidth));
         Assert.NotNull(found[2].HalfWidth);
-        Assert.Null(PairedDifference.Of([[0.5]], arms: 1, level: 0.05)[0].HalfWidth);
+        Assert.Null(PairedDifference.HolmTest([[0.5]], arms: 1, level: 0.05)[0].HalfWidth);
     }
 
     [Fact]
     public void OnceAnArmIsOpen_AllOthersKeepItsLevel()
     {
         double[][] arms = [[1, 1.01, 0.99], [3, -3, 1], [5, -5, 1], [2, 2.01, 1.99]];
-        var levels = PairedDifference.Of(arms, arms: 4, level: 0.05).Select(difference => difference.Alpha);
+        var levels = PairedDifference.HolmTest(arms, arms: 4, level: 0.05).Select(difference => difference.Alpha);
 
         Assert.Equal([0.05 / 3, 0.05 / 2, 0.05 / 2, 0.05 / 4], levels);
     }

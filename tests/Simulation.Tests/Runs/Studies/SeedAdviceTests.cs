@@ -24,7 +24,7 @@ public sealed class SeedAdviceTests
         var seeds = (int)SeedAdvice.For(0, [.. effects.Select(Observed)], level, seeds: 3);
         var random = new RandomKey(1).Stream(Purpose.TestSplit);
 
-        var found = Enumerable.Range(0, Studies).Count(_ => PairedDifference.Of(
+        var found = Enumerable.Range(0, Studies).Count(_ => PairedDifference.HolmTest(
             [.. effects.Select(effect => Enumerable.Range(0, seeds).Select(_ => effect + random.NextNormal()).ToArray())],
             effects.Length, level)[0] is { Low: > 0 } or { High: < 0 });
 

@@ -38,11 +38,11 @@ public sealed class StudyTableTests : IDisposable
         var run = _folder.Run("fedavg", 1, [0, 0, 0, 0, 0, 0.9, 0.5, 0.7]);
         var accuracy = Measure.All[1];
 
-        Assert.Equal(0.6, new Scoring(accuracy, RunResultKind.Quarter, Budget.Rounds, 8).Of(run)?.Value);
-        Assert.Equal(0.7, new Scoring(accuracy, RunResultKind.Last, Budget.Rounds, 8).Of(run)?.Value);
-        Assert.Equal(0.9, new Scoring(accuracy, RunResultKind.Best, Budget.Rounds, 8).Of(run)?.Value);
-        Assert.Equal(0.45, new Scoring(accuracy, RunResultKind.Quarter, Budget.Bytes, 600).Of(run)?.Value);
-        Assert.Null(new Scoring(accuracy, RunResultKind.Quarter, Budget.Seconds, 600).Of(run)?.Value);
+        Assert.Equal(0.6, new Scoring(accuracy, RunResultKind.Quarter, Budget.Rounds, 8).Score(run)?.Value);
+        Assert.Equal(0.7, new Scoring(accuracy, RunResultKind.Last, Budget.Rounds, 8).Score(run)?.Value);
+        Assert.Equal(0.9, new Scoring(accuracy, RunResultKind.Best, Budget.Rounds, 8).Score(run)?.Value);
+        Assert.Equal(0.45, new Scoring(accuracy, RunResultKind.Quarter, Budget.Bytes, 600).Score(run)?.Value);
+        Assert.Null(new Scoring(accuracy, RunResultKind.Quarter, Budget.Seconds, 600).Score(run)?.Value);
     }
 
     [Fact]

@@ -1,18 +1,15 @@
 namespace Starling.Training.Formats;
 
-/// <summary>
-/// How a picture is turned to be seen as it was taken: cameras and telephones store what their sensor has, and how they were held
-/// (EXIF's orientation).
-/// </summary>
+/// <summary>How an image must be rotated and mirrored to appear upright, according to its EXIF orientation tag.</summary>
 /// <param name="SwapsAxes">Whether rows become columns, first of all.</param>
 /// <param name="MirrorsRows">Whether the last row is then the first one.</param>
 /// <param name="MirrorsColumns">Whether the last column is then the first one.</param>
-internal readonly record struct PictureTurn(bool SwapsAxes, bool MirrorsRows, bool MirrorsColumns)
+internal readonly record struct ExifOrientation(bool SwapsAxes, bool MirrorsRows, bool MirrorsColumns)
 {
     private const ushort Orientation = 0x0112;
 
-    /// <summary>What a PNG or JPEG file says; nothing where it says nothing.</summary>
-    public static PictureTurn Of(ReadOnlySpan<byte> content) => OrientationOf(content) switch
+    /// <summary>Reads the tag of a PNG or JPEG file. Without a tag, the image stays as it is.</summary>
+    public static ExifOrientation Read(ReadOnlySpan<byte> content) => OrientationOf(content) switch
     {
         2 => new(false, false, true),
         3 => new(false, true, true),
