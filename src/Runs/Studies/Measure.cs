@@ -19,9 +19,10 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static IReadOnlyList<Measure> All { get; } = [PersonalAccuracy, Accuracy, TestLoss, TrainLoss];
 
     /// <summary>The first measure that all runs have, or null. A run that diverged before its first evaluation does not count.</summary>
-    public static Measure? FirstInCommon(IReadOnlyList<StudyRun> runs) => runs.Any(run => All.Any(run.Has)) || !runs.All(run => run.IsDiverged)
-        ? All.FirstOrDefault(measure => runs.Any(run => run.Has(measure)) && runs.All(run => run.IsDiverged || run.Has(measure)))
-        : TrainLoss;
+    public static Measure? FirstInCommon(IReadOnlyList<StudyRun> runs) =>
+        runs.Any(run => All.Any(run.Has)) || !runs.All(run => run.IsDiverged)
+            ? All.FirstOrDefault(measure => runs.Any(run => run.Has(measure)) && runs.All(run => run.IsDiverged || run.Has(measure)))
+            : TrainLoss;
 
     /// <summary>Whether it judges runs on a source of data: language models are compared by their loss.</summary>
     public bool Judges(string? source) => !IsShare || source != Training.Data.Sources.TextSource.Name;

@@ -50,7 +50,8 @@ internal sealed class HeatMapSums(int rows, int columns)
     }
 
     /// <summary>The mean of the entries that were added; cells without any are empty.</summary>
-    public HeatMap Means() => HeatMap.FromValues(rows, columns, [.. _sums.Zip(_counts, (sum, count) => count == 0 ? double.NaN : sum / count)]);
+    public HeatMap Means() =>
+        HeatMap.FromValues(rows, columns, [.. _sums.Zip(_counts, (sum, count) => count == 0 ? double.NaN : sum / count)]);
 
     /// <summary>The sum of the entries in each of the table's rows, the mean over the rows of a cell.</summary>
     public HeatMap MeansOverRows() =>

@@ -26,8 +26,8 @@ public class ChartFigureTests
     {
         var figure = Draw([Curve("run without points", 0), .. Enumerable.Range(0, 12).Select(i => Curve($"run number {i}", 3))]);
         var names = figure.Shapes.OfType<Label>().Where(label => label.Text.StartsWith("run ", StringComparison.Ordinal)).ToArray();
-        Assert.Equal((12, 3), (names.Length, names.DistinctBy(label => label.Y).Count()));
-        Assert.Equal(Draw(Curve("a", 3)).Height + 24, figure.Height);
+        Assert.Equal((12, 4), (names.Length, names.DistinctBy(label => label.Y).Count()));
+        Assert.Equal(Draw(Curve("a", 3)).Height + 36, figure.Height);
     }
 
     [Fact]
