@@ -1,4 +1,4 @@
-namespace Starling.Simulation.Tests.Runs;
+namespace Starling.Simulation.Tests.Runs.Formatting;
 
 public class NumberFormatTests
 {
