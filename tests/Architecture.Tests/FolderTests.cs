@@ -11,7 +11,7 @@ public sealed class FolderTests
         ["Client"] = 5,
         ["Experiments"] = 6,
         ["Rounds"] = 3,
-        ["Runs"] = 12,
+        ["Runs"] = 8,
         ["Timing"] = 1,
         ["Training"] = 8,
     };
