@@ -24,7 +24,7 @@ internal abstract class ThreadExecutor : IExecutor
 
     public abstract void Commit();
 
-    public object? StateOf(int client) => Setup.IsGossip || Setup.Federated.KeepsClientState ? States.Get(client) : null;
+    public object? StateOf(int client) => Setup.Runtime.HasClientState ? States.Get(client) : null;
 
     public Vector ModelOf(int node) => Setup.Gossip.Model(States.Get(node));
 

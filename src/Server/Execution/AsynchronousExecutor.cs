@@ -31,8 +31,9 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
 
     public RealTimeClock? Clock { get; }
 
-    public long BytesDown(int client, Broadcast broadcast) =>
-        ClientBroadcast.For(ParticipantOf(client), _broadcasts[broadcast.Round]).Content.Length;
+    public long BytesDown(int client, Broadcast broadcast) => Setup.Federated.HasPerClientBroadcast
+        ? Setup.Federated.Received(null, broadcast, client)
+        : ClientBroadcast.For(ParticipantOf(client), _broadcasts[broadcast.Round]).Content.Length;
 
     public void Start(int client, int version, long end)
     {

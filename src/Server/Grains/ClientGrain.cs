@@ -9,7 +9,7 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
         var client = order.Who.Client;
         var (trainers, experiment) = await Silo.PlaceAsync(order.At.Experiment, client);
         if (experiment.Setup.IsExternal(client))
-            return await DoRemotely(order);
+            return await DoRemotely(order, experiment.Setup.Federated);
 
         // It may wait for a thread for long.
         return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Order, order)
@@ -17,9 +17,11 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
             : throw new OperationCanceledException("A newer request has replaced this one."));
     }
 
-    private async Task<ClientResult> DoRemotely(ClientOrder order)
+    private async Task<ClientResult> DoRemotely(ClientOrder order, FederatedRuntime runtime)
     {
-        var message = ClientBroadcast.For(order.Who, order.Message!);
+        var message = runtime.HasPerClientBroadcast
+            ? new(new(await Task.Run(() => runtime.MessageFor(order.Message!.ToBroadcast(), order.Who.Client)!)), false, false, 0)
+            : ClientBroadcast.For(order.Who, order.Message!);
         var reply = await Remote.Do(new(order.At, RemoteWork.Local, 0, order.Who.StateRound, message, [], order.DeadlineSeconds, false));
         return reply.Failure is { } failure
             ? ClientResult.Of(order, new(FailureKind.Dropped, failure))

@@ -12,7 +12,7 @@ internal sealed class ClientStates(string experiment, AlgorithmRuntime runtime, 
     public object? Of(Participant who)
     {
         var (client, round) = who;
-        if (round == 0 || runtime is FederatedRuntime { KeepsClientState: false })
+        if (round == 0 || !runtime.HasClientState)
             return null;
         if (_known.TryGetValue(client, out var known) && (known.Last.Round == round || known.Before.Round == round))
             return known.Last.Round == round ? known.Last.Row : known.Before.Row;

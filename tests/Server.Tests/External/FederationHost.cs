@@ -18,9 +18,10 @@ internal sealed class FederationHost : IAsyncDisposable
     public ExperimentStore Store => Resources.Store;
 
     /// <summary>Starts a server; after a restart on the same port clients find it again.</summary>
-    public static async Task<FederationHost> Start(string folder, int port = 0) => new(await StarlingServer.StartAsync(new()
+    public static async Task<FederationHost> Start(string folder, int port = 0, Catalogue? catalogue = null) => new(await StarlingServer.StartAsync(new()
     {
         Data = folder,
+        Catalogue = catalogue ?? Catalogue.BuiltIn,
         GrpcUrl = new($"http://127.0.0.1:{port}"),
         HttpUrl = new("http://127.0.0.1:0"),
         Devices = "cpu",

@@ -1,5 +1,4 @@
 using System.Text;
-using Starling.Rounds;
 using Xunit;
 
 namespace Starling.Server.Tests.External;
