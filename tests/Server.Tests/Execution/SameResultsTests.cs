@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Starling.Server.Tests.Grains;
 using Xunit;
 
 namespace Starling.Server.Tests.Execution;
