@@ -72,10 +72,12 @@ reach() {
   exit 1
 }
 
+# Each experiment must outlast both upgrades. FedAdam's rounds are the shortest, because its clients store no state.
+declare -A total=([scaffold]=4000 [fedadam]=12000 [dfedsam]=2000)
 for algorithm in "scaffold" "fedadam" "dfedsam"; do
   cat >"$folder/$algorithm.yaml" <<EOF
 seed: 7
-rounds: 1500
+rounds: ${total[$algorithm]}
 data: { source: digits, clients: 12, partition: { kind: dirichlet, alpha: 0.5 } }
 model: { kind: mlp, hidden: [64] }
 local: { steps: 5, batch_size: 16, learning_rate: 0.05 }
@@ -97,8 +99,10 @@ for silo in 1 2; do
   stop $silo
   start $silo "$now"
   end=$(rounds "${ids[fedadam]}")
-  echo "silo $silo became this commit's between rounds $begin and $end of 1500"
-  ((end < 1500)) || exit 1
+  echo "silo $silo became this commit's between rounds $begin and $end of ${total[fedadam]}"
+  for algorithm in scaffold fedadam dfedsam; do
+    (($(rounds "${ids[$algorithm]}") < total[$algorithm])) || { echo "$algorithm ended too early; give it more rounds"; exit 1; }
+  done
   reach "${ids[fedadam]}" $((end + 50))
 done
 
