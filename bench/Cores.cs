@@ -107,10 +107,10 @@ internal static class Cores
 
     private static void Multiply()
     {
-        var shape = new ProductShape(32, 200, 784);
+        var shape = new MatMulShape(32, 200, 784);
         var (a, b, c) = (new float[shape.M * shape.K], new float[shape.K * shape.N], new float[shape.M * shape.N]);
         for (var i = 0; i < Products; i++)
-            MatrixProducts.Multiply(shape, 1, a, b, 0, c);
+            MatMul.Multiply(shape, 1, a, b, 0, c);
     }
 
     // The list has forms such as 0-3,8.

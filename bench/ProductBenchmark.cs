@@ -13,10 +13,10 @@ internal static unsafe partial class ProductBenchmark
     private const double Operations = 2e8;
 
     // All operands lie in the first cache, and the sums are long: what the kernel can do at most.
-    private static readonly ProductShape _best = new(24, 32, 200);
+    private static readonly MatMulShape _best = new(24, 32, 200);
 
     // Workload, times in a step, product; with β = 1 it is added to what is there.
-    private static readonly (string Workload, int Times, ProductShape Shape, float Beta)[] _products =
+    private static readonly (string Workload, int Times, MatMulShape Shape, float Beta)[] _products =
     [
         ("w1", 1, new(32, 200, 784, TransposeB: true), 1), ("w1", 1, new(32, 10, 200, TransposeB: true), 1), ("w1", 1, new(32, 200, 10), 0),
         ("w1", 1, new(200, 784, 32, TransposeA: true), 1), ("w1", 1, new(10, 200, 32, TransposeA: true), 1),
@@ -69,7 +69,7 @@ internal static unsafe partial class ProductBenchmark
         return Flops(_best) / Measure(_best, 0, runs).Own;
     }
 
-    private static (double Own, double Other) Measure(in ProductShape s, float beta, int runs)
+    private static (double Own, double Other) Measure(in MatMulShape s, float beta, int runs)
     {
         FloatBlock a = Filled(s.M * s.K), b = Filled(s.K * s.N), c = Filled(s.M * s.N);
         var repeats = (int)Math.Max(1, Operations / Flops(s));
@@ -78,7 +78,7 @@ internal static unsafe partial class ProductBenchmark
         {
             var start = Now();
             for (var i = 0; i < repeats; i++)
-                MatrixProducts.Multiply(s, 1e-3f, a.Span, b.Span, beta, c.Span);
+                MatMul.Multiply(s, 1e-3f, a.Span, b.Span, beta, c.Span);
             var middle = Now();
             fixed (float* pa = a.Span, pb = b.Span, pc = c.Span)
             {
@@ -123,12 +123,12 @@ internal static unsafe partial class ProductBenchmark
         seconds.Other > 0 ? Cells.Ratio(seconds.Other / seconds.Own) : "–",
     ];
 
-    private static string Text(in ProductShape s) =>
+    private static string Text(in MatMulShape s) =>
         $"{s.M}, {s.N}, {s.K}{(s.TransposeA ? ", Aᵀ" : "")}{(s.TransposeB ? ", Bᵀ" : "")}";
 
     private static string Rate(double flops) => $"{flops / 1e9:f0}";
 
-    private static double Flops(in ProductShape s) => 2.0 * s.M * s.N * s.K;
+    private static double Flops(in MatMulShape s) => 2.0 * s.M * s.N * s.K;
 
     private static double Now()
     {

@@ -76,7 +76,7 @@ internal static class DoubleWork
     // All gradients of a direction but that of the upper samples add up the squares of y.
     private static double OfRidge(AlgorithmCost cost, string direction)
     {
-        var y = Draw(1, LevelBlocks.Of(cost.Setup.Architecture.Layout).Q, 0)[0];
+        var y = Draw(1, LevelBlocks.From(cost.Setup.Architecture.Layout).Q, 0)[0];
         return cost.Count.Gradients.Values.Sum() * (direction == "penalty" ? 2 / 3.0 : 3 / 4.0) * Many(() => Qr.Dot(y, y));
     }
 

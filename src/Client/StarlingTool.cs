@@ -14,7 +14,7 @@ public static class StarlingTool
     public static Task<int> RunAsync(string[] args, Func<Catalogue, Catalogue>? extend = null)
     {
         var catalogue = extend?.Invoke(Catalogue.BuiltIn) ?? Catalogue.BuiltIn;
-        var program = ProgramFile.TakeUp();
+        var program = ProgramFile.Restore();
         string[] taken = [.. Lists(catalogue).SelectMany(TakenTwice)];
         return taken.Length == 0
             ? CommandLine.RunAsync(args, Terminal.OfProcess(), catalogue with { Program = program })

@@ -63,7 +63,7 @@ public static class ExperimentFile
     /// <exception cref="InputException">A value is not allowed. All errors are reported together.</exception>
     internal static void Check(Experiment experiment)
     {
-        var (faults, place) = (new FaultList(experiment.LaterRules), new Place("experiment", 0));
+        var (faults, place) = (new ErrorList(experiment.LaterRules), new Place("experiment", 0));
         // A program may allow less memory than a file, whose smallest unit is a megabyte.
         var text = ResolvedExperimentWriter.Write(experiment with { MaxMemory = null }, path => path);
         var file = YamlReader.Read(text, _ => place, faults);
@@ -77,7 +77,7 @@ public static class ExperimentFile
     /// <exception cref="InputException">The kind is unknown, or an option is invalid for it.</exception>
     public static KindSection ParseTopology(string kind, IReadOnlyList<string> assignments, Catalogue catalogue)
     {
-        var (faults, place) = (new FaultList(), new Place("topology", 0));
+        var (faults, place) = (new ErrorList(), new Place("topology", 0));
         var given = new MapNode(place, [new MapEntry("kind", place, new ScalarNode(place, kind, Plain: false))]);
         var map = assignments.Aggregate(given, (node, set) => Overrides.Apply(node, set, faults));
         var reader = new SectionReader(new(Directory.GetCurrentDirectory(), faults), faults);
@@ -89,7 +89,7 @@ public static class ExperimentFile
 
     private static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue, LaterRules laterRules)
     {
-        var faults = new FaultList(laterRules);
+        var faults = new ErrorList(laterRules);
         return Parse(text, "experiment.yaml", new(folder, faults) { TakesInputsOnly = true }, faults, [], catalogue) with
         {
             IsSubmitted = true,
@@ -98,13 +98,13 @@ public static class ExperimentFile
 
     private static Experiment Parse(string text, string path, LaterRules laterRules, IReadOnlyList<string> overrides, Catalogue catalogue)
     {
-        var faults = new FaultList(laterRules);
+        var faults = new ErrorList(laterRules);
         var values = new ValueReader(Path.GetDirectoryName(Path.GetFullPath(path))!, faults);
         return Parse(text, path, values, faults, overrides, catalogue);
     }
 
     private static Experiment Parse(
-        string text, string path, ValueReader values, FaultList faults, IReadOnlyList<string> overrides, Catalogue catalogue)
+        string text, string path, ValueReader values, ErrorList faults, IReadOnlyList<string> overrides, Catalogue catalogue)
     {
         var root = YamlReader.Read(text, line => new Place(path, (int)line), faults);
         if (root is ScalarNode { IsNull: true } || (root is null && faults.IsEmpty))
@@ -129,7 +129,7 @@ public static class ExperimentFile
         return experiment.Name is null ? experiment with { Name = NameOf(path) } : experiment;
     }
 
-    private static SectionValues Read(MapNode map, ValueReader values, FaultList faults, Catalogue catalogue)
+    private static SectionValues Read(MapNode map, ValueReader values, ErrorList faults, Catalogue catalogue)
     {
         var file = new SectionReader(values, faults).Read(ExperimentSchema.Root(catalogue), map, "");
         Components.Validate(file, faults);

@@ -15,7 +15,7 @@ public static partial class ExperimentPlaces
         var place = new Place(path, 0);
         if (!LeadingKey().IsMatch(fault) || !File.Exists(path))
             return place;
-        var faults = new FaultList();
+        var faults = new ErrorList();
         Node? node = YamlReader.Read(File.ReadAllText(path), line => new Place(path, (int)line), faults) as MapNode;
         node = node is MapNode map ? overrides.Aggregate(map, (read, set) => Overrides.Apply(read, set, faults)) : null;
         foreach (var key in LeadingKey().Match(fault).Groups[1].Value.Split('.'))

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads the schema that pyarrow and Polars store in a Parquet file: a FlatBuffers message, defined by Arrow's Schema.fbs.

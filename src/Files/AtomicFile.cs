@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// A file that appears complete or not at all: written under a temporary name beside its place, then renamed. Without <see cref="Commit"/>

@@ -1,7 +1,7 @@
 using ICSharpCode.SharpZipLib;
 using ICSharpCode.SharpZipLib.BZip2;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// The plain content of a file that bzip2 packed. Programs that pack on several cores write one part after the other.

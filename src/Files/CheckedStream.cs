@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Reads a zip entry from its beginning and sums what was read, so that damage is found at the end.</summary>
 internal sealed class CheckedStream(Stream inner) : ForwardStream

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Reads records of the binary versions of CIFAR-10 and CIFAR-100: labels of one byte each, then 3 × 32 × 32 bytes of pixels,
 /// channel by channel.</summary>

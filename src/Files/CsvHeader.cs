@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>What the columns of a table of samples are.</summary>
 /// <param name="Start">The line that names them.</param>

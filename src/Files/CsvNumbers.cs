@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads the numbers of one table: with decimal points, or with decimal commas where cells are not separated by commas.

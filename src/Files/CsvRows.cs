@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Takes in the rows below the header of a table and remembers what is wrong with them.</summary>
 internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRules, bool keepsDigits)
@@ -85,7 +85,7 @@ internal sealed class CsvRows(string path, CsvHeader header, LaterRules laterRul
         if (_rows == 0)
             throw new InputException($"{path}: there are no rows below the header.");
         if (_numbers.Doubt is { } doubt)
-            laterRules.Refuse($"{path}: {doubt}");
+            laterRules.Reject($"{path}: {doubt}");
         var features = header.Features.Select(column => Names.Composed(header.Start.Columns[column]));
         return new([.. features], _rows, [.. _features], _text is null ? [.. _labels] : [])
         {

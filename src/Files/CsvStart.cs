@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>The line of a table that names the columns. There may be others above it: a title, or <c>sep=;</c>.</summary>
 /// <param name="Line">The line, 1-based.</param>

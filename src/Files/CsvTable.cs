@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>A table of numbers with one column set apart as the label, and perhaps another that names clients.</summary>
 /// <param name="Columns">Names of the feature columns, in the file's order.</param>

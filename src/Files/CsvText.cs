@@ -1,6 +1,6 @@
 using nietras.SeparatedValues;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Text files of cells in rows: quotes as in RFC 4180, and the separators that spreadsheets write.</summary>
 internal static class CsvText

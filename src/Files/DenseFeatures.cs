@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Memory for the features of all samples, where a small file may ask for much.</summary>
 internal static class DenseFeatures

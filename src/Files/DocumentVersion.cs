@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Versions of JSON documents: a number called <c>format</c> or <c>Version</c> that stands first. What has none is of version 1. The

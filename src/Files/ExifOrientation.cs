@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>How an image must be rotated and mirrored to appear upright, according to its EXIF orientation tag.</summary>
 /// <param name="SwapsAxes">Whether rows become columns, first of all.</param>

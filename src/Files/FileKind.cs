@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Tells from a file's first bytes what it is, so that a message can name what was given in place of what is needed.</summary>
 internal static class FileKind
@@ -43,21 +43,21 @@ internal static class FileKind
     ];
 
     /// <summary>What the file is, such as <c>a single NPY array</c>; null where nothing is known of it. Leaves the position at 0.</summary>
-    public static string? Of(Stream file)
+    public static string? Detect(Stream file)
     {
         var start = new byte[HeaderLength];
         file.Seek(0, SeekOrigin.Begin);
         var length = file.ReadAtLeast(start, HeaderLength, throwOnEndOfStream: false);
         file.Seek(0, SeekOrigin.Begin);
-        return Of(start.AsSpan(0, length), file.Length);
+        return Detect(start.AsSpan(0, length), file.Length);
     }
 
     /// <summary>Whether a file of some kind may be read as text.</summary>
-    /// <param name="kind">What <see cref="Of(Stream)"/> said.</param>
+    /// <param name="kind">What <see cref="Detect(Stream)"/> said.</param>
     public static bool IsText(string? kind) => kind is null or Text or Empty;
 
     /// <summary>What a user can do with a file that should be text.</summary>
-    /// <param name="kind">What <see cref="Of(Stream)"/> said.</param>
+    /// <param name="kind">What <see cref="Detect(Stream)"/> said.</param>
     /// <param name="other">The remedy for what is not packed.</param>
     public static string RemedyFor(string kind, string other) => kind switch
     {
@@ -69,12 +69,12 @@ internal static class FileKind
     };
 
     /// <summary>Whether a file begins as zip archives do.</summary>
-    public static bool IsZip(Stream file) => Of(file) == Zip;
+    public static bool IsZip(Stream file) => Detect(file) == Zip;
 
     /// <summary>Whether a file begins as safetensors files do.</summary>
-    public static bool IsSafeTensors(Stream file) => Of(file) == SafeTensors;
+    public static bool IsSafeTensors(Stream file) => Detect(file) == SafeTensors;
 
-    private static string? Of(ReadOnlySpan<byte> start, long fileLength)
+    private static string? Detect(ReadOnlySpan<byte> start, long fileLength)
     {
         if (start.IsEmpty)
             return Empty;

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Opens files that may be gzipped, whatever their name says.</summary>
 internal static class GzipFile

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Reads IDX files of unsigned bytes, plain or gzipped: the format of MNIST and Fashion-MNIST.</summary>
 internal static class IdxFile

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Opens files that a user named, so that whatever is wrong with them is said as an <see cref="InputException"/>.</summary>
 internal static class InputFile

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// The files below a folder, or in a zip archive of it. Hidden files, whose name begins with a dot, and what Windows keeps in folders are
@@ -47,7 +47,7 @@ internal sealed class InputFolder : IDisposable
             if (!FileKind.IsZip(file))
             {
                 throw new InputException(
-                    $"{path}: expected a directory or a zip archive, but found {FileKind.Of(file) ?? "another type of file"}.");
+                    $"{path}: expected a directory or a zip archive, but found {FileKind.Detect(file) ?? "another type of file"}.");
             }
 
             return InputFile.Guard(path, () => new InputFolder(path, OpenArchive(file, asStored)));

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Reads JSON that need not fit into memory.</summary>
 internal static class JsonTokens

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Samples of files as LEAF writes them: <c>{ user_data: { USER: { x, y } } }</c>, where x has lists of numbers, or texts with y the

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads svmlight text, one sample a line: <c>label index:value …</c>, indices from 1 on, ascending; <c>#</c> begins a comment. What is not

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Reads files of MATLAB 5 to 7, little-endian, whose arrays hold whole numbers from 0 to 255: the format of SVHN.</summary>
 internal static class MatFile

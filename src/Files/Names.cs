@@ -1,6 +1,6 @@
 using ADRaffy.ENSNormalize;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Names in data files, of columns, classes and clients.</summary>
 internal static class Names

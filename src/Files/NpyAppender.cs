@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// An array on the disk that grows by rows and is never held in memory: an NPY file whose first dimension is brought up to date by
@@ -83,5 +83,5 @@ internal sealed class NpyAppender<T> : IDisposable
     /// <summary>Closes the file as it is; see <see cref="Flush"/>.</summary>
     public void Dispose() => _stream.Dispose();
 
-    private NpyHeader HeaderFor(long rows) => new(NpyTypes.Of<T>(), [rows, .. _rowShape]);
+    private NpyHeader HeaderFor(long rows) => new(NpyTypes.For<T>(), [rows, .. _rowShape]);
 }

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Reads the elements that follow an <see cref="NpyHeader"/>, as they are or converted.</summary>
 internal static class NpyElements

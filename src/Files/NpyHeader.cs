@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>What stands before the elements of an NPY array (format versions 1 to 3): element type and shape, row-major.</summary>
 /// <param name="Type">Element type.</param>

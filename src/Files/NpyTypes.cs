@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Element types of NPY arrays that are read and written, little-endian; in the order of <see cref="NpyTypes"/>.</summary>
 internal enum NpyType
@@ -63,7 +63,7 @@ internal static class NpyTypes
 
     /// <summary>The type whose elements are <typeparamref name="T"/>.</summary>
     /// <exception cref="NotSupportedException">No array element is a <typeparamref name="T"/>.</exception>
-    public static NpyType Of<T>()
+    public static NpyType For<T>()
     {
         foreach (var row in Table)
         {

@@ -104,7 +104,7 @@ public sealed class NpzReader : IDisposable
     public NpyArray<T> Read<T>(string name)
         where T : unmanaged => Visit(name, (stream, header) =>
     {
-        var wanted = NpyTypes.Of<T>();
+        var wanted = NpyTypes.For<T>();
         if (header.Type != wanted)
             throw new InputException($"{Where(name)}: elements are {header.Type.Name()}; save a.astype('{wanted.Name()}') instead.");
         return new NpyArray<T>(header.Shape, NpyElements.Read<T>(stream, header.Count));
@@ -116,7 +116,7 @@ public sealed class NpzReader : IDisposable
     internal T[] ReadLastRow<T>(string name)
         where T : unmanaged => Visit(name, (stream, header) =>
     {
-        if (header.Type != NpyTypes.Of<T>() || header.Count == 0)
+        if (header.Type != NpyTypes.For<T>() || header.Count == 0)
         {
             throw new InputException(
                 $"{Where(name)}: cannot read the last row of an array with shape {header.ShapeText} and type {header.Type.Name()}; it is "
@@ -222,7 +222,7 @@ public sealed class NpzReader : IDisposable
     {
         if (FileKind.IsZip(_stream))
             return;
-        var kind = FileKind.Of(_stream) is { } known ? $" but {known}" : "";
+        var kind = FileKind.Detect(_stream) is { } known ? $" but {known}" : "";
         throw new InputException($"{_path}: this is not an NPZ archive{kind}; {SaveAs(format)}.");
     }
 

@@ -37,11 +37,11 @@ public sealed class NpzWriter : IDisposable
     /// <param name="name">Its name, without <c>.npy</c>.</param>
     /// <param name="shape">Lengths of the dimensions.</param>
     public NpzArrayWriter<T> Begin<T>(string name, ReadOnlySpan<long> shape)
-        where T : unmanaged => new(OpenEntry(name), new NpyHeader(NpyTypes.Of<T>(), shape.ToArray()));
+        where T : unmanaged => new(OpenEntry(name), new NpyHeader(NpyTypes.For<T>(), shape.ToArray()));
 
     /// <summary>As <see cref="Begin"/>, for an array that is mostly 0: it is compressed.</summary>
     internal NpzArrayWriter<T> BeginSparse<T>(string name, ReadOnlySpan<long> shape)
-        where T : unmanaged => new(OpenEntry(name, CompressionLevel.Fastest), new NpyHeader(NpyTypes.Of<T>(), shape.ToArray()));
+        where T : unmanaged => new(OpenEntry(name, CompressionLevel.Fastest), new NpyHeader(NpyTypes.For<T>(), shape.ToArray()));
 
     /// <summary>Adds an NPY file as it is, such as one that an <see cref="NpyAppender{T}"/> wrote.</summary>
     /// <param name="name">The array's name in this file.</param>

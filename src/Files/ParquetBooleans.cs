@@ -4,7 +4,7 @@ using Snappier;
 using ZstdSharp;
 using Encoding = Parquet.Meta.Encoding;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Columns of booleans in a Parquet file. The library that reads the other columns does not know runs of them (encoding RLE), which many

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Parquet;
 using Parquet.Schema;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>A column of a Parquet file.</summary>
 /// <param name="Name">Its name.</param>
@@ -33,7 +33,7 @@ internal sealed partial record ParquetColumn(string Name, string Holds, DataFiel
     /// <param name="laterRules">Selects the reading: earlier versions used indexes and some time types as numbers.</param>
     public static ParquetColumn[] AllOf(ParquetReader reader, LaterRules laterRules)
     {
-        ParquetColumn[] columns = [.. reader.Schema.Fields.Select(Of)];
+        ParquetColumn[] columns = [.. reader.Schema.Fields.Select(From)];
         if (laterRules.IsStored)
             return columns;
         var (indexes, spans) = PandasOf(reader.CustomMetadata.GetValueOrDefault("pandas") ?? "{}");
@@ -46,15 +46,15 @@ internal sealed partial record ParquetColumn(string Name, string Holds, DataFiel
     }
 
     // A structure with a field bytes is a picture, as Hugging Face writes it.
-    private static ParquetColumn Of(Field field) => field switch
+    private static ParquetColumn From(Field field) => field switch
     {
         DataField { ClrType: var type } leaf when _integers.Contains(type) || _numbers.Contains(type) =>
             new(field.Name, leaf.MaxRepetitionLevel == 0 ? Numbers : Lists, leaf),
         DataField { MaxRepetitionLevel: 0 } leaf when leaf.ClrType == typeof(ReadOnlyMemory<char>) => new(field.Name, Texts, leaf),
         DataField { MaxRepetitionLevel: 0 } leaf when leaf.ClrType == typeof(ReadOnlyMemory<byte>) => new(field.Name, Pictures, leaf),
-        ListField list when Of(list.Item) is { Holds: Lists } items => items with { Name = field.Name },
+        ListField list when From(list.Item) is { Holds: Lists } items => items with { Name = field.Name },
         StructField { MaxRepetitionLevel: 0 } picture when picture.Fields.FirstOrDefault(part => part.Name == "bytes") is { } bytes
-            && Of(bytes) is { Holds: Pictures } content => content with { Name = field.Name },
+            && From(bytes) is { Holds: Pictures } content => content with { Name = field.Name },
         DataField leaf when _times.Contains(leaf.ClrType) => new(field.Name, Times, null),
         _ => new(field.Name, Others, null),
     };

@@ -4,7 +4,7 @@ using Parquet;
 using Parquet.Data;
 using Parquet.Meta;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads columns of a Parquet file, a group of rows at a time. Nulls are refused by column and row; rows are counted from 0.
@@ -27,7 +27,7 @@ internal sealed class ParquetFile : IDisposable
         (_path, _file) = (path, file);
         try
         {
-            if (FileKind.Of(file) is var kind and not "a Parquet file")
+            if (FileKind.Detect(file) is var kind and not "a Parquet file")
             {
                 throw new InputException(
                     $"{path}: expected a Parquet file, but found {kind ?? "another type of file"}; set data.source to match the file.");

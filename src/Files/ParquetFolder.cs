@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// What a path of Parquet data stands for: a file, or all files of a folder or zip archive that end in <c>.parquet</c>, as Hugging Face,

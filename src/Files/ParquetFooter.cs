@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// The description at the end of a Parquet file, which is looked through before it is read: the library that reads it would go on for ever

@@ -1,7 +1,7 @@
 using Parquet.Meta;
 using Encoding = Parquet.Meta.Encoding;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>What is written before a page, which holds values of one column of a Parquet file.</summary>
 /// <param name="Stored">Bytes of the page in the file.</param>

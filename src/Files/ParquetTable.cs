@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>The rows of a Parquet file, or of several one after another. Only one is open at a time.</summary>
 internal sealed class ParquetTable

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Parquet;
 using Parquet.Meta;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Finds the columns of a Parquet file that hold dates, times or durations, many of which are stored as plain integers.</summary>
 internal static class ParquetTimes

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads what Python's pickle.dump wrote, as far as it is values: numbers, texts, bytes, lists, tuples and dictionaries. A pickle is a

@@ -1,7 +1,7 @@
 using System.IO.Hashing;
 using StbImageSharp;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Pictures of one size as bytes, channel by channel, row by row.</summary>
 /// <param name="count">How many there will be.</param>
@@ -51,7 +51,7 @@ internal sealed class Pictures(int count, bool asStored = false)
 
     private static ImageShape ShapeOf(string where, byte[] content)
     {
-        var kind = FileKind.Of(new MemoryStream(content));
+        var kind = FileKind.Detect(new MemoryStream(content));
         if (kind is not ("a PNG image" or "a JPEG image"))
         {
             throw new InputException(

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Memory for the samples of a data set. Batches take them from anywhere, so that with pages of 4 KiB the processor has to look up the

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// A format in which a head stands before the value: name and version of the format, SHA-256 of the value and, in some formats, its length.

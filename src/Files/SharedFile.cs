@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads and replaces files that another thread or process may have open. On Unix that always works. Windows allows it only if both sides

@@ -1,6 +1,6 @@
 using System.Numerics.Tensors;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Reads what <c>torch.save(model.state_dict(), path)</c> writes since PyTorch 1.6: a zip archive with a pickle of names and shapes, and

@@ -1,7 +1,7 @@
 using System.Numerics;
 using System.Numerics.Tensors;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>Numbers of a tensor as a file has them, little-endian.</summary>
 /// <param name="Size">Bytes of a number.</param>
@@ -15,19 +15,19 @@ internal sealed record TensorType(int Size, TensorType.Conversion ToSingles, boo
     /// <summary>The types by their names in safetensors; PyTorch has all of them.</summary>
     public static IReadOnlyDictionary<string, TensorType> ByName { get; } = new Dictionary<string, TensorType>
     {
-        ["F64"] = Of<double>(),
-        ["F32"] = Of<float>(),
-        ["F16"] = Of<Half>(),
+        ["F64"] = From<double>(),
+        ["F32"] = From<float>(),
+        ["F16"] = From<Half>(),
         ["BF16"] = new(sizeof(ushort), FromBrain, IsInteger: false),
-        ["I64"] = Of<long>(),
-        ["I32"] = Of<int>(),
-        ["I16"] = Of<short>(),
-        ["I8"] = Of<sbyte>(),
-        ["U8"] = Of<byte>(),
-        ["BOOL"] = Of<byte>(),
+        ["I64"] = From<long>(),
+        ["I32"] = From<int>(),
+        ["I16"] = From<short>(),
+        ["I8"] = From<sbyte>(),
+        ["U8"] = From<byte>(),
+        ["BOOL"] = From<byte>(),
     };
 
-    private static TensorType Of<T>()
+    private static TensorType From<T>()
         where T : unmanaged, INumber<T> => new(
             Unsafe.SizeOf<T>(),
             (bytes, numbers) => TensorPrimitives.ConvertTruncating(MemoryMarshal.Cast<byte, T>(bytes), numbers),

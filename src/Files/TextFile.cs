@@ -1,6 +1,6 @@
 using System.Text.Unicode;
 
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Text files as people save them: plain or packed by gzip or bzip2; in UTF-8, or as a byte-order mark says, which is no part of the text.
@@ -21,7 +21,7 @@ internal static class TextFile
     /// <param name="what">What it should be, such as <c>svmlight text</c>.</param>
     /// <param name="remedy">What to do with a file that is no text.</param>
     /// <exception cref="InputException">It is no text.</exception>
-    public static Stream Open(string path, Stream file, string what, string remedy) => FileKind.Of(file) switch
+    public static Stream Open(string path, Stream file, string what, string remedy) => FileKind.Detect(file) switch
     {
         FileKind.Gzip => WithoutMark(GzipFile.Plain(file).Content),
         FileKind.Bzip2 => WithoutMark(new Bzip2File(file)),
@@ -55,7 +55,7 @@ internal static class TextFile
         {
             if (rules.IsWindows)
                 return Read(Windows);
-            rules.LaterRules.Refuse(Foreign(path, file, rules));
+            rules.LaterRules.Reject(Foreign(path, file, rules));
             return Read(Encoding.UTF8);
         }
 

@@ -1,4 +1,4 @@
-namespace Starling.Training.Formats;
+namespace Starling.Files;
 
 /// <summary>
 /// Walks through a structure in Thrift's compact protocol, in which Parquet describes files and pages, and takes the numbers out of it.

@@ -97,15 +97,15 @@ internal sealed class CountedObjective(IObjective inner, Action<int> progress) :
 
     public int SampleCount => inner.SampleCount;
 
-    public bool IsAugmented => ILayers.Of(inner).IsAugmented;
+    public bool IsAugmented => ILayers.From(inner).IsAugmented;
 
     ILayers? IObjective.Layers => inner.Layers is null ? null : this;
 
-    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.Of(inner).Read(x, batch, layer);
+    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.From(inner).Read(x, batch, layer);
 
     public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
     {
-        ILayers.Of(inner).Gradient(x, batch, term, into);
+        ILayers.From(inner).Gradient(x, batch, term, into);
         progress(++_count);
     }
 

@@ -5,7 +5,7 @@ namespace Starling.Joining;
 /// <summary>One connection of a client: receives orders, runs their work on another thread, and sends replies and heartbeats.</summary>
 /// <param name="request">Which experiment, as whom.</param>
 /// <param name="work">Data, state and algorithm of the client, which outlive connections.</param>
-internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvider time) : IDisposable
+internal sealed class Connection(JoinRequest request, RequestWork work, TimeProvider time) : IDisposable
 {
     private const uint Protocol = 1;
     private readonly Outbox<ClientMessage> _outbox = new(chunk => new() { Chunk = chunk });
@@ -141,7 +141,7 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         if (work.IsSecure)
         {
             request.Report("updates are sent only with masks, for secure aggregation over at least "
-                + $"{request.Secure ?? SumTerms.LeastClients} clients");
+                + $"{request.Secure ?? SecureTerms.LeastClients} clients");
         }
 
         PostReady();
@@ -155,7 +155,7 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
             if (!cancellation.IsCancellationRequested)
                 Reply(order, step);
         }
-        catch (SumRefusedException e)
+        catch (RequestRejectedException e)
         {
             Fail(order, e.Message, lostState: false, e.Unopened);
         }
@@ -177,7 +177,7 @@ internal sealed class Connection(JoinRequest request, OrderWork work, TimeProvid
         }
     }
 
-    private void Reply(Order order, OrderReply step)
+    private void Reply(Order order, RequestReply step)
     {
         _reply = new BlobSource(step.Message);
         var message = step.Message.Length > 0 ? _reply.Announcement : null;

@@ -36,7 +36,7 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     public int? Secure
     {
         get;
-        init => field = value is null or (>= SumTerms.LeastClients and <= SumTerms.MostHolders)
+        init => field = value is null or (>= SecureTerms.LeastClients and <= SecureTerms.MostHolders)
             ? value
             : throw new ArgumentOutOfRangeException(
                 nameof(Secure), value, "The minimum number of clients for secure aggregation must be from 3 to 151.");

@@ -32,7 +32,7 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
     /// <exception cref="OperationCanceledException"><paramref name="cancellation"/> was cancelled.</exception>
     public async Task<JoinEnd> Run(CancellationToken cancellation)
     {
-        using var work = new OrderWork(request);
+        using var work = new RequestWork(request);
         var (lost, pause, told) = (_time.GetTimestamp(), _firstPause, "");
         while (true)
         {

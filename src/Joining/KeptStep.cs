@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Starling.Joining;
 
 /// <summary>The result of an order, stored so that a repeated order gets the same reply without being computed again.</summary>
-/// <param name="Fingerprint"><see cref="OrderFingerprint"/> of the order, 32 bytes.</param>
+/// <param name="Fingerprint"><see cref="RequestFingerprint"/> of the order, 32 bytes.</param>
 /// <param name="State">The client's encoded state after the work; empty if the algorithm keeps none.</param>
 /// <param name="Message">The message of the reply; may be empty. With secure sums: the integers, which leave only with masks.</param>
 /// <param name="Digest">Fingerprint of the state; empty if the reply needs none. With secure sums: that of the round's broadcast.</param>

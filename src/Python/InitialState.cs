@@ -28,7 +28,7 @@ internal sealed class InitialState(
         if (tensors is null && isOfRun && Path.ChangeExtension(path, ".safetensors") is var whole && File.Exists(whole)
             && Changed(Tensors(whole) ?? []) is { } lost)
         {
-            context.LaterRules.Refuse(
+            context.LaterRules.Reject(
                 $"model.init: {path} has no buffers, but that run trained with another '{lost}' than the module creates; "
                 + $"use init: {{ path: {whole} }}.");
         }
@@ -78,7 +78,7 @@ internal sealed class InitialState(
         ];
         if (missing.Length > 0)
         {
-            context.LaterRules.Refuse(
+            context.LaterRules.Reject(
                 $"model.init: {path} lacks the buffers {List(missing)}, which would keep the values of an untrained module; "
                 + "save the whole state dict with torch.save(model.state_dict(), path).");
         }

@@ -21,7 +21,7 @@ internal sealed class LocalSamples
     public long Length => _parts.Sum(part => (long)part.Inputs.Length + part.Labels.Length) + _order.Count;
 
     /// <summary>Goes through the batches of a round.</summary>
-    public static LocalSamples Of(IObjective f, LocalContext ctx, PythonModel? model)
+    public static LocalSamples From(IObjective f, LocalContext ctx, PythonModel? model)
     {
         if (ReferenceEquals(f.SamplesOf(new Batch([], 0, 0)), SampleArrays.None))
             return new(model) { AreLengthsWanted = true };

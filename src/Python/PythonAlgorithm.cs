@@ -26,7 +26,7 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
     public (Kept State, TUp Message) Local(Kept state, TDown message, IObjective f, LocalContext ctx)
     {
         var taken = down.Open(message);
-        var work = LocalSamples.Of(f, ctx, program.ModelOf(ctx.Problem.Layout));
+        var work = LocalSamples.From(f, ctx, program.ModelOf(ctx.Problem.Layout));
         if (work.AreLengthsWanted)
             return (state, up.Make([.. names.Up.Skip(1).Select(_ => taken[0])], ctx.Pack(taken[0])));
         return program.With(work.Model, process =>

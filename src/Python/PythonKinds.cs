@@ -54,7 +54,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
 
     private AlgorithmEntry AlgorithmOf(PythonDefinition kind)
     {
-        var vectors = kind.Fault is null ? PythonVectors.Of(kind.Content.GetProperty("vectors")) : new([], [], [], []);
+        var vectors = kind.Fault is null ? PythonVectors.From(kind.Content.GetProperty("vectors")) : new([], [], [], []);
         return new(
             kind.Name, kind.Summary, "", AlgorithmKind.Federated, CompressionUse.Optional, [.. kind.Options, _weighting],
             (options, settings) => settings.Local.ClipNorm is null

@@ -1,5 +1,5 @@
 using Starling.Algorithms.Local;
-using Starling.Training.Products;
+using Starling.Training.LinearAlgebra;
 
 namespace Starling.Python;
 

@@ -54,7 +54,7 @@ internal sealed class PythonRule(string kind, Dictionary<string, object?> option
 internal sealed record PythonVectors(
     IReadOnlyList<string> Down, IReadOnlyList<string> Own, IReadOnlyList<string> Kept, IReadOnlyList<string> Up)
 {
-    public static PythonVectors Of(JsonElement lists)
+    public static PythonVectors From(JsonElement lists)
     {
         string[][] names = [.. lists.EnumerateArray().Select(list => list.EnumerateArray().Select(name => name.GetString()!).ToArray())];
         return new(names[0], names[1], names[2], names[3]);

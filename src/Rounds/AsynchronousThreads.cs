@@ -4,15 +4,15 @@ namespace Starling.Rounds;
 internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecutor
 {
     private readonly WorkAhead _work;
-    private readonly Mailbag _uploads;
+    private readonly MessageStore _uploads;
 
     // The clients that have finished and wait for their aggregation. Their states and uploads count towards max_memory.
-    private readonly Dictionary<int, (RoundReply Reply, Shelved? State)> _finished = [];
+    private readonly Dictionary<int, (RoundReply Reply, CachedState? State)> _finished = [];
     private int[] _aggregated = [];
     private CancellationToken _cancellation;
 
     public AsynchronousThreads(RunSetup setup, Workers workers)
-        : base(setup, workers) => (_work, _uploads) = (new(workers, Prepare), new(setup.Clients, Shelf));
+        : base(setup, workers) => (_work, _uploads) = (new(workers, Prepare), new(setup.Clients, Cache));
 
     public ModelVersions Versions { get; } = new(store: null);
 
@@ -32,7 +32,7 @@ internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecuto
 
         _uploads.Discard(client);
         if (finished.State is { } state)
-            Shelf.Drop(state, by: null);
+            Cache.Drop(state, by: null);
     }
 
     public override void Commit()
@@ -68,7 +68,7 @@ internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecuto
         _cancellation = cancellation;
         var update = _work.Take(client);
         _uploads.Post(client, update.Message);
-        _finished[client] = (update.Reply, update.State is { } state ? Shelf.Put(state) : null);
+        _finished[client] = (update.Reply, update.State is { } state ? Cache.Put(state) : null);
         return update.Reply;
     }
 }

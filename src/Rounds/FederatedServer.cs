@@ -24,7 +24,7 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
     public double? StateNumber(string name, int round) => runtime.Report(_state, round).First(value => value.Name == name).Numbers[0];
 
     /// <summary>The server of an experiment before round 1.</summary>
-    public static FederatedServer Of(RunSetup setup) =>
+    public static FederatedServer Create(RunSetup setup) =>
         new(setup.Federated, setup is { HasExternalClients: false, Time: not { TakesAll: false } } ? setup.Secure : null);
 
     /// <summary>The round's message to its participants. May be asked again.</summary>

@@ -107,7 +107,7 @@ internal sealed class GossipPlans(RunSetup setup)
                 _plans.Remove(old);
             return _plans[key] = _events is null
                 ? GossipPlan.ForPhases(setup, round, [.. setup.Participation.Participants(round).Except(absent)])
-                : GossipPlan.ForEvents(round, _events.Of(round));
+                : GossipPlan.ForEvents(round, _events.EventsOf(round));
         }
     }
 }

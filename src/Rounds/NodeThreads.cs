@@ -4,7 +4,7 @@ namespace Starling.Rounds;
 internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecutor(setup, workers)
 {
     private Dictionary<int, Progress> _nodes = [];
-    private Mailbag? _messages;
+    private MessageStore? _messages;
 
     public override void Commit()
     {
@@ -18,11 +18,11 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
         var plan = task.Plan!;
         _nodes = plan.Nodes.ToDictionary(node => node, _ => new Progress(plan.HasPhases ? new int[plan.Waves.Length] : null));
         foreach (var (number, wave) in plan.Waves.Index())
-            Run(wave, number, _messages ??= new(Setup.Clients, Shelf), cancellation);
+            Run(wave, number, _messages ??= new(Setup.Clients, Cache), cancellation);
         return new(Array.ConvertAll(plan.Nodes, ReplyOf), null);
     }
 
-    private void Run(Wave wave, int number, Mailbag messages, CancellationToken cancellation)
+    private void Run(Wave wave, int number, MessageStore messages, CancellationToken cancellation)
     {
         var samples = Setup.Data.Partition.Count;
         Workers.ForEach(wave.Nodes, samples, (node, objective) =>
@@ -43,7 +43,7 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
     }
 
     private void Mix(
-        Wave wave, int node, IReadOnlyList<Edge> edges, Mailbag messages, ClientObjective objective, CancellationToken cancellation)
+        Wave wave, int node, IReadOnlyList<Edge> edges, MessageStore messages, ClientObjective objective, CancellationToken cancellation)
     {
         var (state, progress) = (CurrentState(node), _nodes[node]);
         var inbox = edges.Select(edge => new Inbound<WireBuffer>(edge.From, edge.Weight, messages.Borrow(edge.From))).ToArray();
@@ -61,16 +61,16 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
         }
     }
 
-    private object CurrentState(int node) => _nodes[node].State is { } shelved ? Shelf.Get(shelved) : States.Get(node);
+    private object CurrentState(int node) => _nodes[node].State is { } shelved ? Cache.Get(shelved) : States.Get(node);
 
     // The committed state may share vectors with the replaced one, and must stay intact until the round is over.
     private void Replace(int node, object state, object next)
     {
         var progress = _nodes[node];
         if (progress.State is { } old)
-            Shelf.Drop(old, by: null);
+            Cache.Drop(old, by: null);
         Setup.Runtime.Rows.Recycle(state, by: next, earlier: States.InMemory(node));
-        progress.State = Shelf.Put(next);
+        progress.State = Cache.Put(next);
     }
 
     private RoundReply ReplyOf(int node)
@@ -87,7 +87,7 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
 
         public long BytesDown { get; set; }
 
-        public Shelved? State { get; set; }
+        public CachedState? State { get; set; }
 
         public byte[] Digest { get; set; } = [];
 

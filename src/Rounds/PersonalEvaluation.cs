@@ -36,8 +36,8 @@ internal sealed class PersonalEvaluation
             var f = _setup.ObjectiveOf(objective, client);
             var own = models switch
             {
-                WholeModels parted when _setup.Experiment.Evaluation.FineTune is not null => parted.FineTuned(client, f, Adapted),
-                WholeModels parted when _adaptation.Steps > 0 => parted.Adapted(f, Adapted),
+                CompleteModels parted when _setup.Experiment.Evaluation.FineTune is not null => parted.FineTuned(client, f, Adapted),
+                CompleteModels parted when _adaptation.Steps > 0 => parted.Adapted(f, Adapted),
                 _ => models.PersonalModel(client) ?? Adapted(common, f),
             };
             Take(objective.Evaluate(own, tests.Samples, rows), results.Personal, place);

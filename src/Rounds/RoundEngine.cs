@@ -12,8 +12,10 @@ internal abstract class RoundEngine
     protected RoundEngine(RunSetup setup, Workers workers, IExecutor executor)
     {
         (Setup, Workers, _executor) = (setup, workers, executor);
-        Server = setup.IsGossip ? null : FederatedServer.Of(setup);
-        Models = Server is null ? WholeModels.OfNodes(setup, executor.ModelOf) : WholeModels.OfClients(setup, Server, executor.StateOf);
+        Server = setup.IsGossip ? null : FederatedServer.Create(setup);
+        Models = Server is null
+            ? CompleteModels.OfNodes(setup, executor.ModelOf)
+            : CompleteModels.OfClients(setup, Server, executor.StateOf);
     }
 
     /// <summary>The parameters after the last round.</summary>

@@ -13,7 +13,7 @@ internal sealed record SecureOutcome(double? Cut)
     /// <summary>A round with the bytes of all exchanges of its sum. Participants that were not in these keep their bytes.</summary>
     /// <param name="outcome">The round, closed; its receivers, among them all of the course, with the bytes of the model alone.</param>
     /// <param name="course">The sum, at its end.</param>
-    public static RoundOutcome After(RoundOutcome outcome, SecureCourse course) => outcome with
+    public static RoundOutcome After(RoundOutcome outcome, SecureSimulation course) => outcome with
     {
         BytesUp = [.. outcome.Participants.Select((client, i) => PlaceOf(client, course) is { } at ? course.Up(at) : outcome.BytesUp[i])],
         BytesDown = [.. outcome.Receivers.Select((client, i) => outcome.BytesDown[i] + DownOf(client, course))],
@@ -26,9 +26,9 @@ internal sealed record SecureOutcome(double? Cut)
     };
 
     /// <summary>Bytes of all orders to a client after the model; 0 where it got none.</summary>
-    public static long DownOf(int client, SecureCourse course) => PlaceOf(client, course) is { } place ? course.Down(place) : 0;
+    public static long DownOf(int client, SecureSimulation course) => PlaceOf(client, course) is { } place ? course.Down(place) : 0;
 
-    private static int? PlaceOf(int client, SecureCourse course) =>
+    private static int? PlaceOf(int client, SecureSimulation course) =>
         Array.BinarySearch(course.Clients, client) is >= 0 and var at ? at : null;
 }
 

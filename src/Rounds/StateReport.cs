@@ -12,7 +12,7 @@ internal sealed class StateReport(RunSetup setup, Workers workers, FederatedServ
     /// <summary>Estimates the numbers per round from the initial states, without the values that local steps report.</summary>
     public static long EstimateNumbers(RunSetup setup)
     {
-        var server = FederatedServer.Of(setup);
+        var server = FederatedServer.Create(setup);
         var f = setup.ObjectiveOf(new Workers(1, setup.Architecture, setup.Data.Train).Objective, client: 0);
         return server.Report(round: 1).Sum(value => (long)value.Numbers.Length)
             + server.Report(null, client: 0, f, round: 1).Sum(value => value.IsMean ? 1 : (long)value.Numbers.Length * setup.Clients);

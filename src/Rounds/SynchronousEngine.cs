@@ -7,7 +7,7 @@ namespace Starling.Rounds;
 internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecutor executor) : RoundEngine(setup, workers, executor)
 {
     private readonly IExecutor _executor = executor;
-    private readonly RoundClock? _clock = RoundClock.Of(setup);
+    private readonly RoundClock? _clock = RoundClock.Create(setup);
     private readonly GossipPlans? _plans = setup.IsGossip ? new(setup) : null;
     private readonly LossSelection? _selection = setup.Participation is ILossParticipation policy ? new(setup, workers, policy) : null;
 

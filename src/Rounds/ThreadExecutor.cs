@@ -6,19 +6,19 @@ internal abstract class ThreadExecutor : IExecutor
     protected ThreadExecutor(RunSetup setup, Workers workers)
     {
         (Setup, Workers) = (setup, workers);
-        Shelf = new(setup.Runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory);
-        States = new(setup.Runtime, Shelf);
+        Cache = new(setup.Runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory);
+        States = new(setup.Runtime, Cache);
     }
 
     /// <summary>The committed states.</summary>
-    public StateRows States { get; }
+    public StateTable States { get; }
 
     protected RunSetup Setup { get; }
 
     protected Workers Workers { get; }
 
     /// <summary>Holds the committed states, and the states and messages that are in flight.</summary>
-    protected StateShelf Shelf { get; }
+    protected StateCache Cache { get; }
 
     public ValueTask<RoundWork> Execute(RoundTask task, CancellationToken cancellation) => new(Run(task, cancellation));
 

@@ -24,7 +24,7 @@ internal sealed class Workers(int count, Architecture architecture, Dataset trai
     /// <exception cref="Exception">The failure of the lowest client, so that it does not depend on the number of threads.</exception>
     internal void ForEach(int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
     {
-        var portions = Portions.Of(clients, samples, count);
+        var portions = WorkBatches.Split(clients, samples, count);
         var failures = new SortedDictionary<int, Exception>();
         var objectives = Array.ConvertAll(_networks, On);
         ThreadTeam.Share(count, portions.Count, (thread, portion) =>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Starling.Reports;
+namespace Starling.Runs;
 
 /// <summary>Pieces of HTML from texts, which are escaped here and nowhere else.</summary>
 internal static class Html

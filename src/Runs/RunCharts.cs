@@ -1,4 +1,4 @@
-namespace Starling.Reports;
+namespace Starling.Runs;
 
 /// <summary>The curves of one run.</summary>
 internal static class RunCharts
@@ -7,7 +7,7 @@ internal static class RunCharts
     /// <param name="records">The rounds.</param>
     /// <param name="isDecentralised">Whether there is no server.</param>
     /// <param name="requested">Columns that the experiment asked for.</param>
-    public static IReadOnlyList<Chart> Of(
+    public static IReadOnlyList<Chart> Create(
         IReadOnlyList<RoundRecord> records, bool isDecentralised, IReadOnlyList<RoundColumn> requested)
     {
         var (up, down) = (Running(records, r => r.BytesUp), Running(records, r => r.BytesDown));

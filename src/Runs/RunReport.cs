@@ -1,4 +1,4 @@
-namespace Starling.Reports;
+namespace Starling.Runs;
 
 /// <summary>What a run leaves for people: curves.svg and report.html. All of it follows from the run's other files.</summary>
 /// <param name="folder">The run directory.</param>
@@ -27,10 +27,10 @@ internal sealed class RunReport(
     {
         var text = File.ReadAllText(folder.Experiment);
         var requested = new RequestedMetrics(experiment).Columns;
-        Chart[] charts = [.. RunCharts.Of(records, views.IsDecentralised, requested), .. RunCharts.OfClients(views.Accuracies)];
+        Chart[] charts = [.. RunCharts.Create(records, views.IsDecentralised, requested), .. RunCharts.OfClients(views.Accuracies)];
         ChartFigure.WriteSvg(folder.In("curves.svg"), charts);
-        var curves = RunCurves.Of(records, views.IsDecentralised);
-        var run = ListedRun.Of("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
+        var curves = RunCurves.From(records, views.IsDecentralised);
+        var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
         new ReportPage(experiment.Name, Subtitle(), [new(run, curves.Thin(), views)])
         {
             Above = Html.Tiles(Tiles()) + (views.Remark is { } remark ? Html.Paragraph(remark) : "")
@@ -39,8 +39,8 @@ internal sealed class RunReport(
                 ? ""
                 : Html.Section("Simulated time", Html.Figure(TimelineFigure.Draw(views.Timeline)) + Html.Paragraph(TimelineNote))),
             Below = string.Concat(
-                Html.Section("Metrics", MetricsTable.Of(records, requested)),
-                Html.Section("Participation", ParticipationTables.Of(records, views)),
+                Html.Section("Metrics", MetricsTable.Render(records, requested)),
+                Html.Section("Participation", ParticipationTables.Render(records, views)),
                 Html.Section("Reproduction", Html.Facts(Reproduction())),
                 Html.Section("Configuration", ConfigurationOf(text))),
         }.Write(folder.In("report.html"));
@@ -48,7 +48,7 @@ internal sealed class RunReport(
 
     private static string ConfigurationOf(string text)
     {
-        var configuration = RunConfiguration.Of(text);
+        var configuration = RunConfiguration.From(text);
         var others = $"{configuration.Defaults.Count} more keys: defaults and automatically chosen values";
         return Facts(configuration.Written) + Html.Folded(others, Facts(configuration.Defaults));
 
@@ -114,7 +114,7 @@ internal sealed class RunReport(
 internal static class MetricsTable
 {
     /// <summary>The table of the metrics that were measured.</summary>
-    public static string Of(IReadOnlyList<RoundRecord> records, IReadOnlyList<RoundColumn> requested) => Html.Table(
+    public static string Render(IReadOnlyList<RoundRecord> records, IReadOnlyList<RoundColumn> requested) => Html.Table(
         ["metric", "final", "best", "in round"],
         from column in RoundRecord.Columns.Concat(requested)
         where column.IsEvaluated
@@ -141,7 +141,7 @@ internal static class MetricsTable
 internal static class ParticipationTables
 {
     /// <summary>A summary, and the clients with the most local steps: a synchronous round waits for them.</summary>
-    public static string Of(IReadOnlyList<RoundRecord> records, RunViews views)
+    public static string Render(IReadOnlyList<RoundRecord> records, RunViews views)
     {
         var busiest = views.Data.Busiest;
         var isDeclared = busiest.Any(client => client.Declared is not null);

@@ -1,4 +1,3 @@
-using Starling.Reports;
 using Starling.Reports.Comparison;
 
 namespace Starling;

@@ -1,4 +1,4 @@
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
 namespace Starling.Reports;
 
@@ -165,7 +165,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         var files = new RunFiles(folder, setup);
         using var ledger = new RunLedger(folder, setup, loop.Rounds);
         if (isLonger && setup is { NeedsProbabilities: true, Time.IsInRounds: false }
-            && new DrySchedule(setup, DryRun.Of(setup)).RegularShares is null)
+            && new DrySchedule(setup, DryRun.Measure(setup)).RegularShares is null)
         {
             throw new InputException(
                 "algorithm.weighting: inverse_probability counts each client's updates over all rounds, so the run cannot be extended; "

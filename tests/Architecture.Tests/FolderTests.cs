@@ -38,6 +38,16 @@ public sealed class FolderTests
             $"{pairs.Length} pairs of folders use each other. Remove a new pair, or lower the number in this test:\n{string.Join('\n', pairs)}");
     }
 
+    // Public types keep the namespaces that programs name.
+    [Theory]
+    [MemberData(nameof(Projects))]
+    public void InternalTypes_AreInTheNamespaceOfTheirFolder(string project) => Assert.Empty(
+        from file in Repository.Below($"src/{project}", ".cs")
+        let lines = file.Text.Split('\n')
+        let expected = $"namespace Starling{Path.GetDirectoryName(file.Path)!["src".Length..].Replace('/', '.')};"
+        where lines.Any(line => line.StartsWith("internal ", StringComparison.Ordinal)) && !lines.Contains(expected)
+        select file.Path);
+
     [Fact]
     public void ACycleOfThreeFolders_IsFound()
     {

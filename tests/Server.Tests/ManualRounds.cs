@@ -3,7 +3,7 @@ namespace Starling.Server.Tests;
 /// <summary>The server's steps of synchronous rounds, for tests that send the requests themselves.</summary>
 internal sealed class ManualRounds(RunSetup setup, string id, ReplyFiles files)
 {
-    private readonly FederatedServer _server = FederatedServer.Of(setup);
+    private readonly FederatedServer _server = FederatedServer.Create(setup);
     private readonly Dictionary<int, int> _stateRounds = [];
     private int _round = 1;
 
@@ -15,7 +15,7 @@ internal sealed class ManualRounds(RunSetup setup, string id, ReplyFiles files)
     public BroadcastMessage Open(Participant[] participants) =>
         BroadcastMessage.From(_server.Open(_round, Array.ConvertAll(participants, who => who.Client)));
 
-    public BlockOrder[] Orders(Participant[] participants) => BlockOrder.Split(setup, new(id, _round, 1), participants, []);
+    public BlockRequest[] Orders(Participant[] participants) => BlockRequest.Split(setup, new(id, _round, 1), participants, []);
 
     /// <returns>The round's state hash.</returns>
     public string Close(BlockResult[] blocks)

@@ -39,7 +39,7 @@ internal sealed class TestSilo : IAsyncDisposable
         silo =>
         {
             silo.AddStarling(folder, "cpu");
-            silo.Services.AddSingleton(Of<IRowStore>());
+            silo.Services.AddSingleton(Of<IRecordStore>());
             more(silo);
         },
         _port);

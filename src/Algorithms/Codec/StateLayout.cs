@@ -8,13 +8,13 @@ namespace Starling.Algorithms.Codec;
 /// </summary>
 internal static class StateLayout
 {
-    public static string Of(Type type)
+    public static string Describe(Type type)
     {
         if (type.GetCustomAttribute<UnionAttribute>() is { } union)
-            return string.Join(" | ", union.Cases.Select(Of));
+            return string.Join(" | ", union.Cases.Select(Describe));
         if (!type.IsClass || type.GetMethod("<Clone>$") is null)
             return type.Name;
         var fields = type.GetConstructors().MaxBy(constructor => constructor.GetParameters().Length)!.GetParameters();
-        return $"{type.Name.Split('`')[0]}({string.Join(", ", fields.Select(field => $"{Of(field.ParameterType)} {field.Name}"))})";
+        return $"{type.Name.Split('`')[0]}({string.Join(", ", fields.Select(field => $"{Describe(field.ParameterType)} {field.Name}"))})";
     }
 }

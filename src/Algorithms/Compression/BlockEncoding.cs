@@ -22,13 +22,13 @@ internal sealed class BlockEncoding(int offset, int length) : IEncoding
     }
 
     /// <summary>The part of a vector, whose memory it shares.</summary>
-    public Vector Of(Vector vector) => vector.Slice(offset, length);
+    public Vector BlockOf(Vector vector) => vector.Slice(offset, length);
 
     /// <summary>A vector with 0 beside the part.</summary>
     public Vector Part(Vector vector)
     {
         var part = vector.ZerosLike();
-        Of(part).Set(Of(vector));
+        BlockOf(part).Set(BlockOf(vector));
         return part;
     }
 

@@ -8,7 +8,7 @@ internal sealed class Fragments(ICompressor?[] compressors) : ICompressor
     /// <param name="round">Round t, from 0.</param>
     /// <param name="count">Number of parts P.</param>
     /// <param name="dim">Length of the vector d.</param>
-    public static BlockEncoding Of(int round, int count, int dim)
+    public static BlockEncoding EncodingOf(int round, int count, int dim)
     {
         var f = (round - 1L + count) % count;
         var start = (int)(f * dim / count);
@@ -23,7 +23,7 @@ internal sealed class Fragments(ICompressor?[] compressors) : ICompressor
             return new(new Fragments(new ICompressor?[count]), ErrorFeedback: false);
         try
         {
-            var parts = Enumerable.Range(1, count).Select(round => LayoutOf(Of(round, count, model.Dim), model));
+            var parts = Enumerable.Range(1, count).Select(round => LayoutOf(EncodingOf(round, count, model.Dim), model));
             return new(new Fragments([.. parts.Select(part => link.For?.Invoke(part) ?? link.Compressor)]), link.ErrorFeedback);
         }
         catch (InputException e)
@@ -35,17 +35,17 @@ internal sealed class Fragments(ICompressor?[] compressors) : ICompressor
 
     public Packet Pack(Vector u, RandomKey key)
     {
-        var part = Of(key.Round, compressors.Length, u.Length);
+        var part = EncodingOf(key.Round, compressors.Length, u.Length);
         if (CompressorOf(key) is not { } compressor)
             return part.Pack(u);
-        var (packet, value) = (compressor.Pack(part.Of(u).Clone(), key), u.ZerosLike());
-        part.Of(value).Set(packet.Value);
+        var (packet, value) = (compressor.Pack(part.BlockOf(u).Clone(), key), u.ZerosLike());
+        part.BlockOf(value).Set(packet.Value);
         return new(value, new Within(part, packet.Encoding));
     }
 
     public IEncoding Encoding(int dim, RandomKey key)
     {
-        var part = Of(key.Round, compressors.Length, dim);
+        var part = EncodingOf(key.Round, compressors.Length, dim);
         return CompressorOf(key) is { } compressor ? new Within(part, compressor.Encoding(part.Length, key)) : part;
     }
 

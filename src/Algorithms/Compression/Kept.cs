@@ -20,7 +20,7 @@ internal static class Kept
     /// <summary>Coordinates kept of a model: of a share to the nearest, and at least 1.</summary>
     /// <returns>How many in all, and of which tensors; null: of all parameters together.</returns>
     /// <exception cref="InputException">There are more than d, or a number is to be kept of each tensor.</exception>
-    public static (int K, KeptPart[]? Tensors) Of(OptionValues options, ParameterLayout model, string kind)
+    public static (int K, KeptPart[]? Tensors) Count(OptionValues options, ParameterLayout model, string kind)
     {
         var (k, share) = (options.IntegerOrNull("k"), options.NumberOrNull("fraction"));
         if (options.Text("tensors") == "per_tensor")

@@ -23,7 +23,7 @@ internal sealed class RandK(int k, bool unbiased = false, IReadOnlyList<KeptPart
         ],
         (o, model) =>
         {
-            var (k, tensors) = Kept.Of(o, model, "rand_k");
+            var (k, tensors) = Kept.Count(o, model, "rand_k");
             return new RandK(k, o.Flag("unbiased"), tensors);
         })
     {

@@ -11,7 +11,7 @@ internal sealed class TopK(int k, IReadOnlyList<KeptPart>? tensors = null) : ICo
         Kept.Options,
         (o, model) =>
         {
-            var (k, tensors) = Kept.Of(o, model, "top_k");
+            var (k, tensors) = Kept.Count(o, model, "top_k");
             return new TopK(k, tensors);
         })
     {

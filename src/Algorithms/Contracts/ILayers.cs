@@ -25,7 +25,7 @@ internal interface ILayers
 
     /// <summary>Returns the layers of an objective.</summary>
     /// <exception cref="InputException">The objective does not expose its layers.</exception>
-    static ILayers Of(IObjective f) => f.Layers ?? throw new InputException(
+    static ILayers From(IObjective f) => f.Layers ?? throw new InputException(
         "algorithm.name: this algorithm needs the model's layer outputs, which clients cannot access in this experiment; use another "
             + "algorithm.");
 

@@ -12,7 +12,7 @@ internal readonly record struct LevelBlocks(int P, int Q)
     public const string Adjoint = "adjoint.";
 
     /// <summary>Returns the blocks of a model.</summary>
-    public static LevelBlocks Of(ParameterLayout layout)
+    public static LevelBlocks From(ParameterLayout layout)
     {
         var q = layout.Slots.Where(slot => slot.Name.StartsWith(Adjoint, StringComparison.Ordinal)).Sum(slot => slot.Length);
         return new(layout.Dim - (2 * q), q);

@@ -7,7 +7,7 @@ internal sealed class Adam(AdamRule rule) : IFederatedAlgorithm<AdamState, None,
     public static AlgorithmEntry Entry { get; } = new(
         "adam", "Adam, distributed", "Kingma and Ba, ICLR 2015", AlgorithmKind.OneStep, CompressionUse.None,
         AdamRule.Options,
-        (o, s) => FederatedRuntime.Of(new Adam(AdamRule.Of(o)), s))
+        (o, s) => FederatedRuntime.Of(new Adam(AdamRule.From(o)), s))
     {
         AddsOneVector = true,
         Implementation = typeof(Adam),

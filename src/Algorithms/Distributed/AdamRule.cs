@@ -18,7 +18,7 @@ public sealed record AdamRule(double Beta1, double Beta2, double Epsilon, bool B
         Option.Flag("bias_correction", false, "Whether the moments are divided by 1 − βᵗ. onebit_adam does this only during warm-up."),
     ];
 
-    internal static AdamRule Of(OptionValues o) =>
+    internal static AdamRule From(OptionValues o) =>
         new(o.Number("beta1"), o.Number("beta2"), o.Number("epsilon"), o.Flag("bias_correction"));
 
     /// <summary>A step with a gradient.</summary>

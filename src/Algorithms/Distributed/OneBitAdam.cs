@@ -38,7 +38,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
                 Default = "none", Words = ["none", "zero_inputs"], Surveying = "zero_inputs", Format = FileFormat.Mask,
             },
         ],
-        (o, s) => FederatedRuntime.Of(new OneBitAdam(AdamRule.Of(o), OneBitOptions.Of(o)), s, opensOwnPackets: true))
+        (o, s) => FederatedRuntime.Of(new OneBitAdam(AdamRule.From(o), OneBitOptions.From(o)), s, opensOwnPackets: true))
     {
         NeedsFullParticipation = true,
         NeedsRounds = true,
@@ -151,7 +151,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 
     private Vector Masked(Vector m, Problem problem) => options.Mask is { } mask ? m * mask.For(problem) : m;
 
-    private OneBitLayout Layout(Problem problem) => OneBitLayout.Of(problem.Layout, problem.Clients, options);
+    private OneBitLayout Layout(Problem problem) => OneBitLayout.From(problem.Layout, problem.Clients, options);
 
     /// <summary>
     /// Server state: Adam's x, m and v; the mean gradient g of the latest warm-up step; the compression error s and its padding; and the

@@ -15,7 +15,7 @@ internal readonly record struct Segment(int Offset, int Length, int Padding, int
 internal sealed record OneBitLayout(Segment[] Worker, Segment[] Server)
 {
     /// <summary>The layout of a model for N workers.</summary>
-    public static OneBitLayout Of(ParameterLayout layout, int workers, OneBitOptions options)
+    public static OneBitLayout From(ParameterLayout layout, int workers, OneBitOptions options)
     {
         (int Offset, int Length)[] tensors = options.Tensors is TensorGrouping.Flat
             ? [(0, layout.Dim)]

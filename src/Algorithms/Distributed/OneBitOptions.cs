@@ -47,7 +47,7 @@ public sealed record OneBitOptions(
     TensorPadding Padding = TensorPadding.None,
     FrozenMask? Mask = null)
 {
-    internal static OneBitOptions Of(OptionValues o) => new(
+    internal static OneBitOptions From(OptionValues o) => new(
         o.Integer("warmup_rounds"),
         o.Choice<TensorGrouping>("tensors"),
         o.Choice<ServerChunks>("server_chunks"),

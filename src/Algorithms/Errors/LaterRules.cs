@@ -40,7 +40,7 @@ internal sealed class LaterRules
     /// <summary>Refuses a new experiment, and keeps a note for a stored one.</summary>
     /// <param name="fault">What is wrong, with its key or file, and the remedy.</param>
     /// <exception cref="InputException">The experiment is new.</exception>
-    public void Refuse(string fault)
+    public void Reject(string fault)
     {
         if (!IsStored)
             throw new InputException(fault);

@@ -79,7 +79,7 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         var x = Receive(state, down.X, ctx);
         var y = (state.Y ?? x).Clone();
         if (state.Y is not null && FragmentOf(ctx.Round - 1, x) is var merged)
-            merged.Of(y).Blend(alpha, 1 - alpha, merged.Of(x));                 // y_i[f] ← α y_i[f] + (1 − α) x[f]
+            merged.BlockOf(y).Blend(alpha, 1 - alpha, merged.BlockOf(x));                 // y_i[f] ← α y_i[f] + (1 − α) x[f]
 
         var (sent, sgd, last) = (y.Clone(), ctx.Solver(), ctx.Options.StepsFor(f.SampleCount) - delay);
         foreach (var batch in ctx.Batches(f))
@@ -104,9 +104,9 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
     public Server Finish(Server server, WeightedSum sum, RoundContext ctx)
     {
         var (x, m, f) = (server.X.Clone(), server.M.Clone(), FragmentOf(ctx.Round, server.X));
-        var g = f.Of(-1 / weighting.Divisor(sum, ctx) * sum.Delta);             // g = −Σ p_i Δ_i
-        f.Of(m).Blend(mu, 1, g);                                                // m[f] ← μ m[f] + g
-        f.Of(x).Add(-eta, Vector.Combine(1, g, mu, f.Of(m)));                   // x[f] ← x[f] − η (g + μ m[f])
+        var g = f.BlockOf(-1 / weighting.Divisor(sum, ctx) * sum.Delta);             // g = −Σ p_i Δ_i
+        f.BlockOf(m).Blend(mu, 1, g);                                                // m[f] ← μ m[f] + g
+        f.BlockOf(x).Add(-eta, Vector.Combine(1, g, mu, f.BlockOf(m)));                   // x[f] ← x[f] − η (g + μ m[f])
         return new(x, m);
     }
 
@@ -120,12 +120,12 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         if (!ctx.InStep)
             return down.Open(DenseEncoding.Instance, ctx.Problem.X0).Value;
         var (x, merged) = (state.X!.Clone(), FragmentOf(ctx.Round - 1, ctx.Problem.X0));
-        merged.Of(x).Set(merged.Of(down.Open(merged, x).Value));
+        merged.BlockOf(x).Set(merged.BlockOf(down.Open(merged, x).Value));
         return x;
     }
 
     // That of round t, 1-based; round 0 merged nothing, and every fragment of y is that of x.
-    private BlockEncoding FragmentOf(int round, Vector x) => Fragments.Of(round, fragments, x.Length);
+    private BlockEncoding FragmentOf(int round, Vector x) => Fragments.EncodingOf(round, fragments, x.Length);
 
     private static FederatedRuntime Create(OptionValues o, RuntimeSettings settings)
     {

@@ -108,7 +108,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
 
     public ModelMessage Broadcast(Server server, RoundContext ctx)
     {
-        var (blocks, z) = (LevelBlocks.Of(ctx.Problem.Layout), Current(server, ctx));
+        var (blocks, z) = (LevelBlocks.From(ctx.Problem.Layout), Current(server, ctx));
         if (StageOf(ctx.Round) is Stage.Adjoint or Stage.Upper)
             return new(Packet.Dense(z));
         if (server.G is null)
@@ -120,7 +120,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
 
     public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
-        var (blocks, x0, stage) = (LevelBlocks.Of(ctx.Problem.Layout), ctx.Problem.X0, StageOf(ctx.Round));
+        var (blocks, x0, stage) = (LevelBlocks.From(ctx.Problem.Layout), ctx.Problem.X0, StageOf(ctx.Round));
         var isWhole = down.X.Size == DenseEncoding.Instance.Size(x0.Length);
         var z = down.X.Open(isWhole ? DenseEncoding.Instance : WithoutU(blocks), x0).Value;
         var sent = stage switch
@@ -135,7 +135,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
 
     public WeightedSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx)
     {
-        var moving = Moving(StageOf(ctx.Round), LevelBlocks.Of(ctx.Problem.Layout));
+        var moving = Moving(StageOf(ctx.Round), LevelBlocks.From(ctx.Problem.Layout));
         return weighting.Part(upload, upload.Message.Delta.Open(moving, ctx.Problem.X0).Value);
     }
 
@@ -158,7 +158,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
     // w_y − z_y after K steps w_y ← w_y − η(D_y(w) − D_y(z) + G), the last two terms on the same batch, and only where there is a G.
     private static Vector Steps(Vector z, Vector? g, IObjective f, LocalContext ctx)
     {
-        var (blocks, w, sgd) = (LevelBlocks.Of(ctx.Problem.Layout), z.Clone(), ctx.Solver());
+        var (blocks, w, sgd) = (LevelBlocks.From(ctx.Problem.Layout), z.Clone(), ctx.Solver());
         foreach (var batch in ctx.Batches(f))
         {
             var (step, correction) = (OfY(w), g is null ? null : OfY(z));
@@ -213,7 +213,7 @@ internal sealed class FedNest(bool isCorrected, int innerRounds, int adjointRoun
         if (warmStart || PlaceOf(ctx.Round) != _lower)
             return server.Z;
         var z = server.Z.Clone();
-        LevelBlocks.Of(ctx.Problem.Layout).U(z).Storage.Fill(0);
+        LevelBlocks.From(ctx.Problem.Layout).U(z).Storage.Fill(0);
         return z;
     }
 

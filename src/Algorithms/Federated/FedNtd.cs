@@ -46,12 +46,12 @@ internal sealed class FedNtd(double beta, double tau, Weighting weighting)
 
     public (None State, DeltaMessage Message) Local(None state, ModelMessage down, IObjective f, LocalContext ctx)
     {
-        var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.Of(f));
+        var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.From(f));
         var received = new FixedLayer(f, x, Layer.Outputs);
         var sgd = ctx.Solver();
         foreach (var batch in ctx.Batches(f))
         {
-            var (zg, g) = (received.Of(batch), y.Empty());
+            var (zg, g) = (received.Read(batch), y.Empty());
             layers.Gradient(y, batch, new(Layer.Outputs, (j, label, z, into) => Distil(z, zg[j], label, into)), g);
             sgd.Step(y, g);                                             // y ← y − η ∇(cross entropy + β τ² KL(p‖q))
         }

@@ -16,7 +16,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
     private const string Unused = "Has no effect. It is accepted so that you can switch from fedadam by changing only the name.";
 
     /// <summary>The catalogue entry of FedAdam.</summary>
-    public static AlgorithmEntry Adam { get; } = Of("fedadam", "FedAdam", o => SecondMoments.Adam(o.Number("beta2"))) with
+    public static AlgorithmEntry Adam { get; } = CreateEntry("fedadam", "FedAdam", o => SecondMoments.Adam(o.Number("beta2"))) with
     {
         Description = "FedAdam is FedAvg with Adam as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ and v ← "
             + "β₂ v + (1 − β₂) Δ̄², and then sets x ← x + η_g m/(√v + τ).",
@@ -25,14 +25,14 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
     };
 
     /// <summary>The catalogue entry of FedYogi.</summary>
-    public static AlgorithmEntry Yogi { get; } = Of("fedyogi", "FedYogi", o => SecondMoments.Yogi(o.Number("beta2"))) with
+    public static AlgorithmEntry Yogi { get; } = CreateEntry("fedyogi", "FedYogi", o => SecondMoments.Yogi(o.Number("beta2"))) with
     {
         Description = "FedYogi is FedAvg with Yogi as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ and v ← "
             + "v − (1 − β₂) Δ̄² sign(v − Δ̄²), and then sets x ← x + η_g m/(√v + τ).",
     };
 
     /// <summary>The catalogue entry of FedAdagrad.</summary>
-    public static AlgorithmEntry Adagrad { get; } = Of("fedadagrad", "FedAdagrad", _ => SecondMoments.Adagrad) with
+    public static AlgorithmEntry Adagrad { get; } = CreateEntry("fedadagrad", "FedAdagrad", _ => SecondMoments.Adagrad) with
     {
         Description = "FedAdagrad is FedAvg with Adagrad as the server optimiser. The server updates the moments m ← β₁ m + (1 − β₁) Δ̄ "
             + "and v ← v + Δ̄², and then sets x ← x + η_g m/(√v + τ).",
@@ -77,7 +77,7 @@ internal sealed class FedOpt(SecondMoment secondMoment, double serverRate, doubl
     public IEnumerable<StateValue> Report(Server server, RoundContext ctx) =>
         [StateValue.Of("server_rate", serverRate), StateValue.Of("first_moment", server.M), StateValue.Of("second_moment", server.V)];
 
-    private static AlgorithmEntry Of(string name, string title, Func<OptionValues, SecondMoment> secondMoment) => new(
+    private static AlgorithmEntry CreateEntry(string name, string title, Func<OptionValues, SecondMoment> secondMoment) => new(
         name, title, "Reddi et al., ICLR 2021", AlgorithmKind.Federated, CompressionUse.Optional,
         OptionsOf(name),
         (o, s) => FederatedRuntime.Of(

@@ -49,12 +49,12 @@ internal sealed class Moon(double mu, double tau, Weighting weighting)
 
     public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
-        var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.Of(f));
+        var (x, y, layers) = (down.X.Value, down.X.Value.Clone(), ILayers.From(f));
         var (received, last) = (new FixedLayer(f, x, Layer.Representation), new FixedLayer(f, state.Last, Layer.Representation));
         var sgd = ctx.Solver();
         foreach (var batch in ctx.Batches(f))
         {
-            var (zg, zo, g) = (received.Of(batch), last.Of(batch), y.Empty());
+            var (zg, zo, g) = (received.Read(batch), last.Read(batch), y.Empty());
             layers.Gradient(y, batch, new(Layer.Representation, (j, _, z, into) => Contrast(z, zg[j], zo[j], into)), g);
             sgd.Step(y, g);                                             // y ← y − η ∇(ℓ_sup + μ ℓ_con)
         }

@@ -41,7 +41,7 @@ internal sealed class MultiBlock(Weighting weighting)
 
     public (Client State, DeltaMessage Message) Local(Client state, ModelMessage down, IObjective f, LocalContext ctx)
     {
-        var (blocks, upper) = (LevelBlocks.Of(ctx.Problem.Layout), Upper(ctx.Problem));
+        var (blocks, upper) = (LevelBlocks.From(ctx.Problem.Layout), Upper(ctx.Problem));
         var (x, w) = (down.X.Open(upper, ctx.Problem.X0).Value, state.Z.Clone());
         blocks.X(w).Set(blocks.X(x));                                   // w = (x, y_i, u_i)
         var sgd = ctx.Solver();
@@ -65,13 +65,13 @@ internal sealed class MultiBlock(Weighting weighting)
 
     public IEnumerable<StateValue> Report(ModelState server, Client client, IObjective f, LocalContext ctx)
     {
-        var (blocks, z) = (LevelBlocks.Of(ctx.Problem.Layout), client.Z.Clone());
+        var (blocks, z) = (LevelBlocks.From(ctx.Problem.Layout), client.Z.Clone());
         blocks.X(z).Set(blocks.X(server.X));
         yield return StateValue.Of("own", z.Slice(blocks.P, 2 * blocks.Q));
         yield return StateValue.Of("upper_loss", f.Loss(z, Batch.Full(f.SampleCount))) with { IsMean = true };
     }
 
-    private static BlockEncoding Upper(Problem problem) => new(0, LevelBlocks.Of(problem.Layout).P);
+    private static BlockEncoding Upper(Problem problem) => new(0, LevelBlocks.From(problem.Layout).P);
 
     /// <summary>Client state: its own z_i = (x, y_i, u_i), shape (d); z_0 before it first takes part.</summary>
     public sealed record Client(Vector Z);

@@ -41,7 +41,7 @@ internal sealed class RandomFeatures
         var w = new double[Count];
         if (asked.Points.Count == 0)
             return new float[Count];
-        double[][] phi = [.. asked.Points.Select(point => Of(point.Span))];
+        double[][] phi = [.. asked.Points.Select(point => Compute(point.Span))];
         var a = phi.Select((row, j) => phi[..(j + 1)].Select(other => Qr.Dot(row, other)).ToArray()).ToArray();
         foreach (var (factor, row) in asked.Fit(a).Zip(phi))            // w = Φᵀ s (ΦΦᵀ + σ²I)⁻¹ (v − a)/s
         {
@@ -63,7 +63,7 @@ internal sealed class RandomFeatures
             WideSums.Add(into, -factor * Scale * PortableMath.Sin(Reductions.Dot(_omega[m], y) + _b[m]) * v[m], _omega[m]);
     }
 
-    private double[] Of(ReadOnlySpan<float> y)
+    private double[] Compute(ReadOnlySpan<float> y)
     {
         var phi = new double[Count];
         for (var m = 0; m < Count; m++)

@@ -12,7 +12,7 @@ internal sealed class Beer(double gamma, ICompressor compressor) : IGossipAlgori
     public static AlgorithmEntry Entry { get; } = new(
         "beer", "BEER", "Zhao et al., NeurIPS 2022", AlgorithmKind.Gossip, CompressionUse.Own,
         [Option.Positive("consensus_step", null, "Consensus step size γ.") with { Max = 1, Example = "0.3" }],
-        (o, s) => Of(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
+        (o, s) => Create(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
     {
         NeedsSingleStep = true,
         NeedsFullParticipation = true,
@@ -68,7 +68,7 @@ internal sealed class Beer(double gamma, ICompressor compressor) : IGossipAlgori
 
     public Vector Model(Node node) => node.X;
 
-    private static GossipRuntime Of(double gamma, ICompressor compressor, RuntimeSettings settings) =>
+    private static GossipRuntime Create(double gamma, ICompressor compressor, RuntimeSettings settings) =>
         GossipRuntime.Of(new Beer(gamma, compressor), settings, compressor);
 
     // Compressors that draw do so anew for the second packet.

@@ -18,7 +18,7 @@ internal sealed class CDProxSgt(double l1, double gammaX, double gammaY, ICompre
             Option.Positive("gamma_x", null, "Consensus step size γ_x for the models.") with { Max = 1, Example = "0.3" },
             Option.Positive("gamma_y", null, "Consensus step size γ_y for the gradient trackers.") with { Max = 1, Example = "0.3" },
         ],
-        (o, s) => Of(o, s, s.Up.Compressor ?? new Identity()))
+        (o, s) => Create(o, s, s.Up.Compressor ?? new Identity()))
     {
         NeedsSingleStep = true,
         NeedsFullParticipation = true,
@@ -80,7 +80,7 @@ internal sealed class CDProxSgt(double l1, double gammaX, double gammaY, ICompre
 
     public Vector Model(Node node) => node.X;
 
-    private static GossipRuntime Of(OptionValues options, RuntimeSettings settings, ICompressor compressor) => GossipRuntime.Of(
+    private static GossipRuntime Create(OptionValues options, RuntimeSettings settings, ICompressor compressor) => GossipRuntime.Of(
         new CDProxSgt(options.Number("l1"), options.Number("gamma_x"), options.Number("gamma_y"), compressor), settings, compressor);
 
     /// <summary>

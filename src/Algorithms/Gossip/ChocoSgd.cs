@@ -12,7 +12,7 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
     public static AlgorithmEntry Entry { get; } = new(
         "choco_sgd", "CHOCO-SGD", "Koloskova et al., ICML 2019", AlgorithmKind.Gossip, CompressionUse.Own,
         [Option.Positive("consensus_step", null, "Consensus step size ζ.") with { Max = 1, Example = "0.3" }],
-        (o, s) => Of(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
+        (o, s) => Create(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
     {
         NeedsFixedTopology = true,
         Implementation = typeof(ChocoSgd),
@@ -59,7 +59,7 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
 
     public Vector Model(Node node) => node.X;
 
-    private static GossipRuntime Of(double consensusStep, ICompressor compressor, RuntimeSettings settings) =>
+    private static GossipRuntime Create(double consensusStep, ICompressor compressor, RuntimeSettings settings) =>
         GossipRuntime.Of(new ChocoSgd(consensusStep, compressor), settings, compressor);
 
     /// <summary>Node state: x_i, its public copy x̂_i and s_i = Σ_l w_il x̂_l, each of shape (d).</summary>

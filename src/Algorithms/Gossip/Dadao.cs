@@ -122,7 +122,7 @@ internal sealed class Dadao(double mu, double gamma) : IGossipAlgorithm<Dadao.No
     // v ← exp(M t) v, for the t seconds since the node's last event.
     private Node Flow(Node node, long now)
     {
-        var flow = MatrixExponential.Of(_m, (now - node.Time) / PerSecond);
+        var flow = MatrixExponential.Compute(_m, (now - node.Time) / PerSecond);
         VectorStorage[] v = [node.X.Storage, node.Xt.Storage, node.Y.Storage, node.Yt.Storage, node.Z.Storage, node.Zt.Storage];
         return new(Row(0), Row(1), Row(2), Row(3), Row(4), Row(5), now);
 

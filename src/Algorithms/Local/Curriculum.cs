@@ -75,13 +75,13 @@ internal sealed class Curriculum
 
         public int SampleCount => samples.Length;
 
-        public bool IsAugmented => ILayers.Of(f).IsAugmented;
+        public bool IsAugmented => ILayers.From(f).IsAugmented;
 
         ILayers? IObjective.Layers => f.Layers is null ? null : this;
 
-        public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.Of(f).Read(x, Of(batch), layer);
+        public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.From(f).Read(x, Of(batch), layer);
 
-        public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into) => ILayers.Of(f).Gradient(x, Of(batch), term, into);
+        public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into) => ILayers.From(f).Gradient(x, Of(batch), term, into);
 
         public void Gradient(Vector x, Batch batch, Vector into) => f.Gradient(x, Of(batch), into);
 

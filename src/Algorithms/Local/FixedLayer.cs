@@ -6,11 +6,11 @@ namespace Starling.Algorithms.Local;
 /// <param name="layer">The layer.</param>
 internal sealed class FixedLayer(IObjective f, Vector x, Layer layer)
 {
-    private readonly ILayers _layers = ILayers.Of(f);
+    private readonly ILayers _layers = ILayers.From(f);
     private readonly Dictionary<int, float[]> _known = [];
 
     /// <summary>The values for the samples of a batch, shape (samples, width).</summary>
-    public float[][] Of(Batch batch)
+    public float[][] Read(Batch batch)
     {
         if (_layers.IsAugmented)
             return _layers.Read(x, batch, layer);

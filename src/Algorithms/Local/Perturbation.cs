@@ -32,7 +32,7 @@ internal sealed class Perturbation
                 $"{key}.norm: data.normalise scales each feature differently, which distorts an l2 ball; use linf.");
         }
 
-        _ranges = [.. means.Zip(deviations, (mean, deviation) => Range.Of(section, (float)mean, (float)deviation))];
+        _ranges = [.. means.Zip(deviations, (mean, deviation) => Range.From(section, (float)mean, (float)deviation))];
     }
 
     /// <summary>Gradients by the inputs that it takes.</summary>
@@ -139,7 +139,7 @@ internal sealed class Perturbation
     /// <summary>Radius, step and bounds of the features of a channel, as the model sees them.</summary>
     private readonly record struct Range(float Radius, float Step, float Lower, float Upper)
     {
-        public static Range Of(OptionValues section, float mean, float deviation)
+        public static Range From(OptionValues section, float mean, float deviation)
         {
             var radius = section.Number("radius");
             return new(

@@ -8,7 +8,7 @@ internal static class MatrixExponential
     /// <summary>exp(A t).</summary>
     /// <param name="a">A, shape (n, n).</param>
     /// <param name="t">A factor.</param>
-    public static double[,] Of(double[,] a, double t)
+    public static double[,] Compute(double[,] a, double t)
     {
         var (n, norm, squarings) = (a.GetLength(0), 0.0, 0);
         foreach (var value in a)

@@ -5,18 +5,18 @@ internal static class AdamRules
 {
     public static IReadOnlyList<Kind<OptimizerRule, ParameterLayout>> Kinds { get; } =
     [
-        OptimizerRules.Of("adam", "Adam (Kingma and Ba, ICLR 2015).", Options(1e-8, true, 0), o => Rule(o, 2, Squares)),
-        OptimizerRules.Of(
+        OptimizerRules.CreateKind("adam", "Adam (Kingma and Ba, ICLR 2015).", Options(1e-8, true, 0), o => Rule(o, 2, Squares)),
+        OptimizerRules.CreateKind(
             "adamw", "Adam with decoupled weight decay (Loshchilov and Hutter, ICLR 2019).", Options(1e-8, true, 0),
             o => Rule(o, 2, Squares) with { IsDecoupled = true }, weightDecay: 0.01),
-        OptimizerRules.Of(
+        OptimizerRules.CreateKind(
             "amsgrad", "Adam with a non-decreasing denominator (Reddi et al., ICLR 2018).", Options(1e-8, true, 0),
             o => Rule(o, 3, (s, beta2) =>
             {
                 Squares(s, beta2);
                 s.Vectors[2].Set(Vector.Max(s.Vectors[2], s.Vectors[1]));               // v̄ ← max(v̄, v)
             })),
-        OptimizerRules.Of(
+        OptimizerRules.CreateKind(
             "yogi",
             "Adam with an additive, sign-based update of the second moment (Zaheer et al., NeurIPS 2018).", Options(1e-3, false, 1e-6),
             o => Rule(o, 2, (s, beta2) =>
@@ -24,7 +24,7 @@ internal static class AdamRules
                 var squares = s.G * s.G;
                 s.Vectors[1].Add(-1, squares * (s.Vectors[1] - squares).Sign(1 - beta2)); // v ← v − (1 − β₂)g² sgn(v − g²)
             })),
-        OptimizerRules.Of(
+        OptimizerRules.CreateKind(
             "adabelief", "Adam whose second moment tracks the gradient's deviation from the momentum (Zhuang et al., NeurIPS 2020).",
             [OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), OptimizerRules.Epsilon(1e-16)],
             o => Rule(o, 2, (s, beta2) =>
@@ -33,7 +33,7 @@ internal static class AdamRules
                 s.Vectors[1].Blend(beta2, 1 - beta2, surprise * surprise);
                 s.Vectors[1].Set(s.Vectors[1].Affine(1, o.Number("epsilon")));          // s ← β₂s + (1 − β₂)(g − m)² + ε
             }) with { IsDecoupled = true }),
-        OptimizerRules.Of(
+        OptimizerRules.CreateKind(
             "ademamix", "Adam with a second, slow momentum (Pagliardini et al., 2024).",
             [
                 OptimizerRules.Beta1, OptimizerRules.Beta2(0.999), Option.Decay("beta3", 0.9999, "Decay rate β₃ of the slow momentum."),

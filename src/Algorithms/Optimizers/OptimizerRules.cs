@@ -55,16 +55,17 @@ internal static class OptimizerRules
 {
     public static IReadOnlyList<Kind<OptimizerRule, ParameterLayout>> Kinds { get; } =
     [
-        Of("sgd", "Plain SGD: θ ← θ − ηg.", [], _ => new(Zeros(0), s => s.G.Clone()) { CanBeCautious = false, CanBeGrams = false }),
-        Of("momentum", "SGD with heavy-ball momentum.", [MomentumKey], o => new(Zeros(1), s => Ball(s).Clone())
+        CreateKind("sgd", "Plain SGD: θ ← θ − ηg.", [], _ => new(Zeros(0), s => s.G.Clone()) { CanBeCautious = false, CanBeGrams = false }),
+        CreateKind("momentum", "SGD with heavy-ball momentum.", [MomentumKey], o => new(Zeros(1), s => Ball(s).Clone())
         {
             Momentum = o.Number("momentum"), First = 0,
         }),
-        Of("nesterov", "SGD with Nesterov momentum.", [MomentumKey], o => new(Zeros(1), s => Vector.Combine(1, s.G, s.Momentum, Ball(s)))
+        CreateKind("nesterov", "SGD with Nesterov momentum.", [MomentumKey],
+            o => new(Zeros(1), s => Vector.Combine(1, s.G, s.Momentum, Ball(s)))
         {
             Momentum = o.Number("momentum"), First = 0, CanBeGrams = false,
         }),
-        Of(
+        CreateKind(
             ServerOnly,
             "For a server that receives updates one at a time: every update changes the model, but the momentum is updated only once per "
                 + "buffer of updates (Liu et al., 2024).",
@@ -75,7 +76,7 @@ internal static class OptimizerRules
                     "Fraction c of the momentum step that is applied with each update except the last of a buffer. At most 1/n."),
             ],
             DelayedNesterov),
-        Of("adagrad", "Divides by the root of the sum of squared gradients.", [Epsilon(1e-10), FirstSquares(0)], o => new(
+        CreateKind("adagrad", "Divides by the root of the sum of squared gradients.", [Epsilon(1e-10), FirstSquares(0)], o => new(
             Squares(o), s =>
             {
                 s.Vectors[0].Add(s.G * s.G);                                            // v ← v + g²
@@ -84,7 +85,7 @@ internal static class OptimizerRules
         {
             Second = 0, CanBeCautious = false, CanBeGrams = false,
         }),
-        Of("rmsprop", "Divides by the root mean square of recent gradients.", [Beta2(0.99), Epsilon(1e-8)], o => new(
+        CreateKind("rmsprop", "Divides by the root mean square of recent gradients.", [Beta2(0.99), Epsilon(1e-8)], o => new(
             Zeros(1), s =>
             {
                 s.Vectors[0].Blend(o.Number("beta2"), 1 - o.Number("beta2"), s.G * s.G);
@@ -94,7 +95,7 @@ internal static class OptimizerRules
             Second = 0, CanBeCautious = false, CanBeGrams = false,
         }),
         .. AdamRules.Kinds,
-        Of("lion", "Lion: steps along the sign of the momentum (Chen et al., NeurIPS 2023).", [Beta1, Beta2(0.99)], o => new(
+        CreateKind("lion", "Lion: steps along the sign of the momentum (Chen et al., NeurIPS 2023).", [Beta1, Beta2(0.99)], o => new(
             Zeros(1), s =>
             {
                 var c = Vector.Combine(s.Momentum, s.Vectors[0], 1 - s.Momentum, s.G);
@@ -104,7 +105,7 @@ internal static class OptimizerRules
         {
             Momentum = o.Number("beta1"), First = 0, IsDecoupled = true, CanBeGrams = false,
         }),
-        Of(
+        CreateKind(
             "dog", "Distance over Gradients, which needs no learning rate tuning (Ivgi et al., ICML 2023).",
             [Option.Positive("relative_start", 1e-6, "Size r_ε of the initial step, relative to 1 + ‖θ₀‖."), Epsilon(1e-8)], Dog),
         Prodigy.Kind,
@@ -131,7 +132,7 @@ internal static class OptimizerRules
         x => new([0], [.. Enumerable.Range(0, vectors).Select(_ => x.ZerosLike())]);
 
     /// <summary>A kind with weight decay, 0 unless said.</summary>
-    public static Kind<OptimizerRule, ParameterLayout> Of(
+    public static Kind<OptimizerRule, ParameterLayout> CreateKind(
         string name, string summary, IReadOnlyList<Option> options, Func<OptionValues, OptimizerRule> rule, double weightDecay = 0) => new(
         name, summary, [.. options, Option.NonNegative("weight_decay", weightDecay, "Weight decay λ.")], (o, _) => rule(o));
 

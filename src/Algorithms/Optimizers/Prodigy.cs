@@ -6,7 +6,7 @@ namespace Starling.Algorithms.Optimizers;
 /// </summary>
 internal static class Prodigy
 {
-    public static Kind<OptimizerRule, ParameterLayout> Kind { get; } = OptimizerRules.Of(
+    public static Kind<OptimizerRule, ParameterLayout> Kind { get; } = OptimizerRules.CreateKind(
         "prodigy",
         "Adam that estimates its own learning rate (Mishchenko and Defazio, ICML 2024).",
         [

@@ -7,12 +7,12 @@ internal sealed record RateSchedule(Func<int, double> Rate)
     /// <summary>The kinds.</summary>
     public static IReadOnlyList<Kind<RateSchedule, RateTask>> Kinds { get; } =
     [
-        Of("constant", "A constant learning rate.", [], (_, eta, _) => _ => eta),
-        Of(
+        CreateKind("constant", "A constant learning rate.", [], (_, eta, _) => _ => eta),
+        CreateKind(
             "step", "Multiplies the learning rate by gamma every step_size rounds.",
             [Option.Count("step_size", null, "Number of rounds between changes of the learning rate."), Gamma(0.1)],
             (o, eta, _) => t => eta * PortableMath.Pow(o.Number("gamma"), t / o.Integer("step_size"))),
-        Of(
+        CreateKind(
             "multistep", "Multiplies the learning rate by gamma at each milestone.",
             [
                 new(
@@ -21,20 +21,20 @@ internal sealed record RateSchedule(Func<int, double> Rate)
                 Gamma(0.1),
             ],
             (o, eta, _) => t => eta * PortableMath.Pow(o.Number("gamma"), o.List<int>("milestones")!.Count(milestone => milestone <= t))),
-        Of(
+        CreateKind(
             "exponential", "Multiplies the learning rate by gamma after every round.", [Gamma(null)],
             (o, eta, _) => t => eta * PortableMath.Pow(o.Number("gamma"), t)),
-        Of(
+        CreateKind(
             "linear", "Linear decay to the minimum.", [Minimum, Total],
             (o, eta, total) => t => Between(o, eta, 1 - (Math.Min(t, total) / (double)total))),
-        Of(
+        CreateKind(
             "polynomial", "Polynomial decay to the minimum.",
             [Option.Positive("power", 1, "Exponent p of the polynomial."), Minimum, Total],
             (o, eta, total) => t => Between(o, eta, PortableMath.Pow(1 - (Math.Min(t, total) / (double)total), o.Number("power")))),
-        Of(
+        CreateKind(
             "cosine", "Cosine annealing to the minimum.", [Minimum, Total],
             (o, eta, total) => t => Between(o, eta, Cosine(Math.Min(t, total), total))),
-        Of(
+        CreateKind(
             "sgdr", "Cosine annealing with warm restarts (Loshchilov and Hutter, ICLR 2017).",
             [
                 Option.Count("period", null, "Length of the first cycle, in rounds."),
@@ -47,7 +47,7 @@ internal sealed record RateSchedule(Func<int, double> Rate)
                     left -= period;
                 return Between(o, eta, Cosine(left, period));
             }),
-        Of(
+        CreateKind(
             "cyclic", "Cycles between the minimum and the configured learning rate (Smith, WACV 2017).",
             [
                 Option.Count("half_period", null, "Number of rounds from the minimum to the peak."),
@@ -56,18 +56,18 @@ internal sealed record RateSchedule(Func<int, double> Rate)
                 Minimum,
             ],
             Cyclic),
-        Of(
+        CreateKind(
             "inverse_sqrt",
             "Inverse square root decay: η/√(1 + t/timescale).", [Option.Positive("timescale", 1, "Time scale τ of the decay, in rounds.")],
             (o, eta, _) => t => eta / Math.Sqrt(1 + (t / o.Number("timescale")))),
-        Of(
+        CreateKind(
             "inverse_power", "Inverse power decay: η(1 + t/timescale)^(−exponent).",
             [
                 Option.Positive("exponent", null, "Exponent of the decay."),
                 Option.Positive("timescale", 1, "Time scale τ of the decay, in rounds."),
             ],
             (o, eta, _) => t => eta * PortableMath.Pow(1 + (t / o.Number("timescale")), -o.Number("exponent"))),
-        Of(
+        CreateKind(
             "wsd", "Warm-up, stable, decay: a constant learning rate followed by a final decay.",
             [
                 Option.Positive("decay", 0.1, "Length of the decay, in rounds. A value below 1 is a fraction of the rounds."),
@@ -138,7 +138,7 @@ internal sealed record RateSchedule(Func<int, double> Rate)
     }
 
     // Every kind may begin with a warm-up, after which its own steps are counted.
-    private static Kind<RateSchedule, RateTask> Of(
+    private static Kind<RateSchedule, RateTask> CreateKind(
         string name, string summary, IReadOnlyList<Option> options, Func<OptionValues, double, int, Func<int, double>> rate)
     {
         var warmUp = Option.Count("warmup", 0, "Number of warm-up rounds, in which the learning rate rises to its initial value.", min: 0);

@@ -8,11 +8,11 @@ internal sealed class BernoulliParticipation(RandomKey key, IReadOnlyList<double
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "bernoulli",
         "Each client participates independently, with a given probability.",
-        Chances.Options,
-        (o, population) => new BernoulliParticipation(population.Key, Chances.Of(o, population)))
+        Probabilities.Options,
+        (o, population) => new BernoulliParticipation(population.Key, Probabilities.Resolve(o, population)))
     {
         Validate = Validate,
-        ExactlyOne = Chances.ExactlyOne,
+        ExactlyOne = Probabilities.ExactlyOne,
     };
 
     private readonly IReadOnlyList<double> _p = Coins.Checked(probabilities);
@@ -23,7 +23,7 @@ internal sealed class BernoulliParticipation(RandomKey key, IReadOnlyList<double
 
     private static void Validate(Validation v)
     {
-        Chances.Validate(v);
+        Probabilities.Validate(v);
         if (v.IsSet("participation.probability"))
             v.Declare(Trait.PoissonSampling.Provided);
     }

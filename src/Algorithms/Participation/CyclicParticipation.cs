@@ -13,11 +13,11 @@ internal sealed class CyclicParticipation(RandomKey key, IReadOnlyList<double> p
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "cyclic",
         "Each client is active for part of every period: at least one round, and never the whole period if its probability is below 1.",
-        [.. Chances.Options, Option.Count("period", 100, "Length of the period, in rounds.")],
-        (o, population) => new CyclicParticipation(population.Key, Chances.Of(o, population), o.Integer("period")))
+        [.. Probabilities.Options, Option.Count("period", 100, "Length of the period, in rounds.")],
+        (o, population) => new CyclicParticipation(population.Key, Probabilities.Resolve(o, population), o.Integer("period")))
     {
-        Validate = Chances.Validate,
-        ExactlyOne = Chances.ExactlyOne,
+        Validate = Probabilities.Validate,
+        ExactlyOne = Probabilities.ExactlyOne,
     };
 
     private readonly Cycle[] _cycles = [.. Coins.Checked(probabilities).Select((p, i) => CycleOf(key.ForClient(i), p, period))];

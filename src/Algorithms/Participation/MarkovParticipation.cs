@@ -13,11 +13,14 @@ internal sealed class MarkovParticipation(RandomKey key, IReadOnlyList<double> p
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "markov",
         "Each client switches between active and inactive as a two-state Markov chain.",
-        [.. Chances.Options, Chances.Share("rate", "Probability that an inactive client becomes active.") with { Default = 0.05 }],
-        (o, population) => new MarkovParticipation(population.Key, Chances.Of(o, population), o.Number("rate")))
+        [
+            .. Probabilities.Options,
+            Probabilities.Share("rate", "Probability that an inactive client becomes active.") with { Default = 0.05 },
+        ],
+        (o, population) => new MarkovParticipation(population.Key, Probabilities.Resolve(o, population), o.Number("rate")))
     {
-        Validate = Chances.Validate,
-        ExactlyOne = Chances.ExactlyOne,
+        Validate = Probabilities.Validate,
+        ExactlyOne = Probabilities.ExactlyOne,
     };
 
     private readonly IReadOnlyList<double> _p = Coins.Checked(probabilities);

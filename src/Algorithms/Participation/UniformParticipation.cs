@@ -11,7 +11,7 @@ internal sealed class UniformParticipation(RandomKey key, int clients, int count
         "A fixed number of clients, sampled uniformly without replacement.",
         [
             Option.Count("count", null, "Number of clients per round.") with { Required = false },
-            Chances.Share("fraction", "Fraction of the clients per round."),
+            Probabilities.Share("fraction", "Fraction of the clients per round."),
         ],
         (o, population) => new UniformParticipation(population.Key, population.Clients, Count(o, population.Clients)))
     {

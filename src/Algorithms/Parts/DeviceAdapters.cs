@@ -40,7 +40,7 @@ internal sealed class DeviceAdapters
         // The factors travel in the place that their gradients will take.
         var factors = gradient.Slice(start, length);
         factors.Set(all.Slice(start, length));
-        var numbers = _involved.Of(gradient).ToArray();
+        var numbers = _involved.Extract(gradient).ToArray();
         float[] result = [.. numbers];
         foreach (var adapter in _packed)
             adapter.Pull(numbers, result);

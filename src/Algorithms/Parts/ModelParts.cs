@@ -21,7 +21,7 @@ internal sealed record ModelParts(PartLayout Layout, Vector Start)
     public bool HasAdapters => Layout.Adapters.Count > 0;
 
     /// <summary>v as it begins, shape (p); never changed.</summary>
-    public float[] FirstPersonal { get; } = Layout.Personal.Of(Start).ToArray();
+    public float[] FirstPersonal { get; } = Layout.Personal.Extract(Start).ToArray();
 
     /// <summary>All tensors.</summary>
     /// <param name="x">The shared part, shape (d_s).</param>

@@ -30,7 +30,7 @@ internal sealed class Part
     public TensorSlot? Find(TensorSlot tensor) => Layout.Slots.FirstOrDefault(slot => slot.Name == tensor.Name);
 
     /// <summary>A copy of its numbers.</summary>
-    public Vector Of(Vector all)
+    public Vector Extract(Vector all)
     {
         var part = new Vector(all.Storage.Allocate(Dim));
         Take(all, part);

@@ -60,14 +60,14 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
 
     /// <summary>Follows a section <c>parts</c>.</summary>
     /// <exception cref="InputException">A pattern has no match, a tensor is named twice, or nothing is left to train.</exception>
-    public static PartLayout Of(OptionValues section, ParameterLayout model)
+    public static PartLayout Create(OptionValues section, ParameterLayout model)
     {
         var all = new Part(model.Slots).Layout;
         var adapters = section.Section("adapters") is { } asked ? AdaptersOf(asked, model, all) : [];
         var named = new Dictionary<TensorSlot, string>();
         foreach (var role in (string[])["shared", "personal", "frozen"])
         {
-            var chosen = TensorChoice.Of(role, section[role], model, all.Slots);
+            var chosen = TensorChoice.Select(role, section[role], model, all.Slots);
             if (chosen.Where(named.ContainsKey).ToArray() is [var first, ..] twice)
             {
                 throw new InputException(
@@ -93,7 +93,7 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
 
     private static Adapter[] AdaptersOf(OptionValues section, ParameterLayout model, ParameterLayout all)
     {
-        var weights = TensorChoice.Of("adapters.on", section["on"], model, Matrices(model));
+        var weights = TensorChoice.Select("adapters.on", section["on"], model, Matrices(model));
         var adapters = Array.ConvertAll(weights, weight => Adapter.Append(all, weight, section.Integer("rank"), section.Number("scale")));
         return all.Slots.CountBy(slot => slot.Name).FirstOrDefault(name => name.Value > 1).Key is not { } taken
             ? adapters

@@ -29,7 +29,7 @@ internal sealed class PartedObjective : IObjective, ILayers
 
     public int SampleCount => _f.SampleCount;
 
-    public bool IsAugmented => ILayers.Of(_f).IsAugmented;
+    public bool IsAugmented => ILayers.From(_f).IsAugmented;
 
     ILayers? IObjective.Layers => _f.Layers is null ? null : this;
 
@@ -39,7 +39,7 @@ internal sealed class PartedObjective : IObjective, ILayers
     /// <param name="f">The problem of the whole model.</param>
     /// <param name="ctx">The call, whose steps move its personal part.</param>
     /// <param name="received">The x at which the personal part makes its steps alone; null: that of the first gradient.</param>
-    public static IObjective Of(IObjective f, LocalContext ctx, Vector? received = null)
+    public static IObjective Wrap(IObjective f, LocalContext ctx, Vector? received = null)
     {
         if (ctx.Problem.Parts is not { } parts)
             return f;
@@ -59,12 +59,12 @@ internal sealed class PartedObjective : IObjective, ILayers
     public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
     {
         StepAloneAt(x);
-        ILayers.Of(_f).Gradient(Whole(x), batch, term, _wholeGradient);
+        ILayers.From(_f).Gradient(Whole(x), batch, term, _wholeGradient);
         Layout.Shared.Take(Pulled(), into);
     }
 
     // Models that are read do not move in a round, and so neither does their personal part.
-    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.Of(_f).Read(Whole(x, _personal?.First), batch, layer);
+    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.From(_f).Read(Whole(x, _personal?.First), batch, layer);
 
     public void Descend(Vector y, Batch batch, in Step step)
     {

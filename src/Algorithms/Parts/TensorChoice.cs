@@ -11,7 +11,7 @@ internal static class TensorChoice
     /// <param name="model">The model, whose layers are counted.</param>
     /// <param name="among">The tensors that may be chosen.</param>
     /// <exception cref="InputException">A pattern has no match, or there are fewer layers.</exception>
-    public static TensorSlot[] Of(string key, object? value, ParameterLayout model, IReadOnlyList<TensorSlot> among)
+    public static TensorSlot[] Select(string key, object? value, ParameterLayout model, IReadOnlyList<TensorSlot> among)
     {
         var patterns = Patterns(key, value, model);
         TensorSlot[] chosen = [.. among.Where(tensor => patterns.Any(pattern => Matches(pattern, tensor.Name)))];
@@ -24,7 +24,7 @@ internal static class TensorChoice
     }
 
     /// <summary>The value as patterns: layers are the names of their tensors.</summary>
-    /// <inheritdoc cref="Of"/>
+    /// <inheritdoc cref="Select"/>
     public static IReadOnlyList<string> Patterns(string key, object? value, ParameterLayout model)
     {
         if (value is not int count)

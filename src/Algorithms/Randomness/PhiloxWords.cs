@@ -8,7 +8,7 @@ namespace Starling.Algorithms.Randomness;
 /// </summary>
 internal static class PhiloxWords
 {
-    /// <summary>Words of room that <see cref="Of"/> needs beyond those it is asked for.</summary>
+    /// <summary>Words of room that <see cref="Generate"/> needs beyond those it is asked for.</summary>
     public const int Spare = 4 + Wide;
 
     private const int Rounds = 10, Wide = 64, Narrow = 32;
@@ -20,7 +20,7 @@ internal static class PhiloxWords
     /// <param name="first">Place of the first word, 0 to 2³⁴.</param>
     /// <param name="count">How many.</param>
     /// <param name="room">For them and <see cref="Spare"/> more; the result lies in it.</param>
-    public static ReadOnlySpan<uint> Of(RandomKey key, Purpose purpose, long first, int count, Span<uint> room)
+    public static ReadOnlySpan<uint> Generate(RandomKey key, Purpose purpose, long first, int count, Span<uint> room)
     {
         var (block, skipped) = (first / 4, (int)(first % 4));
         var (counter, keys) = (key.Counter(purpose, block), Vector128.Create((uint)key.Seed, 0, (uint)(key.Seed >> 32), 0));

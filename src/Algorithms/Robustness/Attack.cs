@@ -62,6 +62,6 @@ public sealed record Attack(AttackRule Rule, IReadOnlySet<int> Clients)
     /// <summary>What a client sends in place of its update.</summary>
     /// <param name="delta">The update, shape (d).</param>
     /// <param name="key">Random address of the client's round.</param>
-    internal Vector Of(Vector delta, RandomKey key) =>
+    internal Vector Apply(Vector delta, RandomKey key) =>
         Clients.Contains(key.Client) && Rule.Alone is { } wrong ? wrong(delta, key.Stream(Purpose.Attack)) : delta;
 }

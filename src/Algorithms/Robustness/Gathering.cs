@@ -28,7 +28,7 @@ internal sealed class Gathering<TServer, TClient, TDown, TPart>(
     public GatheringServer<TServer> Finish(GatheringServer<TServer> server, Gathered sum, RoundContext ctx)
     {
         var updates = attack is { Rule.Together: { } together } ? Attacked(sum, attack.Clients, together) : sum.Vectors;
-        var result = aggregation.Of(updates, server.Last ?? updates[0], ctx.Key);
+        var result = aggregation.Aggregate(updates, server.Last ?? updates[0], ctx.Key);
         var alone = ctx with { Who = [sum.Clients[0]] };
         var part = inner.Contribute(new(sum.Clients[0], 1, 1, ctx.Round, new(Packet.Dense(result))), alone);
         return new(inner.Finish(server.State, part, alone), server.Last is null ? null : result);

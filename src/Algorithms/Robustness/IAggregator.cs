@@ -34,7 +34,7 @@ public sealed record RobustAggregation(IAggregator Rule, int Bucketing)
     /// <param name="vectors">Ascending by client.</param>
     /// <param name="last">As in <see cref="IAggregator.Of"/>.</param>
     /// <param name="key">Random address under which buckets are drawn.</param>
-    internal Vector Of(IReadOnlyList<Vector> vectors, Vector last, RandomKey key) =>
+    internal Vector Aggregate(IReadOnlyList<Vector> vectors, Vector last, RandomKey key) =>
         Rule.Of(Bucketing > 1 ? [.. Buckets(vectors, key)] : vectors, last);
 
     private IEnumerable<Vector> Buckets(IReadOnlyList<Vector> vectors, RandomKey key) =>

@@ -18,13 +18,13 @@ internal sealed class RobustMixing(IGossipAlgorithm<NodeState, NodeMessage> inne
     {
         var (state, message) = inner.Send(node, f, ctx);
         return attack?.Clients.Contains(ctx.Client) == true
-            ? (state, new(node.X + attack.Of(message.Z - node.X, ctx.Key)))                     // what a node changes is its update
+            ? (state, new(node.X + attack.Apply(message.Z - node.X, ctx.Key)))                     // what a node changes is its update
             : (state, message);
     }
 
     public NodeState Mix(NodeState node, IReadOnlyList<Inbound<NodeMessage>> inbox, IObjective f, LocalContext ctx) => aggregation is null
         ? inner.Mix(node, inbox, f, ctx)
-        : new(aggregation.Of([.. inbox.Select(inbound => inbound.Message.Z)], node.X, ctx.Key));
+        : new(aggregation.Aggregate([.. inbox.Select(inbound => inbound.Message.Z)], node.X, ctx.Key));
 
     public Vector Model(NodeState node) => inner.Model(node);
 }

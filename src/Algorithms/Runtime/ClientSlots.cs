@@ -14,7 +14,7 @@ internal abstract class ClientSlot(string name, Type type, object? initial)
     public FieldCodec Codec { get; } = initial is null ? new OptionalCodec(FieldCodecs.For(type)) : FieldCodecs.For(type);
 
     /// <summary>Returns the layout of a state that is followed by this slot.</summary>
-    public string Extend(string layout) => $"Kept{name}({layout} State, {StateLayout.Of(type)} {name})";
+    public string Extend(string layout) => $"Kept{name}({layout} State, {StateLayout.Describe(type)} {name})";
 
     /// <summary>Makes the value available to a call of the algorithm. The value must not be modified.</summary>
     public abstract void Load(object? value, LocalContext ctx);

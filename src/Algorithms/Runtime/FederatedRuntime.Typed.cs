@@ -85,7 +85,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         }
     }
 
-    private string Types => $"{StateLayout.Of(typeof(TServer))}; {_slots.Extend(StateLayout.Of(typeof(TClient)))}";
+    private string Types => $"{StateLayout.Describe(typeof(TServer))}; {_slots.Extend(StateLayout.Describe(typeof(TClient)))}";
 
     private Vector X0 => Settings.Problem.X0;
 
@@ -126,7 +126,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
             return [.. _slots.Report(state.Slots)];
         var ctx = new LocalContext(round, Settings.Problem, Settings.KeyOf(round, client), Settings.Local);
         _slots.Load(state.Slots, ctx);
-        return [.. _slots.Report(state.Slots), .. reports.Report(StateOf(server), state.State, PartedObjective.Of(f, ctx), ctx)];
+        return [.. _slots.Report(state.Slots), .. reports.Report(StateOf(server), state.State, PartedObjective.Wrap(f, ctx), ctx)];
     }
 
     public override object InitServer()
@@ -256,7 +256,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         using var scope = new VectorScope();
         var (down, model) = _down.Decode(received, ctx.InStep ? before.Held : null, ctx.Round);
         _slots.Load(before.Slots, ctx);
-        var (state, up) = _algorithm.Local(before.State, down, LocalProblem.Of(f, model, ctx), ctx);
+        var (state, up) = _algorithm.Local(before.State, down, LocalProblem.Create(f, model, ctx), ctx);
         var slots = _slots.Save(before.Slots, ctx);
         _up.Messages.Replace(up, leaf => (leaf as Vector ?? ((Packet)leaf).Value).IsFinite()
             ? leaf

@@ -21,7 +21,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
 
     public override StateCodec Rows => _nodes;
 
-    public override string Layout => _slots.Extend(StateLayout.Of(typeof(TNode)));
+    public override string Layout => _slots.Extend(StateLayout.Describe(typeof(TNode)));
 
     internal override (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields =>
         (_messages.Fields(X0.Length), _messages.Fields(X0.Length));
@@ -55,7 +55,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         return Guard(task, (ctx, scope) =>
         {
             _slots.Load(before.Slots, ctx);
-            var (state, message) = _algorithm.Send(before.State, PartedObjective.Of(f, ctx), ctx);
+            var (state, message) = _algorithm.Send(before.State, PartedObjective.Wrap(f, ctx), ctx);
             var slots = _slots.Save(before.Slots, ctx);
             _messages.Replace(message, leaf => RequireFinite(leaf, "message", ctx));
             var next = _nodes.Keep(new(state, slots), scope);
@@ -83,7 +83,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
             decoded[i] = new(inbox[i].From, inbox[i].Weight, _messages.Decode(inbox[i].Message, X0));
         var before = (NodeRow<TNode>)row;
         _slots.Load(before.Slots, ctx);
-        var state = _algorithm.Mix(before.State, decoded, PartedObjective.Of(f, ctx), ctx);
+        var state = _algorithm.Mix(before.State, decoded, PartedObjective.Wrap(f, ctx), ctx);
         var slots = _slots.Save(before.Slots, ctx);
         if (ctx.Steps > 0)
             RequireFinite(_algorithm.Model(state), "model", ctx);

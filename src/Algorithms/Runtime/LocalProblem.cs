@@ -9,7 +9,7 @@ internal static class LocalProblem
     /// <param name="f">The objective of the whole model on all of the client's samples.</param>
     /// <param name="received">The packet in the server's message, or null if there is none or the algorithm decodes it itself.</param>
     /// <param name="ctx">The call, with its slots loaded.</param>
-    public static IObjective Of(IObjective f, Vector? received, LocalContext ctx)
+    public static IObjective Create(IObjective f, Vector? received, LocalContext ctx)
     {
         var parts = ctx.Problem.Parts;
         if (ctx.Options.Lessons is { } curriculum)
@@ -20,6 +20,6 @@ internal static class LocalProblem
 
         if (ctx.Options.Perturbation is { } how)
             f = new Adversarial(f, how, ctx.Key.Stream(Purpose.Perturbation));
-        return PartedObjective.Of(f, ctx, parts is { ReceivesModel: true } ? received : null);
+        return PartedObjective.Wrap(f, ctx, parts is { ReceivesModel: true } ? received : null);
     }
 }

@@ -51,6 +51,6 @@ internal sealed class UploadPipeline
 
     private sealed class AttackStage(Attack attack, RandomKey key) : IUploadStage
     {
-        public Packet Apply(Packet update) => Packet.Dense(attack.Of(update.Value, key));
+        public Packet Apply(Packet update) => Packet.Dense(attack.Apply(update.Value, key));
     }
 }

@@ -83,7 +83,7 @@ internal sealed class GridRounding(SecureGrid grid, RandomKey key)
         for (var start = 0; start < values.Length; start += Chunk)
         {
             var count = Math.Min(Chunk, values.Length - start);
-            var drawn = PhiloxWords.Of(key, Purpose.Rounding, first + start, count, words);
+            var drawn = PhiloxWords.Generate(key, Purpose.Rounding, first + start, count, words);
             Cut += Round(values.Slice(start, count), drawn, into.Slice(start, count));
         }
     }

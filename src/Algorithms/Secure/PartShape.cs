@@ -13,7 +13,7 @@ internal sealed record PartShape(
     /// <summary>The shape of a type; null unless it is made of <see cref="Vector"/>, <see cref="double"/> and records of these.</summary>
     /// <param name="type">The type of the parts.</param>
     /// <param name="vectorsInArray">Length of an array of vectors in it, where that is always the same; else null.</param>
-    public static PartShape? Of(Type type, int? vectorsInArray) => type switch
+    public static PartShape? From(Type type, int? vectorsInArray) => type switch
     {
         _ when type == typeof(double) => new(1, 0, (part, numbers, _) => numbers.Add((double)part), (numbers, _) => numbers.Dequeue()),
         _ when type == typeof(Vector) => new(0, 1, (part, _, vectors) => vectors.Add((Vector)part), (_, vectors) => vectors.Dequeue()),
@@ -30,7 +30,7 @@ internal sealed record PartShape(
         var (parameters, nullability) = (constructor.GetParameters(), new NullabilityInfoContext());
         PartShape[] fields = [.. parameters
             .Where(parameter => nullability.Create(parameter).ReadState != NullabilityState.Nullable)
-            .Select(parameter => Of(parameter.ParameterType, vectorsInArray)).OfType<PartShape>()];
+            .Select(parameter => From(parameter.ParameterType, vectorsInArray)).OfType<PartShape>()];
         if (fields.Length < parameters.Length)
             return null;
         var properties = Array.ConvertAll(parameters, parameter => type.GetProperty(parameter.Name!)!);

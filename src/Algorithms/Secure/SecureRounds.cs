@@ -20,7 +20,7 @@ internal sealed record SecureRounds(IParticipation Drawn, RandomKey Key, long In
 
     /// <summary>The whole sum of simulated clients that are all there, and all in time.</summary>
     /// <param name="round">Round, 1-based.</param>
-    public SecureCourse CourseOf(int round)
+    public SecureSimulation CourseOf(int round)
     {
         var course = Begin(round, Asked(round));
         while (course.Next is { } exchange)
@@ -31,7 +31,7 @@ internal sealed record SecureRounds(IParticipation Drawn, RandomKey Key, long In
     /// <summary>A sum of simulated clients with the keys there. Their ring follows from the seed, since they hide nothing.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <param name="clients">Who gave keys, ascending.</param>
-    public SecureCourse Begin(int round, int[] clients) =>
+    public SecureSimulation Begin(int round, int[] clients) =>
         new(clients, Integers, () => Key.AtRound(round).Stream(Purpose.Ring).NextPermutation(clients.Length), Least);
 
     /// <summary>Whether a simulated client falls silent by <c>drop_out</c>.</summary>

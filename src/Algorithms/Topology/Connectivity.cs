@@ -15,7 +15,7 @@ internal sealed record Connectivity(double Chi1, double Chi2)
 
     /// <summary>That of a connected graph.</summary>
     /// <exception cref="InputException">It has more than 1,000 nodes.</exception>
-    public static Connectivity Of(Graph graph)
+    public static Connectivity From(Graph graph)
     {
         if (graph.Nodes > MostNodes)
         {

@@ -17,11 +17,11 @@ internal sealed class Graph
         }
 
         _neighbours = [.. lists.Select(list => list.Distinct().Order().ToArray())];
-        _connectivity = new(() => Connectivity.Of(this));
+        _connectivity = new(() => Connectivity.From(this));
     }
 
     /// <summary>Who is linked by a mixing matrix: those of whom one hears the other.</summary>
-    public static Graph Of(MixingMatrix matrix) =>
+    public static Graph From(MixingMatrix matrix) =>
         new(matrix.Nodes, Enumerable.Range(0, matrix.Nodes).SelectMany(i => matrix.Row(i).Select(edge => (i, edge.From))));
 
     /// <summary>Number of nodes N.</summary>

@@ -31,7 +31,7 @@ internal sealed class Laplacian
     private int Nodes => _rows.Length;
 
     /// <summary>I − W where W is symmetric, else I − WᵀW: both are Laplacians, as rows and columns of W sum to 1.</summary>
-    public static Laplacian Of(MixingMatrix w)
+    public static Laplacian From(MixingMatrix w)
     {
         var rows = Enumerable.Range(0, w.Nodes).Select(_ => new Dictionary<int, double>()).ToArray();
         var isSymmetric = w.IsSymmetric();

@@ -42,7 +42,7 @@ public static class Spectrum
         var lambda = Math.Sqrt(Math.Max(0, square));
         if (!isFound && steps < n - 1 && factors is [var w])
         {
-            var laplacian = Laplacian.Of(w);
+            var laplacian = Laplacian.From(w);
             var (slowest, _) =
                 Largest(v => laplacian.Solve(v, cancellation), n, Math.Min(n - 1, MostInverseSteps), InverseTolerance, cancellation);
             lambda = Math.Max(lambda, w.IsSymmetric() ? 1 - (1 / slowest) : Math.Sqrt(1 - (1 / slowest)));

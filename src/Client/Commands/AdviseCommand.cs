@@ -1,4 +1,4 @@
-using Starling.Reports.Advice;
+using Starling.Runs.Advice;
 
 namespace Starling.Client.Commands;
 

@@ -52,7 +52,7 @@ internal static class AlgorithmsCommand
     private static async Task WriteAsync(string folder, Catalogue catalogue, CancellationToken cancellation)
     {
         var pages = AlgorithmPages.Render(catalogue).ToList();
-        InputGuard.Of(catalogue).Check("--pages", pages.Select(page => Path.Combine(folder, page.Path)));
+        InputGuard.For(catalogue).Check("--pages", pages.Select(page => Path.Combine(folder, page.Path)));
         Directory.CreateDirectory(Path.Combine(folder, "algorithms"));
         foreach (var (path, text) in pages)
             await File.WriteAllTextAsync(Path.Combine(folder, path), text, cancellation);

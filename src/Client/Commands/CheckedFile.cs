@@ -7,7 +7,7 @@ namespace Starling.Client.Commands;
 internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experiment)
 {
     /// <summary>This file and all files that the experiment reads, which a command must not overwrite.</summary>
-    public InputGuard Inputs => InputGuard.Of(Path, Experiment);
+    public InputGuard Inputs => InputGuard.For(Path, Experiment);
 
     /// <param name="command">The command that reads them, for messages.</param>
     /// <param name="paths">The files.</param>
@@ -61,7 +61,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
         using var fitted = new FittedFiles(server);
         try
         {
-            return await server.Submit(await fitted.Of(Experiment, cancellation), cancellation);
+            return await server.Submit(await fitted.Resolve(Experiment, cancellation), cancellation);
         }
         catch (InputException e)
         {
@@ -76,7 +76,8 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     {
         using var fitted = new FittedFiles(server);
         if (files.Count > 1
-            && await server.SubmitAll(await fitted.Of(files.Select(file => file.Experiment), cancellation), cancellation) is { } submitted)
+            && await server.SubmitAll(await fitted.Resolve(files.Select(file => file.Experiment), cancellation), cancellation)
+                is { } submitted)
         {
             ThrowFaults(files, submitted);
             return [.. submitted.Select(answer => answer.Experiment)];
@@ -93,7 +94,8 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     public static async Task CheckAsync(IReadOnlyList<CheckedFile> files, ServerConnection server, CancellationToken cancellation)
     {
         using var fitted = new FittedFiles(server);
-        ThrowFaults(files, await server.CheckAll(await fitted.Of(files.Select(file => file.Experiment), cancellation), cancellation) ?? []);
+        var resolved = await fitted.Resolve(files.Select(file => file.Experiment), cancellation);
+        ThrowFaults(files, await server.CheckAll(resolved, cancellation) ?? []);
     }
 
     private static void ThrowFaults(IReadOnlyList<CheckedFile> files, IReadOnlyList<Protos.V1.Submitted> answers)

@@ -1,4 +1,4 @@
-using Starling.Reports.Page;
+using Starling.Runs.Page;
 
 namespace Starling.Client.Commands;
 

@@ -23,7 +23,7 @@ internal static class PlanCommand
             if (parsed.GetValue(json))
                 JsonLines.Write(terminal, Json(setup, plan));
             else
-                Tables.WriteNames(terminal, PlanRows.Of(setup, plan));
+                Tables.WriteNames(terminal, PlanRows.Create(setup, plan));
         }, cancellation));
     }
 

@@ -54,7 +54,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         {
             var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
             foreach (var (path, arm) in paths.Zip(arms))
-                InputGuard.Of(path, arm.Experiment).Check("--out", outputs);
+                InputGuard.For(path, arm.Experiment).Check("--out", outputs);
             return new(folder, arms, seeds, ServedBy(terminal, server));
         }
     }

@@ -45,6 +45,6 @@ internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, plan);
         else
-            Tables.WriteNames(terminal, [.. setup.Notes.Select(note => ("note", note)), .. TimeRows.Of(plan, setup)]);
+            Tables.WriteNames(terminal, [.. setup.Notes.Select(note => ("note", note)), .. TimeRows.Create(plan, setup)]);
     }
 }

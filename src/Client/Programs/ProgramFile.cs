@@ -30,7 +30,7 @@ internal sealed class ProgramFile(string path)
     }
 
     /// <summary>What <see cref="StarlingTool"/> is told of the program that calls it; null where nothing was loaded for it.</summary>
-    public static ProgramSource? TakeUp()
+    public static ProgramSource? Restore()
     {
         _isTakenUp = true;
         return Running;

@@ -16,7 +16,7 @@ internal static class FetchedRun
         var folder = Path.GetFullPath(Path.Combine(root, name, id));
         if (Path.Exists(folder))
             throw new InputException($"{folder} already exists; move it, or choose another directory with --out.");
-        var patience = new Patience(TimeProvider.System);
+        var patience = new RetryPolicy(TimeProvider.System);
         while (!await TryAsync())
             await patience.PauseAsync(cancellation);
         new RunExports(new RunFolder(folder)).Dispose();

@@ -12,7 +12,7 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
 
     /// <summary>What is sent of an experiment; until this object is disposed.</summary>
     /// <exception cref="InputException">The model cannot be made.</exception>
-    public async Task<ResolvedFile> Of(Experiment experiment, CancellationToken cancellation)
+    public async Task<ResolvedFile> Resolve(Experiment experiment, CancellationToken cancellation)
     {
         if (!ModelForServer.MayBeUnknown(experiment))
             return new(await Task.Run(() => InputAlignment.ForServer(experiment), cancellation));
@@ -23,11 +23,11 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     }
 
     /// <summary>The same for several.</summary>
-    public async Task<IReadOnlyList<ResolvedFile>> Of(IEnumerable<Experiment> experiments, CancellationToken cancellation)
+    public async Task<IReadOnlyList<ResolvedFile>> Resolve(IEnumerable<Experiment> experiments, CancellationToken cancellation)
     {
         List<ResolvedFile> files = [];
         foreach (var experiment in experiments)
-            files.Add(await Of(experiment, cancellation));
+            files.Add(await Resolve(experiment, cancellation));
         return files;
     }
 

@@ -34,7 +34,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     // A server that took one run of the study comes back. If it took this one, too, and could not say so, it runs twice, to the same bits.
     private async Task<string> SubmitAsync(ResolvedFile file, CancellationToken cancellation)
     {
-        for (var patience = new Patience(TimeProvider.System); ; await patience.PauseAsync(cancellation))
+        for (var patience = new RetryPolicy(TimeProvider.System); ; await patience.PauseAsync(cancellation))
         {
             try
             {

@@ -9,7 +9,7 @@ namespace Starling.Client.Remote;
 /// <param name="hasAnswered">Whether the server has just taken the experiment: if it is away now, it is worth while to wait for it.</param>
 internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, ServerConnection server, bool hasAnswered = false)
 {
-    private readonly Patience _patience = new(TimeProvider.System);
+    private readonly RetryPolicy _patience = new(TimeProvider.System);
     private bool _hasAnswered = hasAnswered;
     private RunProgress? _progress;
     private bool _isBroken;

@@ -131,7 +131,7 @@ internal sealed class ServerConnection : IDisposable
             {
                 try
                 {
-                    foreach (var message in files.SelectMany(SubmitMessages.Of))
+                    foreach (var message in files.SelectMany(SubmitMessages.Create))
                         await call.RequestStream.WriteAsync(message, cancellation);
                     await call.RequestStream.CompleteAsync();
                 }

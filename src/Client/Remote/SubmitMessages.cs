@@ -10,7 +10,7 @@ internal static class SubmitMessages
     private const int ChunkBytes = 1 << 20;
 
     /// <summary>The messages to send. Files are read as they are sent.</summary>
-    public static IEnumerable<SubmitRequest> Of(ResolvedFile file)
+    public static IEnumerable<SubmitRequest> Create(ResolvedFile file)
     {
         var header = new SubmitHeader { Experiment = file.Text };
         header.Attachments.Add(file.Inputs.Select(Announce));

@@ -8,7 +8,7 @@ internal sealed class Components
     private bool _isComplete = true;
 
     /// <param name="file">The parsed file, for which errors may already have been reported.</param>
-    public static void Validate(SectionValues file, FaultList faults)
+    public static void Validate(SectionValues file, ErrorList faults)
     {
         var components = new Components();
         components.AddKeys(file, "");

@@ -4,7 +4,7 @@ namespace Starling.Experiments.Reading;
 internal static class Overrides
 {
     /// <summary>The document with one key replaced or added; unchanged after a fault.</summary>
-    public static MapNode Apply(MapNode root, string assignment, FaultList faults)
+    public static MapNode Apply(MapNode root, string assignment, ErrorList faults)
     {
         var place = new Place($"--set {assignment}", 0);
         var equals = assignment.IndexOf('=', StringComparison.Ordinal);

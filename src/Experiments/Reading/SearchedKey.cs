@@ -44,7 +44,7 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
     /// <exception cref="InputException">The section holds something else; all faults.</exception>
     public static IReadOnlyList<SearchedKey> Read(string text, string path)
     {
-        var faults = new FaultList();
+        var faults = new ErrorList();
         var section = (YamlReader.Read(text, line => new Place(path, (int)line), new()) as MapNode)?.Entries
             .FirstOrDefault(entry => entry.Key == Section);
         if (section is null or { Value: ScalarNode { IsNull: true } })
@@ -109,7 +109,7 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
     }
 
     /// <summary>Takes the section out of a document, which is not for a study.</summary>
-    internal static MapNode Without(MapNode root, FaultList faults)
+    internal static MapNode Without(MapNode root, ErrorList faults)
     {
         if (root.Entries.FirstOrDefault(entry => entry.Key == Section) is not { } section)
             return root;

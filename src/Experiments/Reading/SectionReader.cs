@@ -1,7 +1,7 @@
 namespace Starling.Experiments.Reading;
 
 /// <summary>Reads mappings by their table of keys: unknown, missing, wrong and surplus keys become faults.</summary>
-internal sealed class SectionReader(ValueReader values, FaultList faults)
+internal sealed class SectionReader(ValueReader values, ErrorList faults)
 {
     /// <summary>Reads a mapping at a dotted path ("" for the root).</summary>
     public SectionValues Read(SectionSpec spec, MapNode map, string path)

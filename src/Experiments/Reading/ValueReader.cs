@@ -4,7 +4,7 @@ namespace Starling.Experiments.Reading;
 
 /// <summary>Reads the value of one key that is not a section, or adds a fault that says what is allowed.</summary>
 /// <param name="folder">Relative paths are relative to it.</param>
-internal sealed partial class ValueReader(string folder, FaultList faults)
+internal sealed partial class ValueReader(string folder, ErrorList faults)
 {
     private const string Travels =
         "a submitted experiment can refer only to attached files, as inputs/NAME; use `starling submit`, which attaches them";

@@ -22,7 +22,7 @@ internal static class AdapterSetup
             on = expanded.SequenceEqual(patterns) ? on : new ValueList<string>(expanded);
         }
 
-        CheckRank(experiment.LaterRules, adapters.Integer("rank"), TensorChoice.Of("adapters.on", on, model, matrices));
+        CheckRank(experiment.LaterRules, adapters.Integer("rank"), TensorChoice.Select("adapters.on", on, model, matrices));
         return experiment with { Model = experiment.Model with { Parts = parts.With("adapters", adapters.With("on", on)) } };
     }
 
@@ -78,7 +78,7 @@ internal static class AdapterSetup
         var useful = weights.Max(FullRank);
         if (rank > useful && (rank >= MostRank || size > MostParameters))
         {
-            laterRules.Refuse(string.Create(
+            laterRules.Reject(string.Create(
                 CultureInfo.InvariantCulture,
                 $"model.parts.adapters.rank: {rank} would give the adapters {size:N0} parameters, but no adapted weight has a rank above "
                 + $"{useful}; use at most {useful}."));

@@ -4,7 +4,7 @@ namespace Starling.Experiments.Setup;
 internal static class AlgorithmSetup
 {
     /// <exception cref="InputException">An option or a compressor does not fit the model.</exception>
-    public static AlgorithmRuntime Of(Experiment experiment, Problem problem, LocalOptions local)
+    public static AlgorithmRuntime Create(Experiment experiment, Problem problem, LocalOptions local)
     {
         // Algorithms that compress in their own way have their own feedback, too.
         var (layout, links) = (problem.Layout, EntryOf(experiment).Compression == CompressionUse.Optional);

@@ -50,6 +50,6 @@ internal static class BilevelSetup
         if (experiment.Bilevel is not { Upper: var (kind, options), Direction.Options: var direction } section)
             return model;
         var upper = UpperLevels.Kinds.Named(kind).Create(options, new(model.Layout, clients));
-        return new TwoLevels(upper, section.UpperRate, direction.NumberOrNull("penalty"), model).Architecture;
+        return new BilevelObjective(upper, section.UpperRate, direction.NumberOrNull("penalty"), model).Architecture;
     }
 }

@@ -16,7 +16,7 @@ public static class ExperimentSetup
     internal static FederatedData LoadData(Experiment experiment) =>
         Naming(experiment, () =>
         {
-            var (aligned, data) = InputAlignment.Of(experiment, StoredModel.Of(experiment));
+            var (aligned, data) = InputAlignment.Align(experiment, StoredModel.From(experiment));
             return Prepared(aligned, data);
         });
 
@@ -26,7 +26,7 @@ public static class ExperimentSetup
 
     // As clients train on them, and models see them.
     private static FederatedData Prepared(Experiment experiment, FederatedData data) =>
-        SamplePreparation.Of(experiment, Split(experiment, data));
+        SamplePreparation.Apply(experiment, Split(experiment, data));
 
     // What fails in the user's program gets its line there.
     private static T Naming<T>(Experiment experiment, Func<T> load)
@@ -45,8 +45,8 @@ public static class ExperimentSetup
     {
         target = TargetOf(experiment, target);
         experiment = experiment with { Device = target.Device, Parallelism = experiment.Parallelism ?? Environment.ProcessorCount };
-        var stored = StoredModel.Of(experiment);
-        (experiment, var read) = InputAlignment.Of(experiment, stored);
+        var stored = StoredModel.From(experiment);
+        (experiment, var read) = InputAlignment.Align(experiment, stored);
         var data = Prepared(experiment, read);
         CheckMetrics(experiment, data);
         CheckAttack(experiment, data.Partition.Clients);
@@ -61,10 +61,10 @@ public static class ExperimentSetup
             architecture.Check(samples);
         SizeLimit.Check(experiment, architecture);
         var clients = data.Partition.Clients + experiment.Data.ExternalClients;
-        var description = ModelDescription.Of(experiment, data, model);
+        var description = ModelDescription.From(experiment, data, model);
         var check = stored is null ? null : new StoredModelCheck(stored, description, experiment);
         check?.CheckData();
-        var x0 = InitialParameters.Of(experiment, architecture, parts);
+        var x0 = InitialParameters.Create(experiment, architecture, parts);
         check?.CheckModel();
         data = data with { Notes = [.. data.Notes, .. check?.Notes ?? []] };
         var graph = GraphSetup.LinksOf(experiment, clients);
@@ -79,7 +79,7 @@ public static class ExperimentSetup
         }.SharedPart(experiment, parts);
         var epsilon = PrivacyAccount.TargetOf(experiment);
         experiment = PrivacyAccount.WithNoise(experiment, problem.SamplingRate, data);
-        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
+        var runtime = AlgorithmSetup.Create(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
         {
             Lessons = LessonsOf(experiment, data),
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, data.Normalisation?.Section),
@@ -100,11 +100,11 @@ public static class ExperimentSetup
             Participation = secure is null ? participation : new SecureParticipation(secure),
             Secure = secure,
             TestPerturbation = PerturbationSetup.OfTests(experiment, architecture, data),
-            Privacy = PrivacyAccount.Of(experiment, problem, participation, data),
+            Privacy = PrivacyAccount.Create(experiment, problem, participation, data),
             TargetEpsilon = epsilon,
-            Time = TimeSetup.Of(experiment, population, participation, data.Partition.Count, secure),
+            Time = TimeSetup.Create(experiment, population, participation, data.Partition.Count, secure),
             Mixing = runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, clients, gossip.Phases) : null,
-            Kernels = KernelSignature.Of(architecture, target),
+            Kernels = KernelSignature.From(architecture, target),
         };
         ProbabilityCheck.Check(setup);
         CheckVersions(setup);
@@ -281,7 +281,7 @@ public static class ExperimentSetup
     private static void CheckAttack(Experiment experiment, int simulated)
     {
         if (experiment.Attack is { } attack && AttackSection.FaultOf(attack.Clients, attack.Count, simulated) is var (key, problem))
-            experiment.LaterRules.Refuse($"{key}: {problem}.");
+            experiment.LaterRules.Reject($"{key}: {problem}.");
     }
 
     private static Survey SurveyOf(Dataset train) => new(() =>

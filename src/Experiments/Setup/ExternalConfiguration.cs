@@ -46,7 +46,7 @@ public static partial class ExternalConfiguration
 
     private static Experiment ForClients(RunSetup setup) => setup.Experiment with
     {
-        Catalogue = ClientCatalogue.Of(setup.Experiment.Catalogue, file: null),
+        Catalogue = ClientCatalogue.Create(setup.Experiment.Catalogue, file: null),
         Device = "auto",
         Parallelism = null,
         Data = DataOf(InputShape.Of(setup.Data.Train), setup.Clients) with

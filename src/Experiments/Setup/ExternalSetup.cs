@@ -32,14 +32,14 @@ public sealed record ExternalSetup(
     public static ExternalSetup Load(
         string configuration, float[] x0, Dataset data, ComputeTarget? target = null, Catalogue? catalogue = null)
     {
-        var experiment = Read(configuration, ClientCatalogue.Of(catalogue ?? Catalogue.BuiltIn, file: null));
+        var experiment = Read(configuration, ClientCatalogue.Create(catalogue ?? Catalogue.BuiltIn, file: null));
         target = ExperimentSetup.TargetOf(experiment, target);
         var input = ExternalSource.ShapeOf(experiment.Data.Options);
         var samples = Fit(data, input, experiment.Model.HasClasses);
         if (experiment.Data.Normalise is { } numbers)
             samples = samples.Normalised(Normalisation.Given(numbers, input));
         if (experiment.Data.Augment is { } changes)
-            samples = samples.AugmentedBy(Augmentation.Of(changes, input));
+            samples = samples.AugmentedBy(Augmentation.From(changes, input));
 
         // The server has decided how the model is trained, also if an earlier version started the experiment.
         var architecture = ExperimentSetup.ModelOf(experiment with { LaterRules = LaterRules.OfStored() }, input, target);
@@ -50,14 +50,14 @@ public sealed record ExternalSetup(
         {
             Rounds = experiment.Rounds,
         }.SharedPart(experiment, parts);
-        var runtime = AlgorithmSetup.Of(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
+        var runtime = AlgorithmSetup.Create(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
         {
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, experiment.Data.Normalise),
         });
         runtime = SecureSetup.RuntimeOf(experiment, runtime.With(runtime.Settings with { IsExternal = true }), simulated: null);
         var objective = new ClientObjective(architecture, architecture.CreateNetwork(), samples);
         var own = objective.Of(Enumerable.Range(0, samples.Count).ToArray());
-        return new(experiment, runtime, architecture, own, KernelSignature.Of(architecture, target));
+        return new(experiment, runtime, architecture, own, KernelSignature.From(architecture, target));
     }
 
     private static Experiment Read(string configuration, Catalogue catalogue)

@@ -14,7 +14,7 @@ internal static class GraphSetup
     public static Graph? LinksOf(Experiment experiment, int clients) =>
         experiment.Topology is null || (experiment.IsDecentralised && !AlgorithmSetup.EntryOf(experiment).IsAsynchronous)
             ? null
-            : Graph.Of(MixingOf(experiment, clients, mixings: 1).First);
+            : Graph.From(MixingOf(experiment, clients, mixings: 1).First);
 
     /// <summary>The setup with the schedule of nodes that do not wait for each other, where the algorithm has such nodes.</summary>
     public static RunSetup WithExchanges(RunSetup setup)

@@ -5,7 +5,7 @@ internal static class IdleKeys
 {
     /// <summary>One sentence for each such key.</summary>
     /// <param name="setup">The loaded experiment.</param>
-    public static IEnumerable<string> Of(RunSetup setup) =>
+    public static IEnumerable<string> Notes(RunSetup setup) =>
     [
         .. OfAugmentation(setup.Experiment.Data.Augment), .. OfModel(setup), .. OfLocal(setup.Experiment), .. OfSchedule(setup.Experiment),
         .. OfCompressor("up", setup.Experiment.Compression.Up), .. OfCompressor("down", setup.Experiment.Compression.Down),

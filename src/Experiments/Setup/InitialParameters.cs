@@ -5,7 +5,7 @@ internal static class InitialParameters
 {
     /// <summary>x₀, shape (d), and behind it A and B of each adapter.</summary>
     /// <exception cref="InputException">The file does not fit the model, or an adapter could never learn.</exception>
-    public static float[] Of(Experiment experiment, Architecture architecture, PartLayout? parts)
+    public static float[] Create(Experiment experiment, Architecture architecture, PartLayout? parts)
     {
         var model = architecture.Levels?.Model ?? architecture;
         var own = experiment.Model.Init switch

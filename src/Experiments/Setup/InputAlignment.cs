@@ -16,7 +16,7 @@ internal static class InputAlignment
     /// <param name="experiment">The experiment.</param>
     /// <param name="stored">The model that it starts from, or null.</param>
     /// <exception cref="InputException">The data cannot be read.</exception>
-    public static (Experiment Experiment, FederatedData Data) Of(Experiment experiment, StoredModel? stored)
+    public static (Experiment Experiment, FederatedData Data) Align(Experiment experiment, StoredModel? stored)
     {
         var (data, notes) = (ExperimentData.Read(experiment), new List<string>());
         if (stored is null || experiment.LaterRules.IsStored || experiment.IsSubmitted)
@@ -48,12 +48,12 @@ internal static class InputAlignment
     /// </summary>
     public static Experiment ForServer(Experiment experiment)
     {
-        var stored = StoredModel.Of(experiment);
+        var stored = StoredModel.From(experiment);
         if (stored?.Description is null or { Columns: null, Classes: null, Normalisation: null })
             return experiment;
         try
         {
-            return Of(experiment, stored).Experiment;
+            return Align(experiment, stored).Experiment;
         }
         catch (InputException)
         {
@@ -98,7 +98,7 @@ internal static class InputAlignment
         if (trained.Normalisation is not { } wanted || wanted.Mean.Count != count || count > MostColumns || asked?["mean"] is not null
             || data.IsText || data.TrainingSamples == 0)
             return null;
-        var computed = Normalisation.Of(data.Train, ExperimentSetup.Split(experiment, data).TrainingRows());
+        var computed = Normalisation.From(data.Train, ExperimentSetup.Split(experiment, data).TrainingRows());
         var own = new ManifestNormalisation(computed.Means, computed.Deviations);
         var none = new ManifestNormalisation(new double[count], [.. Enumerable.Repeat(1.0, count)]);
 

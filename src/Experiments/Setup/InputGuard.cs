@@ -17,11 +17,11 @@ internal sealed class InputGuard(IEnumerable<string> inputs)
     /// <summary>Guards an experiment file, the files that it refers to and its plug-in.</summary>
     /// <param name="path">The experiment file. If it belongs to a stored run, the whole run directory is guarded.</param>
     /// <param name="experiment">Its content.</param>
-    public static InputGuard Of(string path, Experiment experiment)
+    public static InputGuard For(string path, Experiment experiment)
     {
         var run = new RunFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
         var isStored = Path.GetFullPath(path) == run.Experiment && File.Exists(run.Manifest);
-        return Of(experiment.Catalogue).With(
+        return For(experiment.Catalogue).With(
         [
             path, .. isStored ? (string[])[run.Path] : [],
             .. ExperimentFiles.Of(experiment).Where(file => file.Key != "output.directory").Select(file => file.Path),
@@ -29,7 +29,7 @@ internal sealed class InputGuard(IEnumerable<string> inputs)
     }
 
     /// <summary>Guards the plug-in of a catalogue and the files that it imports.</summary>
-    public static InputGuard Of(Catalogue catalogue) => new(catalogue.Program is { } program
+    public static InputGuard For(Catalogue catalogue) => new(catalogue.Program is { } program
         ? [program.Path, .. program.Imports.Select(name => Path.Combine(Path.GetDirectoryName(program.Path)!, name))]
         : []);
 

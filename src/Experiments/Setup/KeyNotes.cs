@@ -5,7 +5,7 @@ internal static class KeyNotes
 {
     /// <summary>A sentence for each such key.</summary>
     /// <param name="setup">The experiment, loaded.</param>
-    public static IEnumerable<string> Of(RunSetup setup)
+    public static IEnumerable<string> Collect(RunSetup setup)
     {
         var (experiment, schedule) = (setup.Experiment, setup.Experiment.Schedule);
         foreach (var note in PlugInSetup.Notes(setup))
@@ -75,7 +75,7 @@ internal static class KeyNotes
         if (setup.Runtime.SecureSum is not { Grid: var grid })
             yield break;
         var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
-        if (SecureCourse.Threshold(masking) == masking)
+        if (SecureSimulation.Threshold(masking) == masking)
             yield return $"secure_aggregation: all {masking} clients must complete the protocol, so a round is discarded if one drops out";
         if (grid.ClientBits < 8)
         {

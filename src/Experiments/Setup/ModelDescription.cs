@@ -41,7 +41,7 @@ internal sealed record ModelDescription
     /// <param name="experiment">The experiment.</param>
     /// <param name="data">Its data, after normalisation.</param>
     /// <param name="model">Its model, without the parameters that a bilevel problem adds.</param>
-    public static ModelDescription Of(Experiment experiment, FederatedData data, Architecture model)
+    public static ModelDescription From(Experiment experiment, FederatedData data, Architecture model)
     {
         var settings = SettingsOf(ResolvedExperimentWriter.Write(experiment, path => path), model.ClientSection);
         if (data.Train.Image is { } image)

@@ -36,7 +36,7 @@ internal static class ModelForServer
             [
                 (ExternalModel.Section, ExternalConfiguration.ModelOf(setup)),
                 .. setup.Kernels.Torch is { } kernels ? [(ExternalModel.Kernels, kernels)] : Array.Empty<(string, string)>(),
-                .. ModuleMetadata.Of(setup.Architecture.Module),
+                .. ModuleMetadata.Collect(setup.Architecture.Module),
             ]);
         return experiment with
         {

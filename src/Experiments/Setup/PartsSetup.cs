@@ -13,7 +13,7 @@ internal static class PartsSetup
         if (algorithm.NeedsAdapters && experiment.Model.Parts?["adapters"] is null)
             throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs LoRA adapters, such as {{ rank: 4 }}.");
         if (experiment.Model.Parts is { } section)
-            Refuse(FaultsOfAny(experiment, algorithm, section));
+            Reject(FaultsOfAny(experiment, algorithm, section));
         return AdapterSetup.Resolved(experiment, model.Layout);
     }
 
@@ -23,11 +23,11 @@ internal static class PartsSetup
     {
         if (experiment.Model.Parts is not { } section)
             return null;
-        var layout = PartLayout.Of(section, model.Layout);
+        var layout = PartLayout.Create(section, model.Layout);
         if (4L * layout.Dim > WireBuffer.MostBytes && layout.Adapters.Count > 0)
             throw new InputException($"model.parts.adapters.rank: {layout.Dim} parameters are too many to store; lower the rank.");
         var algorithm = AlgorithmSetup.EntryOf(experiment);
-        Refuse(FaultsOfPersonal(experiment, algorithm, layout).Concat(FaultsOfShared(experiment, algorithm, layout)));
+        Reject(FaultsOfPersonal(experiment, algorithm, layout).Concat(FaultsOfShared(experiment, algorithm, layout)));
         return layout;
     }
 
@@ -37,7 +37,7 @@ internal static class PartsSetup
     /// <param name="layout">Its parts; null: it has none.</param>
     public static Problem SharedPart(this Problem whole, Experiment experiment, PartLayout? layout) => layout is null ? whole : whole with
     {
-        X0 = layout.Shared.Of(whole.X0),
+        X0 = layout.Shared.Extract(whole.X0),
         Layout = layout.Shared.Layout,
         Parts = new(layout, whole.X0)
         {
@@ -115,7 +115,7 @@ internal static class PartsSetup
             yield return $"{key}: {alone}; remove it";
     }
 
-    private static void Refuse(IEnumerable<string> faults)
+    private static void Reject(IEnumerable<string> faults)
     {
         if (faults.Select(fault => $"{fault}.").ToArray() is { Length: > 0 } found)
             throw new InputException(found);

@@ -9,7 +9,7 @@ internal static class PerturbationSetup
     /// <param name="normalisation">The numbers by which features are normalised; null: they are not.</param>
     /// <exception cref="InputException">The model or the data do not allow it.</exception>
     public static Perturbation? OfTraining(Experiment experiment, Architecture architecture, OptionValues? normalisation) =>
-        Of("local.adversarial", experiment.Local.Adversarial, experiment, architecture, normalisation);
+        Create("local.adversarial", experiment.Local.Adversarial, experiment, architecture, normalisation);
 
     /// <summary>How test inputs are moved; null: not at all.</summary>
     /// <inheritdoc cref="OfTraining" path="/param"/>
@@ -18,9 +18,9 @@ internal static class PerturbationSetup
         experiment.Evaluation.Adversarial is not null && data.Test is null
             ? throw new InputException(
                 "evaluation.adversarial: needs test samples, but there are none; hold some out with data.test_fraction.")
-            : Of("evaluation.adversarial", experiment.Evaluation.Adversarial, experiment, architecture, data.Normalisation?.Section);
+            : Create("evaluation.adversarial", experiment.Evaluation.Adversarial, experiment, architecture, data.Normalisation?.Section);
 
-    private static Perturbation? Of(
+    private static Perturbation? Create(
         string key, OptionValues? section, Experiment experiment, Architecture architecture, OptionValues? normalisation)
     {
         if (section is null)

@@ -45,7 +45,7 @@ public sealed class PrivacyAccount
     /// <param name="problem">What the algorithm is told.</param>
     /// <param name="participation">Who takes part.</param>
     /// <param name="data">The data of the simulated clients.</param>
-    internal static PrivacyAccount? Of(Experiment experiment, Problem problem, IParticipation participation, FederatedData data)
+    internal static PrivacyAccount? Create(Experiment experiment, Problem problem, IParticipation participation, FederatedData data)
     {
         var smallest = Enumerable.Range(0, data.Partition.Clients).Select(data.Partition.Count).DefaultIfEmpty(1).Min();
         if (AlgorithmSetup.EntryOf(experiment).HidesClients)
@@ -62,7 +62,7 @@ public sealed class PrivacyAccount
             return null;
         if (data.Partition.IsShared && privacy.Text("accounting") != "none")
         {
-            experiment.LaterRules.Refuse(
+            experiment.LaterRules.Reject(
                 "data.partition: several clients may hold the same sample, but epsilon accounts for only one client's messages; "
                 + "use a disjoint partition such as iid, or local.privacy.accounting: none.");
         }

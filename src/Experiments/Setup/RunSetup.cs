@@ -81,8 +81,8 @@ public sealed record RunSetup
     /// </summary>
     public IReadOnlyList<string> Notes =>
     [
-        .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Of(this),
-        .. IdleKeys.Of(this), .. Privacy?.Notes ?? [], .. MatrixProducts.Notes, .. GpuChoice.NotesHere,
+        .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
+        .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere,
         .. Time?.Times?.Network?.Edges?.Notes ?? [],
     ];
 

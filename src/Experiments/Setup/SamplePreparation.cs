@@ -7,11 +7,11 @@ internal static class SamplePreparation
 
     /// <summary>The data as models see them.</summary>
     /// <exception cref="InputException">A key does not fit the samples.</exception>
-    public static FederatedData Of(Experiment experiment, FederatedData data)
+    public static FederatedData Apply(Experiment experiment, FederatedData data)
     {
         data = experiment.Data.Normalise is { } numbers ? Normalised(numbers, data) : data;
         return experiment.Data.Augment is { } changes
-            ? data with { Train = data.Train.AugmentedBy(Augmentation.Of(changes, InputShape.Of(data.Train))) }
+            ? data with { Train = data.Train.AugmentedBy(Augmentation.From(changes, InputShape.Of(data.Train))) }
             : data;
     }
 
@@ -26,7 +26,7 @@ internal static class SamplePreparation
         var isGiven = numbers["mean"] is not null;
         var by = isGiven
             ? Normalisation.Given(numbers, InputShape.Of(data.Train), data.Train.IsDouble)
-            : Normalisation.Of(data.Train, data.TrainingRows());
+            : Normalisation.From(data.Train, data.TrainingRows());
         List<string> notes = [.. data.Notes];
         if (!isGiven && by.Count <= Shown)
             notes.Add($"data.normalise: {by}");

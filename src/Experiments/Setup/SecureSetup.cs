@@ -13,7 +13,7 @@ internal static class SecureSetup
         if (experiment.SecureAggregation is not { } section)
             return runtime;
         var (entry, federated) = (AlgorithmSetup.EntryOf(experiment), runtime.Federated!);
-        var shape = PartShape.Of(federated.PartType, entry.SummedVectors) ?? throw new InputException(
+        var shape = PartShape.From(federated.PartType, entry.SummedVectors) ?? throw new InputException(
             $"algorithm.name: secure_aggregation can sum only non-nullable Vector and double fields, but {federated.PartType.Name} of "
             + $"{entry.Name} has other fields; change that record, or use another algorithm.");
         var grid = new SecureGrid(

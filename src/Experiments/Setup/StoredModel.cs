@@ -9,7 +9,7 @@ namespace Starling.Experiments.Setup;
 internal sealed record StoredModel(string Path, ModelDescription Description, DescriptionOrigin Origin)
 {
     /// <summary>Reads it. Returns null if the experiment does not start from a file.</summary>
-    public static StoredModel? Of(Experiment experiment)
+    public static StoredModel? From(Experiment experiment)
     {
         if (experiment.Model.Init.Path is not { } path)
             return null;

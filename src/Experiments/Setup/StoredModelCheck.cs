@@ -26,7 +26,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
     public void CheckData()
     {
         if (Differing("data.tokens") is var (trained, now))
-            Refuse($"the model was trained with data.tokens: {trained}, not {now}; use {trained}.");
+            Reject($"the model was trained with data.tokens: {trained}, not {now}; use {trained}.");
         if (experiment.Model.HasClasses)
             CheckClasses();
         CheckColumns();
@@ -50,7 +50,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
         if (_trained.Shapes is { } shapes && shapes.Count == current.Shapes!.Count && !shapes.SequenceEqual(current.Shapes))
         {
             var (trained, now) = shapes.Zip(current.Shapes).First(pair => pair.First != pair.Second);
-            Refuse($"a tensor of the model had the shape {trained}, but now has {now}; start from a file or run of the same model.");
+            Reject($"a tensor of the model had the shape {trained}, but now has {now}; start from a file or run of the same model.");
         }
 
         if (Differing(ModelDescription.ModuleHash) is not null || Differing(ModelDescription.ProgramHash) is not null)
@@ -76,7 +76,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
             if (key == "model.loss" || !ModelDescription.IsBuiltIn(current.Settings.GetValueOrDefault("model.kind", "")))
                 Note(Intended(key, trained, now));
             else
-                Refuse($"the model was trained with {key}: {trained}. With {now}, its parameters define another function; use {trained}.");
+                Reject($"the model was trained with {key}: {trained}. With {now}, its parameters define another function; use {trained}.");
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
         }
         else if (trained is { Count: > 0 } && !trained.SequenceEqual(found!))
         {
-            Refuse(experiment.Data.Source == TextSource.Name ? OtherCharacters(trained, found!)
+            Reject(experiment.Data.Source == TextSource.Name ? OtherCharacters(trained, found!)
                 : $"the model was trained on different classes: {Difference(trained, found!, "classes")}. Its outputs would be assigned "
                     + $"to the wrong classes; use a dataset with the same classes.{(trained.Count == found!.Count ? $" {Override}" : "")}");
         }
@@ -129,7 +129,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
             return;
         }
 
-        Refuse($"{difference}. Its weights would be applied to the wrong features; provide the columns {Names.List(trained, "columns")}, "
+        Reject($"{difference}. Its weights would be applied to the wrong features; provide the columns {Names.List(trained, "columns")}, "
             + $"and list them in this order in data.columns.{(trained.Count == found.Count ? $" {Override}" : "")}");
     }
 
@@ -202,5 +202,5 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
 
     private void Note(string text) => _notes.Add($"model.init: {stored.Path}: {text}");
 
-    private void Refuse(string text) => experiment.LaterRules.Refuse($"model.init: {stored.Path}: {text}");
+    private void Reject(string text) => experiment.LaterRules.Reject($"model.init: {stored.Path}: {text}");
 }

@@ -20,9 +20,9 @@ public sealed class TimeSetup
         _options = section?.Options ?? _kind.Values();
         Damping = section?.Staleness is { } late ? catalogue.Staleness.Named(late.Kind).Create(late.Options, task.Clients) : _ => 1;
         _worksLast = experiment.Algorithm.Options["order"] is "combine_then_adapt";
-        _sites = experiment.Network?.Sites is { } sites ? Site.Of(sites, task.Clients.Clients) : null;
+        _sites = experiment.Network?.Sites is { } sites ? Site.Read(sites, task.Clients.Clients) : null;
         AllReduce = experiment.Network?.AllReduce is { } word
-            ? AllReduce.Of(word, task.Clients.Clients, _sites, experiment.Compression.Up.Kind != "none", experiment.Network.Root)
+            ? AllReduce.From(word, task.Clients.Clients, _sites, experiment.Compression.Up.Kind != "none", experiment.Network.Root)
             : null;
         IsInRounds = _kind.Name == "rounds";
         IsReal = IsRealOf(experiment);
@@ -88,7 +88,7 @@ public sealed class TimeSetup
     /// <param name="samples">Training samples of a client.</param>
     /// <param name="secure">The secure sums, or null.</param>
     /// <exception cref="InputException">A file or a number does not fit the clients.</exception>
-    internal static TimeSetup? Of(
+    internal static TimeSetup? Create(
         Experiment experiment, Population clients, IParticipation participation, Func<int, int> samples, SecureRounds? secure = null)
     {
         if (experiment.Devices is null && experiment.Schedule?.Kind != "trace" && !IsRealOf(experiment))

@@ -79,7 +79,7 @@ public static class ExperimentJsonSchema
     {
         (OptionKind.Sections, { } each) => new() { ["type"] = "array", ["minItems"] = 1, ["items"] = Section(each) },
         (_, { } section) => Mapping(section, key.TakesTrue),
-        _ => JsonValueSchema.Of(key),
+        _ => JsonValueSchema.Create(key),
     };
 
     private static JsonObject Mapping(SectionSpec section, bool takesTrue) => takesTrue
@@ -118,7 +118,7 @@ public static class ExperimentJsonSchema
 /// <summary>The JSON schema of one value that is not a section.</summary>
 internal static class JsonValueSchema
 {
-    public static JsonObject Of(Option key)
+    public static JsonObject Create(Option key)
     {
         var main = Main(key);
         var others = new List<JsonNode>();

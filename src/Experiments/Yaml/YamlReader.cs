@@ -11,16 +11,16 @@ internal sealed class YamlReader
 
     private readonly Parser _parser;
     private readonly Func<long, Place> _placeOfLine;
-    private readonly FaultList _faults;
+    private readonly ErrorList _faults;
     private readonly Dictionary<AnchorName, (Node Node, int Size)> _anchors = [];
     private int _nodes;
     private long _lastLine = 1;
 
-    private YamlReader(string text, Func<long, Place> placeOfLine, FaultList faults) =>
+    private YamlReader(string text, Func<long, Place> placeOfLine, ErrorList faults) =>
         (_parser, _placeOfLine, _faults) = (new Parser(new StringReader(text)), placeOfLine, faults);
 
     /// <summary>The document's root, or null where the text is empty or not YAML, in which case the fault is added.</summary>
-    public static Node? Read(string text, Func<long, Place> placeOfLine, FaultList faults)
+    public static Node? Read(string text, Func<long, Place> placeOfLine, ErrorList faults)
     {
         var odd = OddSpaces.Find(text).ToArray();
         foreach (var (line, problem) in odd)
@@ -90,13 +90,13 @@ internal sealed class YamlReader
 
     private ScalarNode Single(Scalar scalar)
     {
-        RefuseTag(scalar);
+        RejectTag(scalar);
         return new ScalarNode(_placeOfLine(scalar.Start.Line), scalar.Value, scalar.Style == ScalarStyle.Plain);
     }
 
     private ListNode List(SequenceStart start, int depth, string path)
     {
-        RefuseTag(start);
+        RejectTag(start);
         var items = new List<Node>();
         while (!_parser.TryConsume<SequenceEnd>(out _))
             items.Add(Compose(depth + 1, path));
@@ -105,7 +105,7 @@ internal sealed class YamlReader
 
     private MapNode Map(MappingStart start, int depth, string path)
     {
-        RefuseTag(start);
+        RejectTag(start);
         var entries = new List<MapEntry>();
         var seen = new Dictionary<string, Place>();
         while (!_parser.TryConsume<MappingEnd>(out _))
@@ -132,7 +132,7 @@ internal sealed class YamlReader
             throw new YamlException(at.Start, at.End, $"more than {MaxNodes} values after aliases are expanded.");
     }
 
-    private static void RefuseTag(NodeEvent node)
+    private static void RejectTag(NodeEvent node)
     {
         if (!node.Tag.IsEmpty && !node.Tag.IsNonSpecific)
             throw new YamlException(node.Start, node.End, $"the tag {node.Tag} is not supported in experiment files; remove it.");

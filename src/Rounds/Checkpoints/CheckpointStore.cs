@@ -13,7 +13,7 @@ internal sealed class CheckpointStore(string path, IReadOnlyList<ICheckpointTabl
     private const int RowsInHead = 1 << 20;
 
     private readonly string _folder = Path.GetDirectoryName(path)!;
-    private List<RowFile> _files = [];
+    private List<TableFile> _files = [];
 
     public bool Exists => File.Exists(path);
 
@@ -43,7 +43,7 @@ internal sealed class CheckpointStore(string path, IReadOnlyList<ICheckpointTabl
     {
         using var head = new CheckpointReader(path);
         state(head);
-        _files = [.. Enumerable.Range(0, head.ReadInt32()).Select(_ => RowFile.Read(head))];
+        _files = [.. Enumerable.Range(0, head.ReadInt32()).Select(_ => TableFile.Read(head))];
         Read(head, settled: false);
         foreach (var file in _files.AsEnumerable().Reverse())
         {
@@ -59,7 +59,7 @@ internal sealed class CheckpointStore(string path, IReadOnlyList<ICheckpointTabl
         using var rows = new CheckpointWriter(PathOf(number));
         Write(rows, all);
         var (bytes, hash) = rows.Commit();
-        var file = new RowFile(number, bytes, hash);
+        var file = new TableFile(number, bytes, hash);
         _files = all ? [file] : [.. _files, file];
         foreach (var table in tables)
             table.Settle();
@@ -85,7 +85,7 @@ internal sealed class CheckpointStore(string path, IReadOnlyList<ICheckpointTabl
             File.Delete(other);
     }
 
-    private string Existing(RowFile file) => File.Exists(PathOf(file.Number)) ? PathOf(file.Number)
+    private string Existing(TableFile file) => File.Exists(PathOf(file.Number)) ? PathOf(file.Number)
         : throw new InputException(
             $"{PathOf(file.Number)}: this checkpoint file is missing. Delete {_folder} to restart the run from the beginning.");
 
@@ -98,9 +98,9 @@ internal sealed class CheckpointStore(string path, IReadOnlyList<ICheckpointTabl
 /// <param name="Number">Its number; never that of an older one that may still be needed.</param>
 /// <param name="Bytes">Its length.</param>
 /// <param name="Hash">Its checksum, lower-case hexadecimal.</param>
-internal sealed record RowFile(int Number, long Bytes, string Hash)
+internal sealed record TableFile(int Number, long Bytes, string Hash)
 {
-    public static RowFile Read(CheckpointReader from) => new(from.ReadInt32(), from.ReadInt64(), from.ReadString());
+    public static TableFile Read(CheckpointReader from) => new(from.ReadInt32(), from.ReadInt64(), from.ReadString());
 
     public void Write(CheckpointWriter to)
     {

@@ -33,7 +33,7 @@ internal static class ExtraColumns
         [Epsilon, Attackers, Alpha, ErrorNorm, Cut, Silent, .. RoundTiming.Columns, Gradients];
 
     /// <summary>Those of an experiment, in the order of the file.</summary>
-    public static IReadOnlyList<RoundColumn> Of(RunSetup setup) =>
+    public static IReadOnlyList<RoundColumn> For(RunSetup setup) =>
     [
         .. new RequestedMetrics(setup.Experiment).Columns,
         .. setup.Privacy is null ? (RoundColumn[])[] : [Epsilon],

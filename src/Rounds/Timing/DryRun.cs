@@ -20,7 +20,7 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     private static readonly int[] _alone = [0];
 
     /// <summary>Makes the rounds after which message lengths stay as they are.</summary>
-    public static DryRun Of(RunSetup setup)
+    public static DryRun Measure(RunSetup setup)
     {
         var local = _step with { Optimizer = setup.Local.Optimizer, Privacy = setup.Local.Privacy };
         var dry = setup with { Runtime = setup.Runtime.With(setup.Runtime.Settings with { Local = local }) };

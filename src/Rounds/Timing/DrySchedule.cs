@@ -46,7 +46,7 @@ internal sealed class DrySchedule : IScheduledWork
     /// <summary>The share of the aggregations that each client is in: π_i of an asynchronous schedule.</summary>
     public static double[] Shares(RunSetup setup)
     {
-        var (dry, end) = (new DrySchedule(setup, DryRun.Of(setup)), setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds);
+        var (dry, end) = (new DrySchedule(setup, DryRun.Measure(setup)), setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds);
         if (dry.RegularShares is { } regular)
             return regular;
         var rounds = 0;
@@ -94,7 +94,7 @@ internal sealed class DrySchedule : IScheduledWork
 
     long IScheduledWork.Send(int client, int version)
     {
-        _messages[client] = Of(client);
+        _messages[client] = MessagesOf(client);
         _sent += _messages[client].Down;
         return _messages[client].Down;
     }
@@ -117,7 +117,7 @@ internal sealed class DrySchedule : IScheduledWork
             _users.Remove(version);
     }
 
-    private Messages Of(int client)
+    private Messages MessagesOf(int client)
     {
         var (round, last) = (_lengths.Rounds[_place], _lastRounds[client]);
         return last == 0 ? round.First : last == _lastRound ? round.InStep : round.Returning;

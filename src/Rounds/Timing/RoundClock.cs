@@ -13,7 +13,7 @@ internal abstract class RoundClock
     public virtual ClientSchedule? Schedule => null;
 
     /// <summary>Creates an experiment's clock. Returns null if time is not simulated, or if a schedule drives the rounds.</summary>
-    public static RoundClock? Of(RunSetup setup) => setup is not { Time: { TakesAll: true } time, NewExchanges: null } ? null
+    public static RoundClock? Create(RunSetup setup) => setup is not { Time: { TakesAll: true } time, NewExchanges: null } ? null
         : setup.IsGossip ? new NodeClock(setup, time)
         : new ServerClock(setup, time);
 
@@ -36,7 +36,7 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
 {
     private readonly ISchedule _schedule = time.NewSchedule();
     private RoundOutcome? _outcome;
-    private SecureCourse? _course;
+    private SecureSimulation? _course;
 
     public override ClientSchedule Schedule => new(_schedule.Now, _schedule.Totals, setup.Participation.Probability);
 
@@ -68,7 +68,7 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
     }
 
     long? IScheduledWork.Length(int client, int version) =>
-        _course is null ? _outcome!.BytesUp[PlaceOf(client, _outcome.Participants)] : SecureCourse.KeyBytes;
+        _course is null ? _outcome!.BytesUp[PlaceOf(client, _outcome.Participants)] : SecureSimulation.KeyBytes;
 
     void IScheduledWork.Abandon(int client, int version)
     {

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Advice;
+namespace Starling.Runs.Advice;
 
 /// <summary>The files that <c>advise</c> writes, as full paths. None of them is one of its inputs.</summary>
 /// <param name="Folder">The output directory, which also receives the runs.</param>

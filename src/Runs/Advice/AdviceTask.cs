@@ -1,4 +1,4 @@
-namespace Starling.Reports.Advice;
+namespace Starling.Runs.Advice;
 
 /// <summary>A question for advice that can be answered.</summary>
 /// <param name="File">The experiment as its file has it.</param>

@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 using Starling.Experiments.Writing;
 using Starling.Timing.Links;
 
-namespace Starling.Reports.Advice;
+namespace Starling.Runs.Advice;
 
 /// <summary>A line of the advice: the best pattern for a number of steps, or for a quorum.</summary>
 /// <param name="Pace">How fast it goes.</param>

@@ -1,7 +1,7 @@
 using Starling.Timing.Clients;
 using Starling.Timing.Links;
 
-namespace Starling.Reports.Advice;
+namespace Starling.Runs.Advice;
 
 /// <summary>A way to train over links.</summary>
 /// <param name="Steps">Local steps between two exchanges, H.</param>
@@ -36,7 +36,7 @@ internal sealed class Choices
     {
         (_file, _setup) = (file, setup);
         (_links, _files) = (links, files);
-        _lengths = DryRun.Of(setup with { Experiment = setup.Experiment with { Rounds = rounds } });
+        _lengths = DryRun.Measure(setup with { Experiment = setup.Experiment with { Rounds = rounds } });
     }
 
     /// <summary>The quorums to try, N − 1 down to ⌈N/2⌉; none where everybody is needed, or links are not known pair by pair.</summary>
@@ -105,8 +105,8 @@ internal sealed class Choices
     /// <summary>The rounds of a choice, without an end: those of <c>starling time</c> for its experiment.</summary>
     public IEnumerable<Aggregation> Clock(Choice choice)
     {
-        var sites = NetworkOf(choice).Sites is { } places ? Site.Of(places, Clients) : null;
-        var pattern = AllReduce.Of(choice.Word, Clients, sites, _file.Compression.Up.Kind != "none", choice.Root);
+        var sites = NetworkOf(choice).Sites is { } places ? Site.Read(places, Clients) : null;
+        var pattern = AllReduce.From(choice.Word, Clients, sites, _file.Compression.Up.Kind != "none", choice.Root);
         var schedule = choice.Quorum is null ? new AllReduceSchedule(TimesOf(choice), pattern, sites) : TimeOf(Timed(choice)).NewSchedule();
         for (var clock = new DrySchedule(_setup, _lengths, schedule); ;)
             yield return clock.Next();
@@ -133,7 +133,7 @@ internal sealed class Choices
     }
 
     private TimeSetup TimeOf(Experiment experiment) =>
-        TimeSetup.Of(experiment, new(Clients, _file.Rounds, new(_file.Seed)), _setup.Participation, _setup.Data.Partition.Count)!;
+        TimeSetup.Create(experiment, new(Clients, _file.Rounds, new(_file.Seed)), _setup.Participation, _setup.Data.Partition.Count)!;
 
     // Links between pairs do not say which of them share a line.
     private NetworkSection NetworkOf(Choice choice) =>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Advice;
+namespace Starling.Runs.Advice;
 
 /// <summary>How fast a choice goes once it is under way: from the end of round 2 to that of round 12.</summary>
 /// <param name="Choice">The choice.</param>

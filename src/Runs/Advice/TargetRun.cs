@@ -1,6 +1,6 @@
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
-namespace Starling.Reports.Advice;
+namespace Starling.Runs.Advice;
 
 /// <summary>
 /// A run up to the first round in which it has a loss. It is interrupted there, so that another target reads it, or goes on with it.

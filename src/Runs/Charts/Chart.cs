@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Charts;
 
 /// <summary>Curves over a common horizontal axis. The position of a curve in the list determines its colour.</summary>
 internal sealed record Chart(string Title, Quantity X, Quantity Y, IReadOnlyList<Series> Curves)

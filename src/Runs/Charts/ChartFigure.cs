@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Charts;
 
 /// <summary>Draws charts, each with its title, legend, axes and curves.</summary>
 internal static class ChartFigure

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Charts;
 
 /// <summary>
 /// Draws a partition as a heat map with a column per client and a row per class, below bars for the clients' sample counts. If there are

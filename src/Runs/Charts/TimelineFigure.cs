@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Charts;
 
 /// <summary>Draws a timeline with a row for each client and a line for each aggregation.</summary>
 internal static class TimelineFigure

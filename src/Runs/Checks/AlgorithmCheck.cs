@@ -1,4 +1,4 @@
-namespace Starling.Reports.Checks;
+namespace Starling.Runs.Checks;
 
 /// <summary>
 /// Looks for what makes the results of an algorithm depend on chance: the number of threads, memory that was used before, a round that was

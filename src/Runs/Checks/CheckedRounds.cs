@@ -2,7 +2,7 @@ using Starling.Training.Data;
 using Starling.Training.Evaluation;
 using Starling.Training.Networks;
 
-namespace Starling.Reports.Checks;
+namespace Starling.Runs.Checks;
 
 /// <summary>The rounds of an experiment in memory, with a count of the gradients that its clients compute.</summary>
 internal sealed class CheckedRounds

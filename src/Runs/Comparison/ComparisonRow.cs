@@ -1,4 +1,4 @@
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
 namespace Starling.Reports.Comparison;
 

@@ -1,4 +1,4 @@
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
 namespace Starling.Reports.Comparison;
 
@@ -114,7 +114,7 @@ public sealed class RunComparison
     }
 
     /// <summary>Writes the table and curves as a self-contained HTML page.</summary>
-    public void WriteHtml(string path) => WriteHtml(path, () => ComparedArms.Of(_runs));
+    public void WriteHtml(string path) => WriteHtml(path, () => ComparedArms.From(_runs));
 
     /// <summary>Writes the page with a given comparison of its arms.</summary>
     internal void WriteHtml(string path, Func<ComparedArms?> compare) => new ReportPage(
@@ -135,7 +135,7 @@ public sealed class RunComparison
         var manifest = Manifest.Read(folder.Manifest);
         var run = new ComparedRun(folder.Path, RunProgram.Read(folder, command, catalogue), MetricsCsv.Read(folder.Metrics));
         return run.Records.Count > 0
-            ? (run, StudyRun.Of(folder.Path, manifest, File.ReadAllText(folder.Experiment), run.Records))
+            ? (run, StudyRun.From(folder.Path, manifest, File.ReadAllText(folder.Experiment), run.Records))
             : throw new InputException($"{directory}: this run has no completed round; resume it with `starling resume {directory}`.");
     }
 
@@ -160,8 +160,8 @@ public sealed class RunComparison
     // The more runs there are, the fewer points each keeps, so that the page stays small.
     private ReportedRun ToReportedRun(ComparedRun run, int i)
     {
-        var curves = RunCurves.Of(run.Records, run.Experiment.IsDecentralised);
-        var listed = ListedRun.Of($"{i}", run.Id, _runs[i].Manifest.Status, _runs[i].ExperimentText, curves);
+        var curves = RunCurves.From(run.Records, run.Experiment.IsDecentralised);
+        var listed = ListedRun.From($"{i}", run.Id, _runs[i].Manifest.Status, _runs[i].ExperimentText, curves);
         return new(listed, curves.Thin(Math.Clamp(600 / Runs.Count, 30, RunCurves.Stretches)), null);
     }
 

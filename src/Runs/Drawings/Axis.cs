@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>What an axis measures.</summary>
 /// <param name="Label">Its name; empty if the title names it.</param>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>
 /// A static figure, which <see cref="SvgDrawing"/> or <see cref="PdfDrawing"/> writes to a file. Lengths are in points from the upper left

@@ -1,7 +1,7 @@
 using PdfSharp.Drawing;
 using PdfSharp.Fonts;
 
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>
 /// Liberation Sans, which is part of this assembly so that figures are the same on every machine. It has the widths of Helvetica and Arial,

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>Draws the names of series, each after a sample of its line.</summary>
 internal static class Legend

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>The colours and dash patterns of all figures.</summary>
 internal static class Palette

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using PdfSharp.Drawing;
 using PdfSharp.Pdf;
 
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>Writes a drawing as a PDF of one page with embedded fonts, as publishers require. Equal drawings give equal bytes.</summary>
 internal static partial class PdfDrawing

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>Maps values to positions in a frame, and draws the axes around it.</summary>
 internal sealed record Plot(Box Frame, Axis X, Axis Y)

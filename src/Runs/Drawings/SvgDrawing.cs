@@ -1,7 +1,7 @@
 using System.Security;
 using static System.FormattableString;
 
-namespace Starling.Reports.Charts;
+namespace Starling.Runs.Drawings;
 
 /// <summary>Writes a drawing as SVG. Colours are attributes, so that programs without CSS show them too.</summary>
 internal static class SvgDrawing

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Starling.Reports.Exports;
+namespace Starling.Runs.Exports;
 
 /// <summary>
 /// A TensorBoard event file. Each record has the length of its content (8 bytes), the length's checksum, the content, which is a protocol

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Starling.Reports.Exports;
+namespace Starling.Runs.Exports;
 
 /// <summary>
 /// A run in MLflow's file store: <c>mlruns/EXPERIMENT/RUN</c> with <c>meta.yaml</c> and a file for each parameter, tag and metric. The

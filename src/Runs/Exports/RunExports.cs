@@ -1,4 +1,4 @@
-namespace Starling.Reports.Exports;
+namespace Starling.Runs.Exports;
 
 /// <summary>
 /// A run's rounds in the formats of other tools, where <c>output.tensorboard</c> and <c>output.mlflow</c> of its experiment ask for them.

@@ -1,4 +1,4 @@
-namespace Starling.Reports;
+namespace Starling.Runs.Formatting;
 
 /// <summary>
 /// Formats numbers for people, in the invariant culture: on the terminal, in reports and in figures. A missing value is a dash. Rounding

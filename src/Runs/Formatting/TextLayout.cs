@@ -1,4 +1,4 @@
-namespace Starling.Reports;
+namespace Starling.Runs.Formatting;
 
 /// <summary>Lays out plain text for a terminal.</summary>
 internal static class TextLayout

@@ -1,6 +1,6 @@
-using static Starling.Reports.NumberFormat;
+using static Starling.Runs.Formatting.NumberFormat;
 
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>Who took part, and whether nodes agree.</summary>
 internal static class ClientObservations
@@ -23,7 +23,7 @@ internal static class ClientObservations
     public static Observation NeverTookPart { get; } = new("never_took_part", run =>
     {
         // Where there were fewer places than clients, it follows from the file; and the rounds that are left may still reach all.
-        if (run.GoesOn || Places(run) < run.Clients)
+        if (run.IsRunning || Places(run) < run.Clients)
             return null;
         int[] absent = [.. Enumerable.Range(0, run.Clients).Where(client => run.Totals.Of(client).Rounds == 0)];
         return absent.Length == 0 ? null

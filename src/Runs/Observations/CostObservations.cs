@@ -1,6 +1,6 @@
-using static Starling.Reports.NumberFormat;
+using static Starling.Runs.Formatting.NumberFormat;
 
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>What simulated time and bytes went into.</summary>
 internal static class CostObservations

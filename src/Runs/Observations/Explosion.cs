@@ -1,4 +1,4 @@
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>Recognises a run that diverges but ends before its loss overflows.</summary>
 internal static class Explosion

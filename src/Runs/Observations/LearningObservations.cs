@@ -1,6 +1,6 @@
-using static Starling.Reports.NumberFormat;
+using static Starling.Runs.Formatting.NumberFormat;
 
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>Whether the model has learned, and would learn more.</summary>
 internal static class LearningObservations

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>Something that a person would want to know of a run, if it is so.</summary>
 /// <param name="Name">Its name, such as <c>still_improves</c>.</param>
@@ -27,5 +27,5 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
     ];
 
     /// <summary>The sentences of all observations that hold.</summary>
-    public static IReadOnlyList<string> Of(ObservedRun run) => [.. All.Select(observation => observation.In(run)).OfType<string>()];
+    public static IReadOnlyList<string> Collect(ObservedRun run) => [.. All.Select(observation => observation.In(run)).OfType<string>()];
 }

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>What observations look at: a run that is over, was interrupted, or goes on.</summary>
 /// <param name="Experiment">The experiment.</param>
@@ -29,7 +29,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     public Resolution? Resolution { get; init; }
 
     /// <summary>Whether it runs at the moment.</summary>
-    public bool GoesOn { get; init; }
+    public bool IsRunning { get; init; }
 
     /// <summary>Whether all rounds of the file were run.</summary>
     public bool IsComplete => Records.Count >= Experiment.Rounds;
@@ -42,7 +42,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     /// <param name="setup">The experiment, loaded.</param>
     /// <param name="records">All rounds.</param>
     /// <param name="totals">What each client has done.</param>
-    public static ObservedRun Of(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records, ClientTotals totals) =>
+    public static ObservedRun From(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records, ClientTotals totals) =>
         new(setup.Experiment, setup.Clients, records, totals)
         {
             CanResume = File.Exists(folder.Checkpoint) && Simulator.KeyOfAllRounds(setup.Experiment) is null

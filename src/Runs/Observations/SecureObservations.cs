@@ -1,4 +1,4 @@
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>The quantization of secure aggregation next to the updates, both per element of the model.</summary>
 /// <param name="Step">The change of the model by one quantization step of the sum.</param>

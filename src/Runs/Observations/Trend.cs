@@ -1,4 +1,4 @@
-namespace Starling.Reports.Observations;
+namespace Starling.Runs.Observations;
 
 /// <summary>
 /// A metric over the evaluated rounds, as means over a tenth of them, three at least, so that no single round decides.

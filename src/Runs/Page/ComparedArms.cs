@@ -1,6 +1,6 @@
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
-namespace Starling.Reports.Page;
+namespace Starling.Runs.Page;
 
 /// <summary>Which of several experiments is better: the table of <c>starling compare</c>, with its numbers for a drawing.</summary>
 /// <param name="Headings">Names of its columns.</param>
@@ -13,7 +13,7 @@ internal sealed record ComparedArms(
     /// <summary>Compares runs, those that differ by their seed alone as one arm.</summary>
     /// <param name="runs">The runs, those of the baseline first.</param>
     /// <exception cref="InputException">Nothing that all have says how good they are.</exception>
-    public static ComparedArms Of(IReadOnlyList<StudyRun> runs)
+    public static ComparedArms From(IReadOnlyList<StudyRun> runs)
     {
         var arms = Arm.GroupRuns(runs, out var notes);
         return arms.Count == 0 ? new([], [], notes, "") : FromTable(new(new(arms, new()), notes));

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
-namespace Starling.Reports.Page;
+namespace Starling.Runs.Page;
 
 /// <summary>A run as the page lists it. A value is null where it was not measured, or not yet.</summary>
 /// <param name="Id">Names the run in requests.</param>
@@ -60,7 +60,7 @@ internal sealed record ListedRun(
     /// <param name="state">Its state.</param>
     /// <param name="experiment">Its experiment.yaml, as resolved.</param>
     /// <param name="curves">Its rounds.</param>
-    public static ListedRun Of(string id, string folder, string state, string experiment, RunCurves curves)
+    public static ListedRun From(string id, string folder, string state, string experiment, RunCurves curves)
     {
         var all = Configuration.Of(experiment).ToArray();
         var keys = all.ToLookup(key => key.Name, key => key.Value);

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace Starling.Reports.Page;
+namespace Starling.Runs.Page;
 
 /// <summary>
 /// The scripts and styles that show runs in a browser, on the page and in report.html. They are part of this assembly, and read anew at

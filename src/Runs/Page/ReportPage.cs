@@ -1,4 +1,4 @@
-namespace Starling.Reports.Page;
+namespace Starling.Runs.Page;
 
 /// <summary>
 /// A page in one file that needs nothing else: report.html and comparison.html. Its script draws the same curves and views as
@@ -63,7 +63,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
                 <script type="application/json" id="data">
                 """);
             html.Flush();
-            file.Stream.Write(ViewsJson.BytesOf(new ReportData(Runs, ComparedKeys.Of(Runs.Select(run => run.Run)), Comparison)));
+            file.Stream.Write(ViewsJson.BytesOf(new ReportData(Runs, ComparedKeys.From(Runs.Select(run => run.Run)), Comparison)));
             file.Stream.Write("</script>\n<script>"u8);
             file.Stream.Write(script);
             html.Write("</script>\n</body>\n</html>\n");

@@ -1,7 +1,7 @@
 using Starling.Experiments.Schema;
 using Starling.Experiments.Writing;
 
-namespace Starling.Reports.Page;
+namespace Starling.Runs.Page;
 
 /// <summary>The configuration of a run as a person reads it.</summary>
 /// <param name="Written">What its author chose: keys without a default, and values that differ from theirs.</param>
@@ -10,7 +10,7 @@ internal sealed record RunConfiguration(IReadOnlyList<ConfiguredKey> Written, IR
 {
     /// <summary>Divides the keys of an experiment file.</summary>
     /// <param name="text">The file, as resolved.</param>
-    public static RunConfiguration Of(string text)
+    public static RunConfiguration From(string text)
     {
         var keys = Configuration.Of(text).DistinctBy(key => key.Name).Select(key => new ConfiguredKey(key.Name, key.Value)).ToArray();
         var values = keys.ToDictionary(key => key.Name, key => key.Value);
@@ -54,7 +54,7 @@ internal sealed record ConfiguredKey(string Name, string Value);
 internal sealed record ComparedKeys(IReadOnlyDictionary<string, string> Common, IReadOnlyDictionary<string, Dictionary<string, string>> Own)
 {
     /// <summary>Compares the experiments of runs.</summary>
-    public static ComparedKeys Of(IEnumerable<ListedRun> runs)
+    public static ComparedKeys From(IEnumerable<ListedRun> runs)
     {
         var own = runs.Where(run => run.Experiment.Length > 0).DistinctBy(run => run.Group).ToDictionary(run => run.Group, KeysOf);
         if (own.Count == 0)

@@ -1,7 +1,7 @@
 using System.Numerics;
-using Starling.Reports.Studies;
+using Starling.Runs.Studies;
 
-namespace Starling.Reports.Page;
+namespace Starling.Runs.Page;
 
 /// <summary>What the page draws of a run: a value for each round, null where there is none.</summary>
 /// <param name="Round">Number of the round, from 1.</param>
@@ -37,7 +37,7 @@ internal sealed record RunCurves(
     internal long MemoryBytes => Round.LongLength * BytesOfNumber * (8 + Metrics.Count);
 
     /// <summary>The curves of a run without rounds.</summary>
-    public static RunCurves None { get; } = Of([], isDecentralised: false);
+    public static RunCurves None { get; } = From([], isDecentralised: false);
 
     /// <summary>Reads a metrics.csv.</summary>
     /// <param name="path">The file.</param>
@@ -56,7 +56,7 @@ internal sealed record RunCurves(
     /// <summary>The curves of some rounds, the first of a run.</summary>
     /// <param name="records">The rounds.</param>
     /// <param name="isDecentralised">Whether there is no server.</param>
-    public static RunCurves Of(IReadOnlyList<RoundRecord> records, bool isDecentralised)
+    public static RunCurves From(IReadOnlyList<RoundRecord> records, bool isDecentralised)
     {
         var names = RoundRecord.Columns.Select(column => column.Name).Concat(records.SelectMany(record => record.Extra?.Keys ?? []));
         return OfColumns([.. _members, .. MetricCurve.Among(names)], name => StudyRun.ReadColumn(records, name), isDecentralised);

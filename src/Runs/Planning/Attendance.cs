@@ -1,4 +1,4 @@
-namespace Starling.Reports.Planning;
+namespace Starling.Runs.Planning;
 
 /// <summary>
 /// How many participants of a round are new, in step, or coming back. It keeps a number for each client that it has seen since

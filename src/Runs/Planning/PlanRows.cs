@@ -1,6 +1,6 @@
-using static Starling.Reports.NumberFormat;
+using static Starling.Runs.Formatting.NumberFormat;
 
-namespace Starling.Reports.Planning;
+namespace Starling.Runs.Planning;
 
 /// <summary>A plan as rows of name and text.</summary>
 internal static class PlanRows
@@ -8,7 +8,7 @@ internal static class PlanRows
     /// <summary>What computes a model, in the words of the documentation. Stored files keep the value <c>closed form</c>.</summary>
     public static string BackendOf(string path) => path == "closed form" ? "native kernels" : path;
 
-    public static IEnumerable<(string Name, string Text)> Of(RunSetup setup, RunPlan plan)
+    public static IEnumerable<(string Name, string Text)> Create(RunSetup setup, RunPlan plan)
     {
         var (experiment, samples, memory) = (setup.Experiment, plan.Samples, plan.Memory);
         var dim = setup.Architecture.Layout.Dim;
@@ -46,9 +46,9 @@ internal static class PlanRows
         yield return ("memory", $"{NumberFormat.Bytes(memory.Data)} of data, {states}");
         yield return ("disk", Disk(plan.Disk));
         yield return ("kernels", $"{setup.Kernels}");
-        foreach (var row in plan.Time is { } time ? TimeRows.Of(time, setup) : [])
+        foreach (var row in plan.Time is { } time ? TimeRows.Create(time, setup) : [])
             yield return row;
-        foreach (var row in setup.Privacy is { } account ? PrivacyRows.Of(setup, account, samples.Smallest) : [])
+        foreach (var row in setup.Privacy is { } account ? PrivacyRows.Create(setup, account, samples.Smallest) : [])
             yield return row;
         if (plan.Topology is { } graph)
         {

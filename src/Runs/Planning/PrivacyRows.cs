@@ -1,4 +1,4 @@
-namespace Starling.Reports.Planning;
+namespace Starling.Runs.Planning;
 
 /// <summary>A guarantee of differential privacy as rows of name and text.</summary>
 internal static class PrivacyRows
@@ -6,7 +6,7 @@ internal static class PrivacyRows
     /// <param name="setup">The experiment, loaded.</param>
     /// <param name="account">What it promises.</param>
     /// <param name="samples">Training samples of the client with the fewest.</param>
-    public static IEnumerable<(string Name, string Text)> Of(RunSetup setup, PrivacyAccount account, int samples)
+    public static IEnumerable<(string Name, string Text)> Create(RunSetup setup, PrivacyAccount account, int samples)
     {
         var (rounds, who) = (setup.Experiment.Rounds, account.IsOfClients ? "client" : "sample");
         if (account.After(rounds) is { } end)

@@ -38,7 +38,7 @@ public sealed record RunPlan(
     /// <exception cref="InputException">An option is incompatible with the model.</exception>
     public static RunPlan Of(RunSetup setup)
     {
-        var dry = DryRun.Of(setup);
+        var dry = DryRun.Measure(setup);
         var traffic = new Traffic(setup, dry);
         var time = setup.Time is null or { IsReal: true } ? null : TimePlan.Of(setup);
         return new(

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Planning;
+namespace Starling.Runs.Planning;
 
 /// <summary>What secure sums cost, known before the run.</summary>
 /// <param name="setup">An experiment with section <c>secure_aggregation</c>.</param>
@@ -15,8 +15,8 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
         var (grid, rounds) = (setup.Runtime.SecureSum!.Grid, setup.Secure!);
         var clients = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
         var course = Complete(rounds.Begin(1, [.. Enumerable.Range(0, clients)]));
-        var holders = Math.Min(clients, SecureCourse.MostNeighbours + 1);
-        var stay = $"{SecureCourse.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must not drop out";
+        var holders = Math.Min(clients, SecureSimulation.MostNeighbours + 1);
+        var stay = $"{SecureSimulation.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must not drop out";
         if (rounds.DropOut > 0)
         {
             var share = SignificantDigits.Percent(Discarded(holders, Completing(rounds.DropOut)), 0);
@@ -33,7 +33,7 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
     public static double Completing(double dropOut) => (1 - dropOut) * (1 - dropOut) * (1 - dropOut);
 
     /// <summary>Bytes of all clients in all exchanges of a sum, beside the model.</summary>
-    public static Messages BytesOf(SecureCourse course)
+    public static Messages BytesOf(SecureSimulation course)
     {
         var places = Enumerable.Range(0, course.Clients.Length);
         return new(places.Sum(course.Up), places.Sum(course.Down));
@@ -58,12 +58,12 @@ internal sealed class SecurePlan(RunSetup setup, DryRun dry)
     private static double Discarded(int clients, double completing)
     {
         var (ways, sum) = (1.0, 0.0);
-        for (var k = 0; k < SecureCourse.Threshold(clients); ways *= (double)(clients - k) / ++k)
+        for (var k = 0; k < SecureSimulation.Threshold(clients); ways *= (double)(clients - k) / ++k)
             sum += ways * PortableMath.Pow(completing, k) * PortableMath.Pow(1 - completing, clients - k);
         return Math.Min(1, sum);
     }
 
-    private static SecureCourse Complete(SecureCourse course)
+    private static SecureSimulation Complete(SecureSimulation course)
     {
         while (course.Next is not null)
             course.Pass(_ => false);

@@ -34,7 +34,7 @@ public sealed record TimePlan(
     public static TimePlan Of(RunSetup setup, Action<RoundTiming>? each = null, CancellationToken cancellation = default)
     {
         var (sums, end) = (new Sums(), setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds);
-        var schedule = setup.IsGossip ? null : new DrySchedule(setup, DryRun.Of(setup));
+        var schedule = setup.IsGossip ? null : new DrySchedule(setup, DryRun.Measure(setup));
         var rounds = 0;
         var nodes = setup.NewExchanges is { } create ? Exchanges(create()) : setup.IsGossip ? Nodes(setup) : null;
         for (; rounds < setup.Experiment.Rounds && !(sums.Now >= end); rounds++)
@@ -62,13 +62,13 @@ public sealed record TimePlan(
     private static Func<RoundTiming> Exchanges(ExchangeSchedule schedule)
     {
         var round = 0;
-        return () => RoundTiming.At(schedule.Of(++round)[^1].Time);
+        return () => RoundTiming.At(schedule.EventsOf(++round)[^1].Time);
     }
 
     // Rounds without a server, whose messages have the lengths that a dry run found.
     private static Func<RoundTiming> Nodes(RunSetup setup)
     {
-        var (lengths, clock, round) = (DryRun.Of(setup).Rounds, new NodeClock(setup, setup.Time!), 0);
+        var (lengths, clock, round) = (DryRun.Measure(setup).Rounds, new NodeClock(setup, setup.Time!), 0);
         return () =>
         {
             round++;

@@ -1,13 +1,13 @@
-using static Starling.Reports.NumberFormat;
+using static Starling.Runs.Formatting.NumberFormat;
 
-namespace Starling.Reports.Planning;
+namespace Starling.Runs.Planning;
 
 /// <summary>A plan of simulated time as rows of name and text.</summary>
 internal static class TimeRows
 {
     private const int Shown = 5;
 
-    public static IEnumerable<(string Name, string Text)> Of(TimePlan plan, RunSetup setup)
+    public static IEnumerable<(string Name, string Text)> Create(TimePlan plan, RunSetup setup)
     {
         if (plan.Seconds is { } seconds)
             yield return ("simulated", $"{Duration((double)seconds)} in total{Idle(plan)}");
@@ -31,7 +31,7 @@ internal static class TimeRows
     private static IEnumerable<(string Name, string Text)> Exchange(AllReduce pattern, TimePlan plan, RunSetup setup)
     {
         var clients = setup.Clients;
-        var bytes = pattern.BytesOfAll(DryRun.Of(setup).Rounds[0].First.Up, clients) / clients;
+        var bytes = pattern.BytesOfAll(DryRun.Measure(setup).Rounds[0].First.Up, clients) / clients;
         var computing = plan.IdleShare is { } idle ? $"; clients compute {Percent(1 - idle)} of the time" : "";
         yield return (
             "all-reduce", $"{pattern.Word}, {pattern.Steps} steps and {Bytes(bytes)} per client and round{computing}");

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Planning;
+namespace Starling.Runs.Planning;
 
 /// <summary>Counts the bytes of every round: who takes part is a function of the round, and so known before the run.</summary>
 internal sealed class Traffic
@@ -119,7 +119,7 @@ internal sealed class Traffic
             var schedule = create();
             return (round, dry) =>
             {
-                var sent = 2L * dry.Phases[^1] * schedule.Of(round).Count(e => e.Partner is not null);
+                var sent = 2L * dry.Phases[^1] * schedule.EventsOf(round).Count(e => e.Partner is not null);
                 return new(sent, sent);
             };
         }
@@ -129,7 +129,7 @@ internal sealed class Traffic
         {
             var bytes = 0L;
             for (var phase = 0; phase < dry.Phases.Count; phase++)
-                bytes = checked(bytes + (edges.Of(round, phase) * dry.Phases[phase]));
+                bytes = checked(bytes + (edges.Count(round, phase) * dry.Phases[phase]));
             return new(bytes, bytes);
         };
     }
@@ -151,7 +151,7 @@ internal sealed class EdgeCount(RunSetup setup)
     /// <summary>The messages of a phase.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <param name="phase">Phase, 0-based.</param>
-    public long Of(int round, int phase)
+    public long Count(int round, int phase)
     {
         if (round != _round)
             Enter(round);
@@ -190,19 +190,3 @@ internal sealed class EdgeCount(RunSetup setup)
         return messages;
     }
 }
-
-/// <summary>The traffic per round in a range of rounds, which ends where the next plan starts.</summary>
-/// <param name="FromRound">First round, 1-based.</param>
-/// <param name="MessageUp">
-/// Encoded bytes sent per round by a participant that has missed no round, averaged if sizes alternate between rounds. In a decentralised
-/// run, it is per neighbour.
-/// </param>
-/// <param name="MessageDown">Encoded bytes that such a participant receives. In a decentralised run, it is per neighbour.</param>
-/// <param name="RoundUp">Bytes sent by all participants per round, averaged over the range.</param>
-/// <param name="RoundDown">Bytes received by all participants per round, averaged over the range.</param>
-public sealed record TrafficPlan(int FromRound, long MessageUp, long MessageDown, double RoundUp, double RoundDown);
-
-/// <summary>The traffic per round of clients that join after round 1 or miss rounds.</summary>
-/// <param name="First">Message sizes when a client takes part for the first time.</param>
-/// <param name="Returning">Message sizes when a client returns after missing a round.</param>
-public sealed record LatePlan(Messages First, Messages Returning);

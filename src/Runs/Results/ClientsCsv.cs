@@ -1,6 +1,6 @@
 using Starling.Training.Objectives.Levels;
 
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// clients.csv: samples, class counts, participation and bytes of each client; beyond 100,000 of participants only. What only an
@@ -15,7 +15,7 @@ internal static class ClientsCsv
     public static void Write(string path, RunSoFar run)
     {
         var (setup, totals, rounds, schedule) = (run.Setup, run.Totals, run.Records.Count, run.Schedule);
-        var weights = LearnedWeights.Of(setup.Architecture.Layout, run.Models.Model);
+        var weights = LearnedWeights.Read(setup.Architecture.Layout, run.Models.Model);
         using var file = new AtomicFile(path);
         using (var writer = new StreamWriter(file.Stream, leaveOpen: true) { NewLine = "\n" })
         {

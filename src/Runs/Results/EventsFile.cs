@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// events.npz: which updates were added up when, a row each, ordered by aggregation and client. It grows beside the checkpoint and is

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// participation.npz: who really took part, <c>trace</c> [T][N] of 0/1; above 10⁷ cells pairs <c>round</c> (1-based) and <c>client</c>.

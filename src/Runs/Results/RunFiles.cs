@@ -59,16 +59,16 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         ParticipationFile.Write(folder.In("participation.npz"), run);
         ClientsCsv.Write(folder.In("clients.csv"), run);
         var hash = ModelFiles.Hash(run.Models);
-        var observed = ObservedRun.Of(folder, setup, records, run.Totals) with
+        var observed = ObservedRun.From(folder, setup, records, run.Totals) with
         {
             Times = run.Schedule?.Times,
             Resolution = SecureObservations.ResolutionOf(run),
         };
-        var manifest = ManifestOf("complete", records, hash) with { Observations = Observation.Of(observed) };
-        var timeline = Timeline.Of(setup, records.Count);
+        var manifest = ManifestOf("complete", records, hash) with { Observations = Observation.Collect(observed) };
+        var timeline = Timeline.Create(setup, records.Count);
         if (timeline is not null)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
-        var views = RunViews.Of(folder, run, timeline);
+        var views = RunViews.From(folder, run, timeline);
         views.Write(folder);
         new RunReport(folder, setup.Experiment, manifest, records, views).Write();
         manifest.Write(folder.Manifest);
@@ -84,7 +84,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     internal IReadOnlyList<string> WriteInterim(RunSoFar run, Action<RunFolder> pack)
     {
         var records = run.Records;
-        var observations = Observation.Of(ObservedRun.Of(folder, setup, records, run.Totals) with { GoesOn = true });
+        var observations = Observation.Collect(ObservedRun.From(folder, setup, records, run.Totals) with { IsRunning = true });
         (ManifestOf("running", records, finalHash: null) with { Observations = observations }).Write(folder.Manifest);
         var arrays = folder.Interim;
         Directory.CreateDirectory(arrays.Path);
@@ -93,8 +93,8 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             pack(arrays);
             var rounds = Math.Min(records.Count, TimedRound.MostRounds);
             if (_begin.Rounds < rounds)
-                _begin = (rounds, Timeline.Of(setup, rounds));
-            RunViews.Of(arrays, run, _begin.Timeline).Write(folder);
+                _begin = (rounds, Timeline.Create(setup, rounds));
+            RunViews.From(arrays, run, _begin.Timeline).Write(folder);
         }
         finally
         {
@@ -110,7 +110,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <param name="totals">What each client has done; null: nothing is said of the run.</param>
     public void Stopped(string status, IReadOnlyList<RoundRecord> records, ClientTotals? totals = null)
     {
-        var observations = totals is null ? [] : Observation.Of(ObservedRun.Of(folder, setup, records, totals));
+        var observations = totals is null ? [] : Observation.Collect(ObservedRun.From(folder, setup, records, totals));
         (ManifestOf(status, records, finalHash: null) with { Observations = observations }).Write(folder.Manifest);
     }
 

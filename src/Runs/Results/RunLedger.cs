@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// A run on disk: metrics.csv grows with every round, a checkpoint follows the first one and then at most every <c>checkpoint_seconds</c>.
@@ -26,11 +26,11 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
     public RunLedger(RunFolder folder, RunSetup setup, RoundEngine rounds)
     {
         (_folder, _setup) = (folder, setup);
-        _extra = [.. ExtraColumns.Of(setup).Select(column => column.Name)];
+        _extra = [.. ExtraColumns.For(setup).Select(column => column.Name)];
         folder.PrepareCheckpoint();
         _checkpoint = new CheckpointStore(folder.Checkpoint, [Totals, .. rounds.Tables]);
         if (_checkpoint.Exists)
-            _checkpoint.Load(from => TakeUp(from, rounds));
+            _checkpoint.Load(from => Restore(from, rounds));
         _participants.AddRange(new int[_records.Count][]);
         _updates = _records.Sum(record => (long)record.Participants);
         _files =
@@ -134,7 +134,7 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
         _sinceCheckpoint.Restart();
     }
 
-    private void TakeUp(CheckpointReader checkpoint, RoundEngine rounds)
+    private void Restore(CheckpointReader checkpoint, RoundEngine rounds)
     {
         // Earlier versions wrote the hash of the whole file, and had fewer keys to write into it: what the run's own file says is as good.
         if (checkpoint.ReadString() is var hash && hash != _setup.File.HashWithoutRounds && hash != _setup.File.Hash

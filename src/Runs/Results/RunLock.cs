@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// Keeps a run directory for one process: two would write the same files, and lose each other's rows. The lock ends with its process,

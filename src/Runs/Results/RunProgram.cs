@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>The user's program that a run was made with. Code in a run folder is never run by itself, so it must be named again.</summary>
 internal static class RunProgram
@@ -10,7 +10,7 @@ internal static class RunProgram
     /// <exception cref="InputException">It had one, and none runs now.</exception>
     public static ManifestProgram? Require(RunFolder folder, string command, Catalogue? catalogue)
     {
-        var program = Of(folder);
+        var program = Find(folder);
         return program is null || catalogue?.Program is not null ? program : throw Missing(folder, command, program);
     }
 
@@ -24,13 +24,13 @@ internal static class RunProgram
         {
             return ExperimentFile.LoadStored(folder.Experiment, catalogue);
         }
-        catch (InputException) when (Of(folder) is { } program && program.Name != catalogue?.Program?.Name)
+        catch (InputException) when (Find(folder) is { } program && program.Name != catalogue?.Program?.Name)
         {
-            throw Missing(folder, command, Of(folder)!, catalogue?.Program?.Name);
+            throw Missing(folder, command, Find(folder)!, catalogue?.Program?.Name);
         }
     }
 
-    private static ManifestProgram? Of(RunFolder folder) =>
+    private static ManifestProgram? Find(RunFolder folder) =>
         RunFolder.Lacks(folder.Manifest) ? null : Manifest.Read(folder.Manifest).Program;
 
     private static InputException Missing(RunFolder folder, string command, ManifestProgram program, string? running = null)

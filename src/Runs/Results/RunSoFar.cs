@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>The rounds of a run so far and what came of them, from which its files and pictures are made.</summary>
 /// <param name="Setup">The experiment.</param>

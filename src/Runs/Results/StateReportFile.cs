@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// state.npz: what the algorithm keeps beside its parameters, after every round. Rounds grow one behind the other in a file beside the

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// Does now and then what takes time from a run and only shows it: every five seconds at most, and in about 1 % of the time.

@@ -31,7 +31,7 @@ public static class TimingFiles
         if (setup.IsGossip)
             return plan;
         EventsFile.Write(folder, timings, records);
-        if (Timeline.Of(setup, records.Count) is { } timeline)
+        if (Timeline.Create(setup, records.Count) is { } timeline)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
         return plan;
     }

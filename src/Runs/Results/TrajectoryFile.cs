@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>
 /// trajectory.npz: the parameters after every round, shape [T][d], decentralised [T][N][d]. It grows beside the checkpoint and is

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Results;
+namespace Starling.Runs.Results;
 
 /// <summary>The rounds of a run that is run again, beside what was recorded.</summary>
 /// <param name="recorded">The rows of metrics.csv.</param>

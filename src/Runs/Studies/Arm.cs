@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>What a study records about one of its arms and its runs do not show.</summary>
 /// <param name="Level">The probability of any false claim that the study's table allows.</param>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>How arms are compared.</summary>
 internal sealed record ComparisonOptions

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>A key, section or file in which arms differ.</summary>
 /// <param name="Name">Its dotted name, or the name of the file.</param>

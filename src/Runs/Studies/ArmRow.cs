@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The result and the cost of an arm.</summary>
 /// <param name="Name">Its name.</param>

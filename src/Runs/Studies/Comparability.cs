@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>Why two results cannot be compared.</summary>
 /// <param name="Reason">A few words, which take the place of the verdict.</param>

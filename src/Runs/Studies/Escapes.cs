@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>Keeps any text, such as the name of a file, literal in Markdown and LaTeX.</summary>
 internal static partial class Escapes

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>Finds the shortest labels that distinguish experiments, such as "fedprox mu 0.1".</summary>
 internal static class ExperimentLabels

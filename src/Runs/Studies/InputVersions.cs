@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>Tells apart input files that have the same name, such as two versions of a plug-in or two pretrained models.</summary>
 internal static class InputVersions

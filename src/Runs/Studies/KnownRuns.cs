@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The runs that a folder has already, by what they ran.</summary>
 internal sealed class KnownRuns

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>What says how good a run is: a column of metrics.csv.</summary>
 /// <param name="Column">Its name there.</param>

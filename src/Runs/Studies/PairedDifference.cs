@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>How much more an arm reached than the baseline, the difference being formed seed by seed.</summary>
 /// <param name="Mean">Mean over the seeds.</param>

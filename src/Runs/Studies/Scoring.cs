@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The result of a run.</summary>
 /// <param name="Run">The run.</param>

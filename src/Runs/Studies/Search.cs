@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Starling.Experiments.Writing;
 
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>An experiment with some of the values that a search tries.</summary>
 /// <param name="Values">The values by their keys, such as <c>local.learning_rate</c>.</param>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>Estimates the number of seeds with which a table finds a difference in 80 % of studies, if the observed one is true.</summary>
 internal static class SeedAdvice

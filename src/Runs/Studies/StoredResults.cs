@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>
 /// Checks the numbers and verdicts in the stored tables of a study against its runs. Headings, notes, captions, figures and the number of

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>Student's t distribution, by the finite series of its cumulative distribution for whole degrees of freedom.</summary>
 internal static class StudentT

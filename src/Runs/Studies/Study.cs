@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>An experiment that is run with several seeds.</summary>
 /// <param name="Name">Its name in the table.</param>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The results of a comparison for a spreadsheet. Accuracies are fractions, and numbers have ten decimals.</summary>
 internal sealed class StudyCsv(ArmComparison comparison)

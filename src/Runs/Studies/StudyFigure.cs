@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>
 /// The figure of a study, 178 mm wide for a two-column paper. The left panel shows the mean and standard deviation of the curves over the

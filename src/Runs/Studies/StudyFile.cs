@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>study.json: what was fixed before the first run, and which runs there are.</summary>
 internal sealed record StudyFile

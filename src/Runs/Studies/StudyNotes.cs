@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>What to know beside the table: a line each, as reviewers ask.</summary>
 /// <param name="comparison">The arms.</param>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>
 /// Formats results: accuracies in per cent with one decimal, and losses with as many decimals as their deviations justify.

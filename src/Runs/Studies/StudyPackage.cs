@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>
 /// study.zip: what somebody else needs to repeat a study. It has study.json, table and figure; of each run its experiment, manifest and

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>What must hold between the arms of a study.</summary>
 internal static class StudyRules

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The value of a measure after a round.</summary>
 /// <param name="Round">The round, 1-based.</param>
@@ -87,7 +87,7 @@ internal sealed class StudyRun
     /// <summary>Makes a run from rounds that are in memory.</summary>
     /// <param name="id">Its directory, or its id on a server.</param>
     /// <param name="experiment">The text of its resolved experiment file.</param>
-    public static StudyRun Of(string id, Manifest manifest, string experiment, IReadOnlyList<RoundRecord> records) =>
+    public static StudyRun From(string id, Manifest manifest, string experiment, IReadOnlyList<RoundRecord> records) =>
         new(id, manifest, experiment, Array.ConvertAll(_columns, name => ReadColumn(records, name)));
 
     /// <summary>The value of a column of metrics.csv in each round, or null where it was not measured.</summary>
@@ -119,7 +119,7 @@ internal sealed class StudyRun
             Rounds = records.Count,
             WallSeconds = 0,
         };
-        return Of(id, manifest, experiment, records);
+        return From(id, manifest, experiment, records);
     }
 
     /// <summary>Whether something was evaluated, and says how good this run is.</summary>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>A run that a study needs.</summary>
 /// <param name="Arm">Name of its arm.</param>

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The table of a study, for a terminal, Markdown and LaTeX.</summary>
 internal sealed class StudyTable

@@ -1,4 +1,4 @@
-namespace Starling.Reports.Studies;
+namespace Starling.Runs.Studies;
 
 /// <summary>The result of re-running a study.</summary>
 /// <param name="Runs">The number of runs that were repeated.</param>

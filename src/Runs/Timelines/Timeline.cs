@@ -1,4 +1,4 @@
-namespace Starling.Reports.Timelines;
+namespace Starling.Runs.Timelines;
 
 /// <summary>What clients do in the first rounds of a run, in simulated time.</summary>
 /// <param name="Aggregations">The rounds, each with its updates.</param>
@@ -9,11 +9,11 @@ internal sealed record Timeline(IReadOnlyList<Aggregation> Aggregations)
 
     /// <summary>Runs the schedule of an experiment for its first rounds; null without a server or without simulated time.</summary>
     /// <param name="rounds">Rounds that the run had.</param>
-    public static Timeline? Of(RunSetup setup, int rounds)
+    public static Timeline? Create(RunSetup setup, int rounds)
     {
         if (setup.Time is null or { IsReal: true } || setup.IsGossip)
             return null;
-        var schedule = new DrySchedule(setup, DryRun.Of(setup));
+        var schedule = new DrySchedule(setup, DryRun.Measure(setup));
         var (aggregations, updates) = (new List<Aggregation>(), 0);
         while (aggregations.Count < rounds && updates < MostUpdates)
         {
@@ -25,7 +25,7 @@ internal sealed record Timeline(IReadOnlyList<Aggregation> Aggregations)
     }
 
     /// <summary>What a client did between two instants for an update.</summary>
-    public static IEnumerable<Activity> Of(Arrival update)
+    public static IEnumerable<Activity> Create(Arrival update)
     {
         var received = Math.Max(update.Dispatched, update.Received);
         Activity[] activities =

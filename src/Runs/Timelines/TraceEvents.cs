@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Starling.Reports.Timelines;
+namespace Starling.Runs.Timelines;
 
 /// <summary>timeline.json: a timeline in Chrome's trace event format, which ui.perfetto.dev and chrome://tracing open.</summary>
 internal static class TraceEvents
@@ -21,7 +21,7 @@ internal static class TraceEvents
             {
                 foreach (var update in aggregation.Updates)
                 {
-                    foreach (var activity in Timeline.Of(update))
+                    foreach (var activity in Timeline.Create(update))
                         Span(json, activity, update);
                 }
 

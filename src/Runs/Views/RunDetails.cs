@@ -1,4 +1,4 @@
-namespace Starling.Reports.Views;
+namespace Starling.Runs.Views;
 
 /// <summary>What there is of a run beside its curves.</summary>
 /// <param name="Observations">What stands out in it, a sentence each.</param>

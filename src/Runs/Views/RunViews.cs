@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -25,7 +24,7 @@ public sealed record RunViews
     /// <param name="folder">A folder with the arrays that it has: evaluation.npz, events.npz and personal_clients.npz.</param>
     /// <param name="run">The run so far.</param>
     /// <param name="timeline">What clients did in simulated time, or null.</param>
-    internal static RunViews Of(RunFolder folder, RunSoFar run, Timeline? timeline) => new()
+    internal static RunViews From(RunFolder folder, RunSoFar run, Timeline? timeline) => new()
     {
         IsDecentralised = run.Setup.Experiment.IsDecentralised,
         Clients = run.Setup.Clients,
@@ -111,26 +110,5 @@ public sealed record RunViews
         {
             throw new InputException($"{path}: the file is corrupt: {e.Message} Delete it to continue without its charts.");
         }
-    }
-}
-
-/// <summary>Writes the file by generated code, as <see cref="Manifest"/> is.</summary>
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Serialization, PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
-[JsonSerializable(typeof(RunViews))]
-[JsonSerializable(typeof(ReportData))]
-internal sealed partial class ViewsJson : JsonSerializerContext
-{
-    public static ReadOnlySpan<byte> BytesOf(RunViews views) => BytesOf(json => Default.RunViewsSerializeHandler(json, views));
-
-    public static ReadOnlySpan<byte> BytesOf(ReportData data) => BytesOf(json => Default.ReportDataSerializeHandler(json, data));
-
-    // What a serializer does before it calls the same code would be compiled first.
-    private static ReadOnlySpan<byte> BytesOf(Action<Utf8JsonWriter> write)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer))
-            write(json);
-        return buffer.WrittenSpan;
     }
 }

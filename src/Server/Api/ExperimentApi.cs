@@ -39,16 +39,16 @@ internal static class ExperimentApi
     }
 
     private static async Task<ExperimentView[]> List(ExperimentControl control, string after = "", int limit = int.MaxValue) =>
-        [.. (await control.List(after, limit)).Select(ExperimentView.Of)];
+        [.. (await control.List(after, limit)).Select(ExperimentView.From)];
 
-    private static async Task<ExperimentView> Get(string id, ExperimentControl control) => ExperimentView.Of(await control.Get(id));
+    private static async Task<ExperimentView> Get(string id, ExperimentControl control) => ExperimentView.From(await control.Get(id));
 
     private static async Task<Created<ExperimentView>> Submit(
         SubmitBody body, ExperimentControl control, Submissions submissions, CancellationToken cancellation)
     {
         using var files = Receive(body, submissions);
         var id = await submissions.Complete(files, cancellation);
-        return TypedResults.Created($"/v1/experiments/{id}", ExperimentView.Of(await control.Get(id)));
+        return TypedResults.Created($"/v1/experiments/{id}", ExperimentView.From(await control.Get(id)));
     }
 
     private static async Task<PlanBody> Plan(SubmitBody body, Submissions submissions, CancellationToken cancellation)
@@ -74,11 +74,11 @@ internal static class ExperimentApi
     }
 
     private static async Task<RoundView[]> Rounds(string id, ExperimentControl control, int from = 1) =>
-        [.. (await control.Rounds(id, from, RoundsAtOnce)).Select(RoundView.Of)];
+        [.. (await control.Rounds(id, from, RoundsAtOnce)).Select(RoundView.From)];
 
-    private static async Task<ExperimentView> Cancel(string id, ExperimentControl control) => ExperimentView.Of(await control.Cancel(id));
+    private static async Task<ExperimentView> Cancel(string id, ExperimentControl control) => ExperimentView.From(await control.Cancel(id));
 
-    private static async Task<ExperimentView> Resume(string id, ExperimentControl control) => ExperimentView.Of(await control.Resume(id));
+    private static async Task<ExperimentView> Resume(string id, ExperimentControl control) => ExperimentView.From(await control.Resume(id));
 
     private static Task<IReadOnlyList<StoredFile>> Files(string id, ExperimentControl control) => control.Files(id);
 

@@ -6,7 +6,7 @@ namespace Starling.Server.Api;
 /// <summary>The control API of experiments, shared by gRPC and HTTP.</summary>
 /// <param name="lifetime">Ends <see cref="Watch"/> when the server stops.</param>
 internal sealed class ExperimentControl(
-    ExperimentStore store, FilePieces files, IGrainFactory grains, TimeProvider time, IHostApplicationLifetime lifetime)
+    ExperimentStore store, FileChunks files, IGrainFactory grains, TimeProvider time, IHostApplicationLifetime lifetime)
 {
     private const string SiloAway = "The silo that runs this experiment is not responding; another silo will resume it.";
     private const string StorageAway = "Storage is unavailable; the experiment will resume when storage is available again.";
@@ -58,7 +58,7 @@ internal sealed class ExperimentControl(
     public async Task<ExperimentInfo> Cancel(string id)
     {
         await Stored(id);
-        return await Grain(id).Cancel() ? await Get(id) : throw await Refuse(id, "only a queued or running experiment can be cancelled");
+        return await Grain(id).Cancel() ? await Get(id) : throw await Reject(id, "only a queued or running experiment can be cancelled");
     }
 
     /// <summary>Resumes a cancelled or failed experiment from its last committed round.</summary>
@@ -66,7 +66,7 @@ internal sealed class ExperimentControl(
     public async Task<ExperimentInfo> Resume(string id)
     {
         await Stored(id);
-        return await Grain(id).Resume() ? await Get(id) : throw await Refuse(id, "only a cancelled or failed experiment can be resumed");
+        return await Grain(id).Resume() ? await Get(id) : throw await Reject(id, "only a cancelled or failed experiment can be resumed");
     }
 
     /// <summary>
@@ -129,7 +129,7 @@ internal sealed class ExperimentControl(
         var info = await Stored(id);
         return info.Status.Phase == ExperimentPhase.Complete && await Task.Run(() => store.RunFiles(id)) is { } found
             ? found
-            : throw await Refuse(id, "its files are available only when it is complete");
+            : throw await Reject(id, "its files are available only when it is complete");
     }
 
     /// <summary>The content of a file of a complete run, piece by piece, each at most 1 MiB.</summary>
@@ -210,7 +210,7 @@ internal sealed class ExperimentControl(
         }
     }
 
-    private async Task<ApiProblem> Refuse(string id, string rule) => new(
+    private async Task<ApiProblem> Reject(string id, string rule) => new(
         ProblemKind.Precondition,
         (await Stored(id)).Status is var status && status.IsNewer ? status.Message : $"Experiment {id} is {status.State}; {rule}.");
 }

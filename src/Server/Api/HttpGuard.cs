@@ -41,7 +41,7 @@ internal sealed class HttpGuard(RequestDelegate next, HostNames hosts, Rejection
         {
             await next(http);
         }
-        catch (Exception e) when (ApiProblem.Of(e) is { } problem && !http.Response.HasStarted)
+        catch (Exception e) when (ApiProblem.From(e) is { } problem && !http.Response.HasStarted)
         {
             await rejections.Reject(http, problem);
         }

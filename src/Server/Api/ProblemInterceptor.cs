@@ -41,7 +41,7 @@ internal sealed class ProblemInterceptor(Rejections rejections, ILogger<ProblemI
         {
             return await call();
         }
-        catch (Exception e) when (ApiProblem.Of(e) is { } problem)
+        catch (Exception e) when (ApiProblem.From(e) is { } problem)
         {
             rejections.Add(problem, context.Method);
             throw new RpcException(new(problem.Grpc, problem.Message));

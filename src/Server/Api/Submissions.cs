@@ -23,7 +23,7 @@ internal sealed class Submissions(
         () =>
         {
             var setup = Load(files);
-            return PlanRows.Of(setup, RunPlan.Of(setup)).ToArray();
+            return PlanRows.Create(setup, RunPlan.Of(setup)).ToArray();
         },
         cancellation);
 
@@ -181,7 +181,7 @@ internal sealed class Submissions(
     private string FreeId(IncomingFiles files, Submission submission, List<string> taken)
     {
         var hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(files.Text), .. files.Announced.SelectMany(file => file.Sha256)]);
-        var id = ExperimentId.Of(submission.Name, submission.SubmittedAt, Convert.ToHexStringLower(hash));
+        var id = ExperimentId.Create(submission.Name, submission.SubmittedAt, Convert.ToHexStringLower(hash));
         var free = id;
         for (var number = 2; taken.Contains(free) || silo.Store.Submission(free) is not null; number++)
             free = $"{id}-{number}";

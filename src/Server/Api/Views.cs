@@ -18,7 +18,7 @@ internal sealed record ExperimentView(
     string Id, string Name, string State, string Algorithm, int Clients, long Parameters, int RoundsDone, int Rounds, string Message,
     string? FinalHash, DateTimeOffset SubmittedAt, bool MixedKernels, IReadOnlyList<string> Notes)
 {
-    public static ExperimentView Of(ExperimentInfo info)
+    public static ExperimentView From(ExperimentInfo info)
     {
         var (submission, status) = (info.Submission, info.Status);
         return new(
@@ -38,5 +38,5 @@ internal sealed record RoundView : RoundRecord
     [JsonPropertyOrder(1)]
     public IReadOnlyList<DroppedClient> Dropped { get; }
 
-    public static RoundView Of(Commit commit) => new(commit);
+    public static RoundView From(Commit commit) => new(commit);
 }

@@ -18,12 +18,12 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
     /// <param name="message">The broadcast; recycled.</param>
     /// <param name="orders">One per block that has participants, ascending.</param>
     /// <returns>One result per <see cref="Branch"/>.</returns>
-    public async Task<BlockResult[]> Run(BroadcastMessage message, BlockOrder[] orders, CancellationToken cancellation)
+    public async Task<BlockResult[]> Run(BroadcastMessage message, BlockRequest[] orders, CancellationToken cancellation)
     {
         Payload.Join(message.Payloads, isDirect: true);
         var work = new Work[_blocks];
         foreach (var order in orders)
-            work[order.Block] = Work.Of(setup, order.Participants.Select(who => who.Client));
+            work[order.Block] = Work.From(setup, order.Participants.Select(who => who.Client));
 
         // The other silos first: their orders leave before this one's threads take its cores.
         var round = new SharedRound(setup, silo, _others, message, orders, cancellation);

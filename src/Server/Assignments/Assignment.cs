@@ -7,7 +7,7 @@ namespace Starling.Server.Assignments;
 internal sealed class Assignment
 {
     private readonly BroadcastMessage _message;
-    private readonly BlockOrder[] _branches;
+    private readonly BlockRequest[] _branches;
     private readonly Reduction[] _reductions;
     private readonly LoadedExperiment _experiment;
     private readonly RunSetup _setup;
@@ -21,7 +21,7 @@ internal sealed class Assignment
     private readonly (Participant Who, int Branch)[] _participants;
     private readonly ClientResult[] _results;
 
-    private Assignment(SiloOrder order, LoadedExperiment experiment, SiloResources silo)
+    private Assignment(SiloRequest order, LoadedExperiment experiment, SiloResources silo)
     {
         var setup = _setup = experiment.Setup;
         (_experiment, _threads) = (experiment, silo.Trainers.ThreadsOf(setup));
@@ -42,7 +42,7 @@ internal sealed class Assignment
 
     /// <summary>Prepares an assignment.</summary>
     /// <param name="order">One order per <see cref="Branch"/>, ascending, under the number of one of its blocks.</param>
-    public static async ValueTask<Assignment> Of(SiloOrder order, SiloResources silo) =>
+    public static async ValueTask<Assignment> Create(SiloRequest order, SiloResources silo) =>
         new(order, await silo.LoadAsync(order.Blocks[0].At.Experiment), silo);
 
     /// <summary>Does it, once.</summary>
@@ -51,7 +51,7 @@ internal sealed class Assignment
     public async Task<AssignmentResult> Do(bool isShared, CancellationToken cancellation)
     {
         var devices = new List<(Trainers Trainers, LoadedExperiment Experiment, int[] Clients)>();
-        foreach (var clients in _clients.GroupBy(client => _silo.Trainers.Of(_setup, client)))
+        foreach (var clients in _clients.GroupBy(client => _silo.Trainers.For(_setup, client)))
             devices.Add((clients.Key, await _silo.LoadAsync(_experiment, clients.Key), [.. clients]));
         var begin = _silo.Time.GetTimestamp();
         var samples = isShared ? BlockByBlock() : _setup.Data.Partition.Count;
@@ -77,7 +77,7 @@ internal sealed class Assignment
         if (!Backlog.TryBegin(place))
             return;
         var (who, branch) = _participants[place];
-        var order = new ClientOrder(_branches[branch].At, _branches[branch].Block, who, _message, false, 0, []);
+        var order = new ClientRequest(_branches[branch].At, _branches[branch].Block, who, _message, false, 0, []);
         try
         {
             var result = SimulatedClient.Work(experiment, order, objective, _states, cancellation);
@@ -86,7 +86,7 @@ internal sealed class Assignment
         }
         catch (Exception e)
         {
-            _results[place] = ClientResult.Of(order, WorkFailure.Of(e));
+            _results[place] = ClientResult.Failed(order, WorkFailure.From(e));
         }
 
         Backlog.End(place);
@@ -101,7 +101,7 @@ internal sealed class Assignment
             var all = new ArraySegment<ClientResult>(_results, start, branch.Participants.Length);
             var blocks = Array.ConvertAll(branch.Participants, who => _blocks.Of(who.Client));
             start += blocks.Length;
-            foreach (var (first, count) in Branch.Of(Backlog.Has, blocks, _blocks.Count))
+            foreach (var (first, count) in Branch.Covering(Backlog.Has, blocks, _blocks.Count))
             {
                 ClientResult[] results = [.. all.Where((_, place) => blocks[place] >= first && blocks[place] < first + count)];
                 var (block, failures) = (_blocks.Of(results[0].Client), Array.FindAll(results, result => result.Failure is not null));
@@ -133,5 +133,5 @@ internal sealed record AssignmentResult(
 {
     /// <summary>That of the clients which it answers for.</summary>
     public Work Work(RunSetup setup) =>
-        Assignments.Work.Of(setup, Branches.SelectMany(branch => branch.Results.Concat(branch.Failures)).Select(result => result.Client));
+        Assignments.Work.From(setup, Branches.SelectMany(branch => branch.Results.Concat(branch.Failures)).Select(result => result.Client));
 }

@@ -10,7 +10,7 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
     // The sums of the round that was answered last. They are recycled at its experiment's next round, which shows that they have arrived.
     private (RoundAddress At, Payload?[] Sums)? _sent;
 
-    public async Task<AssignmentResult> Do(SiloOrder order)
+    public async Task<AssignmentResult> Do(SiloRequest order)
     {
         var at = order.Blocks[0].At;
         if (_sent is var (last, sums) && last.Experiment == at.Experiment && last.Round < at.Round)
@@ -19,9 +19,9 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
         _atWork[at] = null;
         try
         {
-            await silo.Parcels.Open(order.Message!.Payloads);
+            await silo.Transfers.Open(order.Message!.Payloads);
             var (begin, experiment) = (silo.Time.GetTimestamp(), await silo.LoadAsync(at.Experiment));
-            var assignment = await Assignment.Of(order, silo);
+            var assignment = await Assignment.Create(order, silo);
             _atWork[at] = assignment.Backlog;
             var result = await Task.Run(() => Encoded(assignment, order.Message, experiment.Setup.Federated.Sums));
 
@@ -68,7 +68,7 @@ internal interface IAssignmentGrain : IGrainWithStringKey
     /// <summary>Does an <see cref="Assignment"/>, however long it takes: who waits asks <see cref="IsAt"/> meanwhile.</summary>
     [Alias("Do")]
     [ResponseTimeout("20.00:00:00")]
-    Task<AssignmentResult> Do(SiloOrder order);
+    Task<AssignmentResult> Do(SiloRequest order);
 
     /// <summary>Whether it is working on its assignment in a round.</summary>
     [Alias("IsAt")]

@@ -91,7 +91,7 @@ internal sealed class Backlog((int Block, long Samples)[] clients, int blocks, i
         {
             var (begin, end) = _times[place];
             if (end == 0 && Has(block))
-                left[block] += Work.Of(begin == 0 ? samples : Math.Max(0, samples - (long)((now - begin) / secondsPerSample)));
+                left[block] += Work.From(begin == 0 ? samples : Math.Max(0, samples - (long)((now - begin) / secondsPerSample)));
         }
 
         return left;

@@ -40,7 +40,7 @@ internal readonly record struct Branch(int First, int Count, string Silo)
     /// <param name="some">Whether a block is one of them.</param>
     /// <param name="all">The blocks with participants, 0-based.</param>
     /// <param name="blocks">The number of blocks.</param>
-    public static List<(int First, int Count)> Of(Func<int, bool> some, IEnumerable<int> all, int blocks)
+    public static List<(int First, int Count)> Covering(Func<int, bool> some, IEnumerable<int> all, int blocks)
     {
         var (owners, branches) = (new int[blocks], new List<(int, int)>());
         Array.Fill(owners, Nobody);

@@ -10,11 +10,11 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
 
     /// <summary>Has a silo do an assignment.</summary>
     /// <returns>Its answer, whose sums may not be here yet; null if it fails.</returns>
-    public Task<AssignmentResult?> Do(string at, SiloOrder order, CancellationToken cancellation) =>
+    public Task<AssignmentResult?> Do(string at, SiloRequest order, CancellationToken cancellation) =>
         OrNull(Ask(grains.GetGrain<IAssignmentGrain>(at), order, cancellation), at, order, cancellation);
 
     /// <summary>The answer with its sums; null if they cannot be fetched.</summary>
-    public Task<AssignmentResult?> WithSums(string at, SiloOrder order, AssignmentResult answer, CancellationToken cancellation) =>
+    public Task<AssignmentResult?> WithSums(string at, SiloRequest order, AssignmentResult answer, CancellationToken cancellation) =>
         OrNull(Decoded(answer), at, order, cancellation);
 
     /// <summary>The blocks that a silo gives up; none if it fails, or if its assignment ends before it says which.</summary>
@@ -27,7 +27,8 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
         return blocks.IsCompletedSuccessfully ? await blocks : [];
     }
 
-    private async Task<AssignmentResult?> OrNull(Task<AssignmentResult> result, string at, SiloOrder order, CancellationToken cancellation)
+    private async Task<AssignmentResult?> OrNull(
+        Task<AssignmentResult> result, string at, SiloRequest order, CancellationToken cancellation)
     {
         try
         {
@@ -41,7 +42,7 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
     }
 
     // A connection that breaks may take the order or the answer along, while both silos live.
-    private async Task<AssignmentResult> Ask(IAssignmentGrain grain, SiloOrder order, CancellationToken cancellation)
+    private async Task<AssignmentResult> Ask(IAssignmentGrain grain, SiloRequest order, CancellationToken cancellation)
     {
         var answer = grain.Do(order);
         answer.Ignore();
@@ -63,7 +64,7 @@ internal sealed class OtherSilos(StateCodec codec, SiloResources silo, IGrainFac
         {
             if (sum is null)
                 continue;
-            await silo.Parcels.Open(sum);
+            await silo.Transfers.Open(sum);
             branches[number] = branches[number] with { Sum = new(codec, codec.Decode(sum.Buffer)) };
             sum.Buffer.Recycle();
         }

@@ -8,7 +8,7 @@ namespace Starling.Server.Assignments;
 /// <param name="message">The broadcast.</param>
 /// <param name="orders">One per block that has participants, ascending.</param>
 internal sealed class SharedRound(
-    RunSetup setup, SiloResources silo, OtherSilos others, BroadcastMessage message, BlockOrder[] orders, CancellationToken cancellation)
+    RunSetup setup, SiloResources silo, OtherSilos others, BroadcastMessage message, BlockRequest[] orders, CancellationToken cancellation)
 {
     // In a shorter round, to ask for blocks takes about as long as to wait.
     private static readonly TimeSpan _long = TimeSpan.FromMilliseconds(100);
@@ -48,14 +48,14 @@ internal sealed class SharedRound(
             : [.. results, .. (await Here(OrderOf(block => !isDone[block])))!.Branches];
     }
 
-    private async Task<AssignmentResult?> Here(SiloOrder order)
+    private async Task<AssignmentResult?> Here(SiloRequest order)
     {
-        var assignment = await Assignment.Of(order, silo);
+        var assignment = await Assignment.Create(order, silo);
         var result = assignment.Do(isShared: ClientsOf(order.Blocks) < ClientsOf(orders), cancellation);
         return await AtWork(silo.Cluster.Here, result, to => Task.FromResult(assignment.Backlog.HandOver(to)));
     }
 
-    private Task<AssignmentResult?> There(string at, SiloOrder order)
+    private Task<AssignmentResult?> There(string at, SiloRequest order)
     {
         var answer = others.Do(at, order, cancellation);
         return AtWork(at, answer, to => others.HandOver(at, orders[0].At, to, answer));
@@ -76,7 +76,7 @@ internal sealed class SharedRound(
         }
     }
 
-    private async Task<(AssignmentResult?, double)> WithSums(string at, SiloOrder order, AssignmentResult? answer, long begin) =>
+    private async Task<(AssignmentResult?, double)> WithSums(string at, SiloRequest order, AssignmentResult? answer, long begin) =>
         at != silo.Cluster.Here && answer is not null && await others.WithSums(at, order, answer, cancellation) is var result
             ? (result, Math.Max(0, silo.Time.GetElapsedTime(begin).TotalSeconds - answer.Seconds))
             : (answer, 0);
@@ -86,7 +86,7 @@ internal sealed class SharedRound(
     {
         if (silo.Time.GetElapsedTime(_begin) < _long || answer.Branches.Length == 0 || !silo.Cluster.AllKnow(typeof(IHandoverGrain)))
             return [];
-        var speed = Speed.Of(answer.Work(setup), answer.Threads, answer.WorkSeconds, secondsPerMessage);
+        var speed = Speed.From(answer.Work(setup), answer.Threads, answer.WorkSeconds, secondsPerMessage);
         while (!cancellation.IsCancellationRequested && AnyAtWork() is ({ } at, { } handOver))
         {
             if (await handOver(speed) is { Length: > 0 } blocks)
@@ -107,11 +107,12 @@ internal sealed class SharedRound(
             return _atWork.FirstOrDefault();
     }
 
-    private static int ClientsOf(BlockOrder[] blocks) => blocks.Sum(block => block.Participants.Length);
+    private static int ClientsOf(BlockRequest[] blocks) => blocks.Sum(block => block.Participants.Length);
 
-    private SiloOrder OrderOf(Func<int, bool> blocks) => OrderOf(Branch.Of(blocks, orders.Select(order => order.Block), _blocks.Count));
+    private SiloRequest OrderOf(Func<int, bool> blocks) =>
+        OrderOf(Branch.Covering(blocks, orders.Select(order => order.Block), _blocks.Count));
 
-    private SiloOrder OrderOf(IEnumerable<(int First, int Count)> branches) => new(message,
+    private SiloRequest OrderOf(IEnumerable<(int First, int Count)> branches) => new(message,
     [
         .. branches
             .Select(branch => Array.FindAll(orders, order => order.Block >= branch.First && order.Block < branch.First + branch.Count))

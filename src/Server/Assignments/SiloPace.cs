@@ -45,7 +45,7 @@ internal sealed class SiloPace
     /// <param name="secondsPerMessage">The rest of the time that the aggregator waited, per broadcast or sum.</param>
     public void Measured(Work work, int threads, double seconds, double secondsPerMessage)
     {
-        var now = Speed.Of(work, threads, seconds, secondsPerMessage);
+        var now = Speed.From(work, threads, seconds, secondsPerMessage);
         _speed = _speed is { } known
             ? new(threads, Mean(known.SecondsPerSample, now.SecondsPerSample), Mean(known.SecondsPerMessage, secondsPerMessage))
             : now;
@@ -69,7 +69,7 @@ internal readonly record struct Speed(
     public double SamplesPerSecond => Threads / SecondsPerSample;
 
     /// <summary>That of a silo which did some work in so many seconds.</summary>
-    public static Speed Of(Work work, int threads, double seconds, double secondsPerMessage) =>
+    public static Speed From(Work work, int threads, double seconds, double secondsPerMessage) =>
         new(threads, Math.Max(seconds, 1e-9) / new Speed(threads, 1, 0).Seconds(work), secondsPerMessage);
 
     public double Seconds(Work work) => SecondsPerSample * Math.Max((double)work.Samples / Threads, work.Largest);

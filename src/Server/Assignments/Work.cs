@@ -12,9 +12,9 @@ internal readonly record struct Work(long Samples, long Largest)
         setup.Experiment.Local.Epochs is null ? 1 : setup.Data.Partition.Count(client) + 1L;
 
     /// <summary>That of one client.</summary>
-    public static Work Of(long samples) => new(samples, samples);
+    public static Work From(long samples) => new(samples, samples);
 
-    public static Work Of(RunSetup setup, IEnumerable<int> clients) => Sum(clients.Select(client => Of(SamplesOf(setup, client))));
+    public static Work From(RunSetup setup, IEnumerable<int> clients) => Sum(clients.Select(client => From(SamplesOf(setup, client))));
 
     public static Work Sum(IEnumerable<Work> parts) => parts.Aggregate(default(Work), (sum, part) => sum + part);
 }

@@ -44,7 +44,7 @@ internal sealed class ApiProblem(string kind, string message) : StarlingExceptio
     };
 
     /// <summary>Converts an exception; null for an unexpected one, whose message is not for clients.</summary>
-    public static ApiProblem? Of(Exception e) => e switch
+    public static ApiProblem? From(Exception e) => e switch
     {
         ApiProblem problem => problem,
         InputException input => new(ProblemKind.Invalid, Join(input.Faults)),

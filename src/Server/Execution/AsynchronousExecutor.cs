@@ -159,7 +159,7 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
             return result.Message!.Buffer;
         try
         {
-            return (await Context.InTurn(() => stored.Read(Context.Grains, Context.Silo.Parcels))).Buffer;
+            return (await Context.InTurn(() => stored.Read(Context.Grains, Context.Silo.Transfers))).Buffer;
         }
         catch (Exception e) when (e is CodecException or OrleansException or TimeoutException)
         {

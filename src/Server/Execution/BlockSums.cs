@@ -70,7 +70,7 @@ internal sealed class BlockSums(LoadedExperiment experiment, SiloResources silo,
             return result.Message!.Buffer;
         try
         {
-            return (await stored.Read(grains, silo.Parcels)).Buffer;
+            return (await stored.Read(grains, silo.Transfers)).Buffer;
         }
         catch (Exception e)
         {

@@ -47,7 +47,7 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
             _stateRounds[commit.Participants[i]] = commit.Updates is { } updates ? updates[i].Version + 1 : commit.Record.Round;
     }
 
-    public object? StateOf(int client) => experiment.States.Of(ParticipantOf(client));
+    public object? StateOf(int client) => experiment.States.Get(ParticipantOf(client));
 
     // An external node has the parameters that it reported last.
     public Vector ModelOf(int node) => _nodeModels[node] ??= Setup.IsExternal(node)

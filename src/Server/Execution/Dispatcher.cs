@@ -22,7 +22,7 @@ internal sealed class Dispatcher(RunSetup setup, AggregatorContext context)
             return false;
         try
         {
-            await _silo.Parcels.Open(result.Message);
+            await _silo.Transfers.Open(result.Message);
             return IsCurrent(result);
         }
         finally
@@ -49,8 +49,9 @@ internal sealed class Dispatcher(RunSetup setup, AggregatorContext context)
             var at = new RoundAddress(context.Id, version.Key.Round, context.Attempts.Next(version.Key.Round));
             foreach (var clients in version.GroupBy(dispatch => SiloOf(dispatch.Who.Client, silos)))
             {
-                ClientOrder[] orders =
-                    [.. clients.Select(dispatch => new ClientOrder(at, ClientOrder.Scheduled, dispatch.Who, null, false, deadline, []))];
+                ClientRequest[] orders =
+                    [.. clients.Select(dispatch =>
+                        new ClientRequest(at, ClientRequest.Scheduled, dispatch.Who, null, false, deadline, []))];
 
                 // Before the call: a result may overtake its answer.
                 foreach (var order in orders)

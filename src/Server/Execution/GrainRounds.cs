@@ -11,7 +11,8 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
 
     private readonly RunSetup _setup = experiment.Setup;
     private readonly SiloResources _silo = context.Silo;
-    private readonly ExternalSums? _secure = ExternalSums.Of(experiment, context.Silo, context.Grains, context.Waiting, context.Log);
+    private readonly SecureCoordinator? _secure = SecureCoordinator.Create(
+        experiment, context.Silo, context.Grains, context.Waiting, context.Log);
     private OpenRound? _open;
     private int _needed;
     private bool _isChecking;
@@ -44,7 +45,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
         }
     }
 
-    public Task Receive(BlockResult result) => _open?.Receive(result, _silo.Parcels) ?? Task.CompletedTask;
+    public Task Receive(BlockResult result) => _open?.Receive(result, _silo.Transfers) ?? Task.CompletedTask;
 
     /// <summary>Resends the requests of blocks whose activation or silo was lost, and reports the awaited external clients.</summary>
     public async Task Check()
@@ -82,12 +83,12 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     {
         var at = new RoundAddress(context.Id, round, context.Attempts.Next(round));
         var participants = Array.FindAll(selected, who => Array.BinarySearch(absent, who.Client) < 0);
-        _silo.Parcels.Sendable(message);
+        _silo.Transfers.Sendable(message);
         if (_secure is not null)
             participants = await _secure.Begin(at, message!, participants);
         cancellation.ThrowIfCancellationRequested();
 
-        var open = _open = new(at, message, BlockOrder.Split(_setup, at, participants, absent), _silo.Time.GetTimestamp());
+        var open = _open = new(at, message, BlockRequest.Split(_setup, at, participants, absent), _silo.Time.GetTimestamp());
         try
         {
             await context.TrySend(() => Send(open, open.Missing), cancellation);
@@ -104,7 +105,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     }
 
     // Each silo receives the broadcast once, together with the requests for its blocks.
-    private Task Send(OpenRound open, IEnumerable<BlockOrder> orders)
+    private Task Send(OpenRound open, IEnumerable<BlockRequest> orders)
     {
         var silos = _silo.Cluster.Silos;
         return Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(context.Id, order.Block, silos))
@@ -121,9 +122,9 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
         await Task.Delay(_retryDelay, _silo.Time, cancellation);
 
         // The call that cancels an experiment may have been lost.
-        if (!await context.Experiment.MayGoOn())
+        if (!await context.Experiment.MayContinue())
             throw new OperationCanceledException("The experiment is no longer active.");
     }
 
-    private IBlockGrain BlockOf(BlockOrder order) => context.Grains.Block(context.Id, order.Block);
+    private IBlockGrain BlockOf(BlockRequest order) => context.Grains.Block(context.Id, order.Block);
 }

@@ -4,7 +4,7 @@ namespace Starling.Server.Execution;
 /// <param name="message">The broadcast; null with nodes.</param>
 /// <param name="orders">One per block that has participants.</param>
 /// <param name="begun">When it was opened, as a timestamp.</param>
-internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IReadOnlyList<BlockOrder> orders, long begun)
+internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IReadOnlyList<BlockRequest> orders, long begun)
 {
     private readonly SortedDictionary<int, BlockResult> _results = [];
 
@@ -28,7 +28,7 @@ internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IRea
     public IReadOnlyCollection<BlockResult> Results => _results.Values;
 
     /// <summary>The orders of blocks that have not reported.</summary>
-    public IReadOnlyList<BlockOrder> Missing => [.. orders.Where(order => !_results.ContainsKey(order.Block))];
+    public IReadOnlyList<BlockRequest> Missing => [.. orders.Where(order => !_results.ContainsKey(order.Block))];
 
     /// <summary>Whether all blocks have reported, or one that a node failed, without which the others cannot continue.</summary>
     public bool IsComplete =>
@@ -44,13 +44,13 @@ internal sealed class OpenRound(RoundAddress at, BroadcastMessage? message, IRea
     }
 
     /// <summary>Adds a block's report, after fetching what of it lies on another silo. Blocks repeat their reports meanwhile.</summary>
-    public async Task Receive(BlockResult result, Parcels parcels)
+    public async Task Receive(BlockResult result, Transfers transfers)
     {
         if (result.At != At || _results.ContainsKey(result.Block) || !_coming.Add(result.Block))
             return;
         try
         {
-            await parcels.Open([result.Sum?.Large, .. result.Results.Select(client => client.Message)]);
+            await transfers.Open([result.Sum?.Large, .. result.Results.Select(client => client.Message)]);
             Add(result);
         }
         finally

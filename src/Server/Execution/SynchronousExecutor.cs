@@ -31,7 +31,7 @@ internal sealed class SynchronousExecutor(LoadedExperiment experiment, Aggregato
     {
         _assignments ??= new(Setup, Context.Silo, Context.Grains, Context.Log);
         var at = new RoundAddress(Context.Id, message.Round, Context.Attempts.Next(message.Round));
-        var blocks = await _assignments.Run(message, BlockOrder.Split(Setup, at, participants, absent: []), cancellation);
+        var blocks = await _assignments.Run(message, BlockRequest.Split(Setup, at, participants, absent: []), cancellation);
         WorkFailedException.ThrowIfFatal(blocks);
         return new(blocks, [], null);
     }

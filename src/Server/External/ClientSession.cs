@@ -25,7 +25,7 @@ internal sealed class ClientSession : IDisposable
     public Slot Slot { get; }
 
     /// <summary>The client's orders and its replies to them.</summary>
-    public SessionOrders Orders { get; }
+    public SessionRequests Orders { get; }
 
     public Outbox<ServerMessage> Outbox { get; } = new(chunk => new() { Chunk = chunk });
 

@@ -5,7 +5,7 @@ internal static class ReplyCheck
 {
     /// <summary>Checks hash, form, finiteness and norm.</summary>
     /// <returns>The problem, or null if the reply is valid.</returns>
-    public static async Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteOrder order, int samples, ReplySink file)
+    public static async Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteRequest order, int samples, ReplySink file)
     {
         await silo.Uploads.WaitAsync();
         try
@@ -18,7 +18,7 @@ internal static class ReplyCheck
         }
     }
 
-    private static ApiProblem? Inspect(Slot slot, RemoteOrder order, int samples, ReplySink file)
+    private static ApiProblem? Inspect(Slot slot, RemoteRequest order, int samples, ReplySink file)
     {
         var buffer = new WireBuffer((int)file.Length);
         try
@@ -43,7 +43,7 @@ internal static class ReplyCheck
     }
 
     // The parameters that a node reports are not an update, so their norm is not limited.
-    private static double NormOf(Slot slot, RemoteOrder order, int samples, WireBuffer buffer)
+    private static double NormOf(Slot slot, RemoteRequest order, int samples, WireBuffer buffer)
     {
         var (setup, round) = (slot.Setup, order.At.Round);
         switch (order.Work)

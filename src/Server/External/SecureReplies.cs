@@ -10,7 +10,7 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
     /// <exception cref="RpcException">The client cannot take part.</exception>
     public static void Admit(Slot slot, Ready ready)
     {
-        if (ready.LeastSum is not (0 or (>= SumTerms.LeastClients and <= SumTerms.MostHolders)))
+        if (ready.LeastSum is not (0 or (>= SecureTerms.LeastClients and <= SecureTerms.MostHolders)))
             throw Incoming.Violation($"Ready.least_sum is {ready.LeastSum}; 0 and 3 to 151 are allowed.");
         var grid = slot.Setup.Runtime.SecureSum!.Grid;
         var most = Math.Min(grid.Participants, slot.Setup.Clients - slot.Setup.SimulatedClients);
@@ -25,18 +25,18 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
     }
 
     /// <summary>Looks into a reply of the right length. Only keys show anything: one that is no key would make all others refuse.</summary>
-    public static ApiProblem? Inspect(Slot slot, RemoteOrder order, ReadOnlySpan<byte> reply) =>
+    public static ApiProblem? Inspect(Slot slot, RemoteRequest order, ReadOnlySpan<byte> reply) =>
         order.Work != RemoteWork.Local || new KeyEntry(slot.Client, reply.ToArray()).IsSound
             ? null
             : new(ProblemKind.ReplyContent, "The reply must consist of two different points on the curve P-256.");
 
     /// <summary>Whose shares a client could not open; null where it names none.</summary>
-    public static SecureReply? Of(Failure failure) => failure.Unopened.Count == 0
+    public static SecureReply? Read(Failure failure) => failure.Unopened.Count == 0
         ? null
-        : new([], 0, [.. failure.Unopened.Take(SumTerms.MostHolders).Select(client => (int)client).Distinct()]);
+        : new([], 0, [.. failure.Unopened.Take(SecureTerms.MostHolders).Select(client => (int)client).Distinct()]);
 
     /// <summary>Bytes of a masked update have come: tells the client's grain, ten times within the deadline at most.</summary>
-    public void Heard(RemoteOrder order)
+    public void Heard(RemoteRequest order)
     {
         var time = services.Silo.Time;
         if (_told is { } told && time.GetElapsedTime(told).TotalSeconds < order.DeadlineSeconds / 10)

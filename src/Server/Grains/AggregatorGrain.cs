@@ -30,7 +30,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         return Task.WhenAny(LastCommits(), Task.Delay(_lastCommitTimeout, silo.Time, cancellationToken));
     }
 
-    public Task GoOn()
+    public Task Resume()
     {
         _ = Work();
         return _run?.Executor.Check() ?? Task.CompletedTask;
@@ -83,7 +83,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         }
         catch (Exception e)
         {
-            var (run, failure) = (_run, WorkFailure.Of(e));
+            var (run, failure) = (_run, WorkFailure.From(e));
             if (StorageException.IsUnavailable(e) || run?.IsConsistent == false)
                 _run = null;
             return await Handle(failure, run);
@@ -94,7 +94,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     {
         if (_run is null || silo.Time.GetElapsedTime(_polled) > _pollInterval)
         {
-            if (!await Context.Experiment.MayGoOn())
+            if (!await Context.Experiment.MayContinue())
                 return false;
             _polled = silo.Time.GetTimestamp();
         }

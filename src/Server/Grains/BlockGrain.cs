@@ -8,13 +8,13 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
 
     // Participants whose results are being fetched from another silo.
     private readonly HashSet<int> _coming = [];
-    private BlockOrder? _order;
+    private BlockRequest? _order;
     private BlockResult? _report;
     private bool _isReporting;
 
-    public async Task Begin(BlockOrder order)
+    public async Task Begin(BlockRequest order)
     {
-        await silo.Parcels.Open(order.Message?.Payloads ?? []);
+        await silo.Transfers.Open(order.Message?.Payloads ?? []);
         (_order, _report, _isReporting) = (order, null, false);
         _results.Clear();
         await Task.WhenAll(order.Participants.Select(who => Ask(order, who)));
@@ -26,7 +26,7 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
             return;
         try
         {
-            await silo.Parcels.Open(result.Message);
+            await silo.Transfers.Open(result.Message);
         }
         finally
         {
@@ -71,14 +71,14 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
 
     private IAggregatorGrain Aggregator => GrainFactory.GetGrain<IAggregatorGrain>(_order!.At.Experiment);
 
-    private IParticipantGrain GrainOf(BlockOrder order, Participant who) =>
+    private IParticipantGrain GrainOf(BlockRequest order, Participant who) =>
         GrainFactory.Participant(order.At.Experiment, who.Client, isNode: order.Message is null);
 
-    private Task Ask(BlockOrder order, Participant who) => silo.Delivery.UntilOverdue(
+    private Task Ask(BlockRequest order, Participant who) => silo.Delivery.UntilOverdue(
         GrainOf(order, who).Begin(new(order.At, order.Block, who, order.Message, order.WantsModels, order.DeadlineSeconds, order.Absent)),
         order.At, $"client {who.Client}", order.Message?.Payloads);
 
-    private async Task Report(BlockOrder order)
+    private async Task Report(BlockRequest order)
     {
         ClientResult[] done = [.. _results.Values.Where(result => result.Failure is null)];
         ClientResult[] failed = [.. _results.Values.Where(result => result.Failure is not null)];
@@ -92,7 +92,7 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
             }
             catch (Exception e)
             {
-                var failure = new ClientResult(order.At, done[0].Client, 0, null, 0, 0, [], WorkFailure.Of(e));
+                var failure = new ClientResult(order.At, done[0].Client, 0, null, 0, 0, [], WorkFailure.From(e));
                 report = report with { Results = [], Failures = [failure] };
             }
         }

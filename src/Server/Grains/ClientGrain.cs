@@ -4,7 +4,7 @@ namespace Starling.Server.Grains;
 [Reentrant]
 internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : ParticipantGrain(silo, grains), IClientGrain
 {
-    protected override async Task<ClientResult> Do(ClientOrder order)
+    protected override async Task<ClientResult> Do(ClientRequest order)
     {
         var client = order.Who.Client;
         var (trainers, experiment) = await Silo.PlaceAsync(order.At.Experiment, client);
@@ -12,19 +12,19 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
             return await DoRemotely(order, experiment.Setup.Federated);
 
         // It may wait for a thread for long.
-        return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Order, order)
+        return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Request, order)
             ? SimulatedClient.Work(experiment, order, objective, batch: null, CancellationToken.None)
             : throw new OperationCanceledException("A newer request has replaced this one."));
     }
 
-    private async Task<ClientResult> DoRemotely(ClientOrder order, FederatedRuntime runtime)
+    private async Task<ClientResult> DoRemotely(ClientRequest order, FederatedRuntime runtime)
     {
         var message = runtime.HasPerClientBroadcast
             ? new(new(await Task.Run(() => runtime.MessageFor(order.Message!.ToBroadcast(), order.Who.Client)!)), false, false, 0)
             : ClientBroadcast.For(order.Who, order.Message!);
         var reply = await Remote.Do(new(order.At, RemoteWork.Local, 0, order.Who.StateRound, message, [], order.DeadlineSeconds, false));
         return reply.Failure is { } failure
-            ? ClientResult.Of(order, new(FailureKind.Dropped, failure))
+            ? ClientResult.Failed(order, new(FailureKind.Dropped, failure))
             : new(
                 order.At, order.Who.Client, reply.Samples, null, reply.Message?.Length ?? reply.Secure!.Content.Length,
                 message.Content.Length, reply.Digest, null, reply.Message, reply.IsForeign, Secure: reply.Secure);

@@ -21,7 +21,7 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
         }
 
         if ((await Status()).IsActive)
-            await Aggregator.GoOn();
+            await Aggregator.Resume();
     }
 
     public async Task<bool> Cancel()
@@ -45,7 +45,7 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
         return true;
     }
 
-    public async Task<bool> MayGoOn() => (await Status()).IsActive;
+    public async Task<bool> MayContinue() => (await Status()).IsActive;
 
     public async Task Published(string finalHash, string remark)
     {

@@ -2,7 +2,7 @@ namespace Starling.Server.Grains;
 
 /// <summary>Runs one round of an external node. The node keeps its own state and sends its parameters only for evaluation.</summary>
 internal sealed class ExternalNode(
-    LoadedExperiment experiment, ExperimentStore store, RemoteEnd remote, IGrainFactory grains, Parcels parcels, ClientOrder order)
+    LoadedExperiment experiment, ExperimentStore store, RemoteEnd remote, IGrainFactory grains, Transfers transfers, ClientRequest order)
     : INodeWork
 {
     private ClientResult? _result;
@@ -12,7 +12,7 @@ internal sealed class ExternalNode(
 
     public async Task<Payload?> Send(Wave wave) =>
         await Do(RemoteWork.Send, wave.TaskOf(order.Who.Client).Phase, [], false) is { Message: { } message }
-            ? await message.Read(grains, parcels)
+            ? await message.Read(grains, transfers)
             : null;
 
     public async Task<bool> Mix(Wave wave, InboxMessage[] inbox)
@@ -21,7 +21,7 @@ internal sealed class ExternalNode(
         var isLast = phase == experiment.Setup.Gossip.Phases - 1;
         if (await Do(RemoteWork.Mix, phase, inbox, isLast && IsModelWanted) is not { } reply)
             return false;
-        var model = reply.Message is null ? null : await reply.Message.Read(grains, parcels);
+        var model = reply.Message is null ? null : await reply.Message.Read(grains, transfers);
         if (model is not null)
             await Task.Run(() => store.SetClient(experiment.Id, order.Who.Client, order.At.Round, model.Buffer));
         _result = new(

@@ -2,21 +2,21 @@ namespace Starling.Server.Grains;
 
 [SiloPlacement]
 [Reentrant]
-internal sealed class GatewayGrain(Gateway gateway, ReplyFiles replyFiles, Parcels parcels) : Grain, IGatewayGrain
+internal sealed class GatewayGrain(Gateway gateway, ReplyFiles replyFiles, Transfers transfers) : Grain, IGatewayGrain
 {
-    public Task<bool> Deliver(long session, RemoteOrder order) => Task.Run(async () =>
+    public Task<bool> Deliver(long session, RemoteRequest order) => Task.Run(async () =>
     {
         if (gateway.Find(session) is not { } found)
             return false;
 
         // An order is repeated as long as it has no answer.
         if (!found.Orders.Knows(order))
-            await parcels.Open(order.Payloads);
+            await transfers.Open(order.Payloads);
         await found.Orders.Deliver(order);
         return true;
     });
 
-    public Task Exclude(long session, RemoteOrder order, string reason)
+    public Task Exclude(long session, RemoteRequest order, string reason)
     {
         gateway.Find(session)?.Orders.Exclude(order, reason);
         return Task.CompletedTask;

@@ -11,7 +11,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     private readonly Dictionary<int, Payload> _sent = [];
     private readonly Dictionary<(RoundAddress Round, int By), int> _askedInVain = [];
 
-    public override Task Begin(ClientOrder order)
+    public override Task Begin(ClientRequest order)
     {
         _sent.Clear();
         _askedInVain.Clear();
@@ -20,13 +20,13 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
 
     public async Task Receive(NeighbourMessage message)
     {
-        await Silo.Parcels.Open(message.Content);
+        await Silo.Transfers.Open(message.Content);
         _mailbox.Put(message);
     }
 
     public Task Repeat(RoundAddress round, int phase, int to)
     {
-        if (Order is { } order && order.At == round)
+        if (Request is { } order && order.At == round)
             return _sent.ContainsKey(phase) ? Deliver(order, phase, to) : Task.CompletedTask;
         var times = _askedInVain[(round, to)] = _askedInVain.GetValueOrDefault((round, to)) + 1;
         return times < MostInVain ? Task.CompletedTask : Interrupt(round, to);
@@ -34,7 +34,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
 
     public override async Task<bool> IsAt(RoundAddress round)
     {
-        if (!await base.IsAt(round) || Order is not { } order)
+        if (!await base.IsAt(round) || Request is not { } order)
             return false;
 
         // Messages that arrived before this activation are lost; ask their senders to repeat them.
@@ -43,16 +43,16 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         return true;
     }
 
-    protected override async Task<ClientResult> Do(ClientOrder order)
+    protected override async Task<ClientResult> Do(ClientRequest order)
     {
         var (trainers, experiment) = await Silo.PlaceAsync(order.At.Experiment, order.Who.Client);
         if (!experiment.Setup.IsExternal(order.Who.Client))
             return (await Exchange(order, experiment, new SimulatedNode(experiment, trainers, order)))!;
-        var work = new ExternalNode(experiment, Silo.Store, Remote, GrainFactory, Silo.Parcels, order);
-        return await Exchange(order, experiment, work) ?? ClientResult.Of(order, new(FailureKind.Dropped, work.Failure));
+        var work = new ExternalNode(experiment, Silo.Store, Remote, GrainFactory, Silo.Transfers, order);
+        return await Exchange(order, experiment, work) ?? ClientResult.Failed(order, new(FailureKind.Dropped, work.Failure));
     }
 
-    private async Task<ClientResult?> Exchange(ClientOrder order, LoadedExperiment experiment, INodeWork work)
+    private async Task<ClientResult?> Exchange(ClientRequest order, LoadedExperiment experiment, INodeWork work)
     {
         var (at, node) = (order.At, order.Who.Client);
         var plan = experiment.Gossip.At(at.Round, order.Absent);
@@ -87,7 +87,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         await GrainFactory.Block(round.Experiment, blocks.Of(waiting)).Finished(new(round, waiting, 0, null, 0, 0, [], why));
     }
 
-    private Task Deliver(ClientOrder order, int phase, int to) =>
+    private Task Deliver(ClientRequest order, int phase, int to) =>
         GrainFactory.Node(order.At.Experiment, to).Receive(new(order.At, phase, order.Who.Client, _sent[phase]));
 }
 

@@ -12,26 +12,26 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
 
     protected RemoteEnd Remote { get; } = new(grains, silo.Delivery, silo.Time);
 
-    protected ClientOrder? Order { get; private set; }
+    protected ClientRequest? Request { get; private set; }
 
-    public virtual async Task Begin(ClientOrder order)
+    public virtual async Task Begin(ClientRequest order)
     {
-        await Silo.Parcels.Open(order.Message?.Payloads ?? []);
-        (Order, _asked) = (order, null);
+        await Silo.Transfers.Open(order.Message?.Payloads ?? []);
+        (Request, _asked) = (order, null);
         _ = Work(order);
     }
 
     public Task Drop(RoundAddress at)
     {
-        Order = Order?.At == at ? null : Order;
+        Request = Request?.At == at ? null : Request;
         return Task.CompletedTask;
     }
 
     // The first question may overtake the result. At the second, a second later, the result is lost, as one-way messages to a silo that
     // has died are, and must be made again.
-    public virtual Task<bool> IsAt(RoundAddress round) => Task.FromResult(Order?.At == round && !(_asked++ > 0));
+    public virtual Task<bool> IsAt(RoundAddress round) => Task.FromResult(Request?.At == round && !(_asked++ > 0));
 
-    public Task<AwaitedClient?> Awaited() => Task.FromResult(Order is { Who.Client: var client } ? Remote.Awaited(client) : null);
+    public Task<AwaitedClient?> Awaited() => Task.FromResult(Request is { Who.Client: var client } ? Remote.Awaited(client) : null);
 
     public Task Attach(StreamAddress stream) => Remote.Attach(stream);
 
@@ -47,7 +47,7 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
         return Task.CompletedTask;
     }
 
-    public async Task<PhaseProgress> Exchange(int client, RemoteOrder order) => new(await Remote.Poll(order), Remote.Awaited(client));
+    public async Task<PhaseProgress> Exchange(int client, RemoteRequest order) => new(await Remote.Poll(order), Remote.Awaited(client));
 
     public Task Heard(RoundAddress at, double mostSeconds)
     {
@@ -55,9 +55,9 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
         return Task.CompletedTask;
     }
 
-    protected abstract Task<ClientResult> Do(ClientOrder order);
+    protected abstract Task<ClientResult> Do(ClientRequest order);
 
-    private async Task Work(ClientOrder order)
+    private async Task Work(ClientRequest order)
     {
         ClientResult result;
         try
@@ -66,16 +66,16 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
         }
         catch (Exception e)
         {
-            result = ClientResult.Of(order, WorkFailure.Of(e));
+            result = ClientResult.Failed(order, WorkFailure.From(e));
         }
 
-        if (!ReferenceEquals(Order, order))
+        if (!ReferenceEquals(Request, order))
             return;
 
         // Release the broadcast until the next order. Where the aggregator itself waits, a result that is lost is made again at once.
         _asked = 0;
-        Order = order.Block == ClientOrder.Scheduled ? null : order with { Message = null };
-        await (order.Block == ClientOrder.Scheduled
+        Request = order.Block == ClientRequest.Scheduled ? null : order with { Message = null };
+        await (order.Block == ClientRequest.Scheduled
             ? GrainFactory.GetGrain<IAggregatorGrain>(order.At.Experiment).Finished(result)
             : GrainFactory.Block(order.At.Experiment, order.Block).Finished(result));
     }

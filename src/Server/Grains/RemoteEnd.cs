@@ -11,7 +11,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     private bool _hasJoined;
     private long _absentSince = time.GetTimestamp();
     private Pending? _pending;
-    private (RemoteOrder Order, Task<RemoteReply> Reply)? _polled;
+    private (RemoteRequest Order, Task<RemoteReply> Reply)? _polled;
 
     /// <summary>Attaches a stream, replacing any previous one, and sends the pending request over it.</summary>
     public async Task Attach(StreamAddress stream)
@@ -47,7 +47,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
 
     /// <summary>Sends a request and waits for the reply.</summary>
     /// <returns>The reply, or a failure if none arrives in time. A newer request also ends this one.</returns>
-    public async Task<RemoteReply> Do(RemoteOrder order)
+    public async Task<RemoteReply> Do(RemoteRequest order)
     {
         _pending?.Answer.TrySetResult(RemoteReply.Failed(_pending.Order, "A newer request has replaced this one."));
         var pending = _pending = new(order, time.GetTimestamp(), time.GetUtcNow());
@@ -68,7 +68,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
 
     /// <summary>Sends a request, unless it is already pending, and waits for the reply no longer than a grain call may take.</summary>
     /// <returns>The same as <see cref="Do"/>, or null if there is no reply yet.</returns>
-    public async Task<RemoteReply?> Poll(RemoteOrder order)
+    public async Task<RemoteReply?> Poll(RemoteRequest order)
     {
         if (_polled?.Order.IsSame(order) != true)
             _polled = (order, Do(order));
@@ -95,7 +95,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
         }
     }
 
-    private string Lateness(RemoteOrder order) => _stream is null
+    private string Lateness(RemoteRequest order) => _stream is null
         ? $"It is not connected; the deadline is {order.DeadlineSeconds} seconds."
         : $"It did not answer within {order.DeadlineSeconds} seconds.";
 
@@ -135,7 +135,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
         }
     }
 
-    private sealed record Pending(RemoteOrder Order, long Since, DateTimeOffset SinceUtc)
+    private sealed record Pending(RemoteRequest Order, long Since, DateTimeOffset SinceUtc)
     {
         public long? Heard { get; set; }
 

@@ -4,18 +4,18 @@ namespace Starling.Server.Grains;
 [GrainType("worker")]
 [SiloPlacement]
 [Reentrant]
-internal sealed class SiloGrain(Parcels parcels) : Grain, ISiloGrain
+internal sealed class SiloGrain(Transfers transfers) : Grain, ISiloGrain
 {
-    public async Task Begin(SiloOrder order)
+    public async Task Begin(SiloRequest order)
     {
-        await parcels.Open(order.Message?.Payloads ?? []);
+        await transfers.Open(order.Message?.Payloads ?? []);
         await Task.WhenAll(order.Blocks.Select(block =>
             GrainFactory.Block(block.At.Experiment, block.Block).Begin(block with { Message = order.Message })));
     }
 
     public async Task Dispatch(SiloDispatch dispatch)
     {
-        await parcels.Open(dispatch.Message.Payloads);
+        await transfers.Open(dispatch.Message.Payloads);
         await Task.WhenAll(dispatch.Clients.Select(order =>
             GrainFactory.Participant(order.At.Experiment, order.Who.Client, isNode: false)
                 .Begin(order with { Message = dispatch.Message })));

@@ -1,7 +1,7 @@
 namespace Starling.Server.Grains;
 
 /// <summary>The work of one simulated node in a round. Its state is stored at the end.</summary>
-internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers trainers, ClientOrder order) : INodeWork
+internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers trainers, ClientRequest order) : INodeWork
 {
     private readonly RunSetup _setup = experiment.Setup;
     private readonly int _node = order.Who.Client, _samples = experiment.Setup.Data.Partition.Count(order.Who.Client);
@@ -10,7 +10,7 @@ internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers traine
 
     public Task<Payload?> Send(Wave wave) => trainers.Run<Payload?>(experiment, _samples, objective =>
     {
-        (_state, var message, _) = ClientStep.Send(_setup, wave, _node, _state ?? experiment.States.Of(order.Who), objective, default);
+        (_state, var message, _) = ClientStep.Send(_setup, wave, _node, _state ?? experiment.States.Get(order.Who), objective, default);
         return new Payload(message);
     });
 
@@ -24,7 +24,7 @@ internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers traine
     public Task<ClientResult> Finish() => trainers.Run(experiment, _samples, _ =>
     {
         experiment.States.Store(_node, order.At.Round, _state!);
-        var model = order.WantsModel ? Payload.Of(_setup.Gossip.Model(_state!)) : null;
+        var model = order.WantsModel ? Payload.From(_setup.Gossip.Model(_state!)) : null;
         var digest = _digest.Length > 0 ? _digest : _setup.Gossip.Rows.Digest(_state!);
         return new ClientResult(order.At, _node, _samples, model, 0, 0, digest, null);
     });

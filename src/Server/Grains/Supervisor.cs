@@ -70,7 +70,7 @@ internal sealed class Supervisor(
             return;
         try
         {
-            await LetGo(loaded, active);
+            await Release(loaded, active);
         }
         catch (Exception e) when (!stopping.IsCancellationRequested)
         {
@@ -90,7 +90,7 @@ internal sealed class Supervisor(
         }
     }
 
-    private async Task LetGo(string[] loaded, string[] active)
+    private async Task Release(string[] loaded, string[] active)
     {
         foreach (var over in _active.Union(loaded).Except(active))
         {

@@ -5,12 +5,12 @@ namespace Starling.Server.Messaging;
 internal interface ISiloGrain : IGrainWithStringKey
 {
     [Alias("Begin")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task Begin(SiloOrder order);
+    [ResponseTimeout(Transfer.Timeout)]
+    Task Begin(SiloRequest order);
 
     /// <summary>Starts the work of clients in rounds that are driven by simulated time.</summary>
     [Alias("Dispatch")]
-    [ResponseTimeout(Parcel.Timeout)]
+    [ResponseTimeout(Transfer.Timeout)]
     Task Dispatch(SiloDispatch dispatch);
 
     /// <summary>Returns which of the given clients of this silo are working on their dispatch.</summary>
@@ -27,8 +27,8 @@ internal interface IBlockGrain : IGrainWithStringKey
 {
     /// <summary>Starts the block's work for a round. A second request for the same round restarts the work.</summary>
     [Alias("Begin")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task Begin(BlockOrder order);
+    [ResponseTimeout(Transfer.Timeout)]
+    Task Begin(BlockRequest order);
 
     [Alias("Finished")]
     [OneWay]
@@ -52,8 +52,8 @@ internal interface IParticipantGrain : IGrainWithStringKey
 {
     /// <summary>Starts the work of a round, and calls the block's Finished method when it is done.</summary>
     [Alias("Begin")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task Begin(ClientOrder order);
+    [ResponseTimeout(Transfer.Timeout)]
+    Task Begin(ClientRequest order);
 
     /// <summary>Tells the participant that the result of a dispatch is no longer needed.</summary>
     [Alias("Drop")]
@@ -82,7 +82,7 @@ internal interface IParticipantGrain : IGrainWithStringKey
     /// Sends the request for a phase of secure aggregation, unless it is already pending, and waits up to two seconds for the reply.
     /// </summary>
     [Alias("Exchange")]
-    Task<PhaseProgress> Exchange(int client, RemoteOrder order);
+    Task<PhaseProgress> Exchange(int client, RemoteRequest order);
 
     /// <inheritdoc cref="RemoteEnd.Heard"/>
     [Alias("Heard")]
@@ -116,12 +116,12 @@ internal interface IGatewayGrain : IGrainWithStringKey
 {
     /// <summary>Sends a request to a client. Returns false if its stream has closed.</summary>
     [Alias("Deliver")]
-    [ResponseTimeout(Parcel.Timeout)]
-    Task<bool> Deliver(long session, RemoteOrder order);
+    [ResponseTimeout(Transfer.Timeout)]
+    Task<bool> Deliver(long session, RemoteRequest order);
 
     /// <summary>Tells a client that a request has expired.</summary>
     [Alias("Exclude")]
-    Task Exclude(long session, RemoteOrder order, string reason);
+    Task Exclude(long session, RemoteRequest order, string reason);
 
     /// <summary>Closes a stream that a newer stream from the same client has replaced.</summary>
     [Alias("Replace")]

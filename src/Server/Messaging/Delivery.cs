@@ -2,7 +2,7 @@ namespace Starling.Server.Messaging;
 
 /// <summary>
 /// Waits for a grain call that delivers a request. The receiver may first fetch chunked transfers, so the call times out only after
-/// <see cref="Parcel.Timeout"/>. However, the call or its response can be lost even while both silos are alive.
+/// <see cref="Transfer.Timeout"/>. However, the call or its response can be lost even while both silos are alive.
 /// </summary>
 /// <remarks>
 /// Orleans 10 itself causes such losses. A connection opened to a dead silo may reach its successor on the same port, and is then also used

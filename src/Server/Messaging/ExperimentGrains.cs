@@ -20,7 +20,7 @@ internal interface IExperimentGrain : IGrainWithStringKey
 
     /// <summary>Returns whether the next round may begin.</summary>
     [Alias("MayGoOn")]
-    Task<bool> MayGoOn();
+    Task<bool> MayContinue();
 
     /// <summary>Reports that all files of the run have been stored.</summary>
     /// <param name="finalHash">SHA-256 of the final parameters.</param>
@@ -43,7 +43,7 @@ internal interface IAggregatorGrain : IGrainWithStringKey
     /// Starts the next round, or publishes the run after the last round, unless that is already in progress. Also retries lost blocks.
     /// </summary>
     [Alias("GoOn")]
-    Task GoOn();
+    Task Resume();
 
     /// <summary>Describes what the experiment is waiting for and until when. Empty if it is not waiting.</summary>
     [Alias("Waiting")]

@@ -51,7 +51,7 @@ internal sealed record RoundAddress([property: Id(0)] string Experiment, [proper
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.BlockOrder")]
-internal sealed record BlockOrder(
+internal sealed record BlockRequest(
     [property: Id(0)] RoundAddress At,
     [property: Id(1)] int Block,
     [property: Id(2)] Participant[] Participants,
@@ -61,14 +61,14 @@ internal sealed record BlockOrder(
     [property: Id(6)] int[] Absent)
 {
     /// <summary>Creates the requests of a round, one for each block that has participants, without the broadcast.</summary>
-    public static BlockOrder[] Split(RunSetup setup, RoundAddress at, Participant[] participants, int[] absent)
+    public static BlockRequest[] Split(RunSetup setup, RoundAddress at, Participant[] participants, int[] absent)
     {
         var (blocks, experiment) = (new Blocks(setup.Clients), setup.Experiment);
         var wantsModels = experiment.Output.Trajectory || RoundEvaluation.IsDue(experiment, at.Round);
         return
         [
             .. participants.GroupBy(who => blocks.Of(who.Client)).Select(block =>
-                new BlockOrder(at, block.Key, [.. block], null, wantsModels, experiment.Federation.RoundDeadlineSeconds, absent)),
+                new BlockRequest(at, block.Key, [.. block], null, wantsModels, experiment.Federation.RoundDeadlineSeconds, absent)),
         ];
     }
 }
@@ -79,7 +79,7 @@ internal sealed record BlockOrder(
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.SiloOrder")]
-internal sealed record SiloOrder([property: Id(0)] BroadcastMessage? Message, [property: Id(1)] BlockOrder[] Blocks);
+internal sealed record SiloRequest([property: Id(0)] BroadcastMessage? Message, [property: Id(1)] BlockRequest[] Blocks);
 
 /// <summary>A request for one client or node to run a round.</summary>
 /// <param name="Block">The block that receives the result, or <see cref="Scheduled"/> if the aggregator receives it directly.</param>
@@ -90,7 +90,7 @@ internal sealed record SiloOrder([property: Id(0)] BroadcastMessage? Message, [p
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.ClientOrder")]
-internal sealed record ClientOrder(
+internal sealed record ClientRequest(
     [property: Id(0)] RoundAddress At,
     [property: Id(1)] int Block,
     [property: Id(2)] Participant Who,
@@ -108,7 +108,7 @@ internal sealed record ClientOrder(
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.SiloDispatch")]
-internal sealed record SiloDispatch([property: Id(0)] BroadcastMessage Message, [property: Id(1)] ClientOrder[] Clients);
+internal sealed record SiloDispatch([property: Id(0)] BroadcastMessage Message, [property: Id(1)] ClientRequest[] Clients);
 
 /// <summary>Identifies a client and its dispatch.</summary>
 [GenerateSerializer]
@@ -142,7 +142,7 @@ internal sealed record InboxMessage([property: Id(0)] int From, [property: Id(1)
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.RemoteOrder")]
-internal sealed record RemoteOrder(
+internal sealed record RemoteRequest(
     [property: Id(0)] RoundAddress At,
     [property: Id(1)] RemoteWork Work,
     [property: Id(2)] int Phase,
@@ -157,7 +157,7 @@ internal sealed record RemoteOrder(
     public IEnumerable<Payload?> Payloads => [Message?.Content, .. Inbox.Select(inbound => inbound.Message)];
 
     /// <summary>Returns whether another request repeats this one.</summary>
-    public bool IsSame(RemoteOrder other) => IsAnswer(other.At, other.Work, other.Phase);
+    public bool IsSame(RemoteRequest other) => IsAnswer(other.At, other.Work, other.Phase);
 
     /// <summary>Returns whether a reply belongs to this request.</summary>
     public bool IsAnswer(RoundAddress at, RemoteWork work, int phase) => At == at && Work == work && Phase == phase;

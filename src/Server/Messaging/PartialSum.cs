@@ -4,7 +4,7 @@ namespace Starling.Server.Messaging;
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.PartialSum")]
-[SerializationCallbacks(typeof(ParcelHooks))]
+[SerializationCallbacks(typeof(TransferHooks))]
 internal sealed class PartialSum
 {
     [NonSerialized]
@@ -70,14 +70,14 @@ internal sealed class PartialSum
     }
 
     /// <summary>Encodes the sum for another silo.</summary>
-    internal void Leave(Parcels parcels)
+    internal void Leave(Transfers transfers)
     {
         // Read first: whoever lets it go has left it encoded before.
         var sum = Volatile.Read(ref _sum);
         if (_bytes is not null || _large is not null)
             return;
         var encoded = _path is null ? _codec!.Encode(sum!) : Stored(_path);
-        if (parcels.IsTooMuch(encoded.Length))
+        if (transfers.IsTooMuch(encoded.Length))
         {
             (_large, _sum) = (new(encoded), null);
             return;

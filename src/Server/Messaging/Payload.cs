@@ -4,12 +4,12 @@ namespace Starling.Server.Messaging;
 
 /// <summary>
 /// An encoded message or state. It is passed by reference within a process and as bytes between processes. A payload that is too large for
-/// a message between silos is sent as a <see cref="Parcel"/>, which the receiver fetches with <see cref="Parcels.Open(Payload?)"/>.
+/// a message between silos is sent as a <see cref="Transfer"/>, which the receiver fetches with <see cref="Transfers.Open(Payload?)"/>.
 /// </summary>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.Payload")]
-[SerializationCallbacks(typeof(ParcelHooks))]
+[SerializationCallbacks(typeof(TransferHooks))]
 internal sealed class Payload
 {
     [NonSerialized]
@@ -19,7 +19,7 @@ internal sealed class Payload
     private Lazy<BlobSource>? _blob;
 
     [NonSerialized]
-    private Parcel? _parcel;
+    private Transfer? _transfer;
 
     // Bytes of the message that it travels in, where there is more than this.
     [NonSerialized]
@@ -32,7 +32,7 @@ internal sealed class Payload
     public Payload(WireBuffer buffer) => _buffer = buffer;
 
     /// <summary>Encodes a vector of shape (d) in 4d bytes.</summary>
-    public static Payload Of(Vector vector)
+    public static Payload From(Vector vector)
     {
         var buffer = new WireBuffer(4 * vector.Length);
         vector.Storage.CopyToHost(MemoryMarshal.Cast<byte, float>(buffer.Bytes));
@@ -53,9 +53,9 @@ internal sealed class Payload
     }
 
     /// <exception cref="InvalidOperationException">The content is on another silo and has not been fetched.</exception>
-    public WireBuffer Buffer => _buffer ?? throw new InvalidOperationException($"{_parcel} has not been fetched.");
+    public WireBuffer Buffer => _buffer ?? throw new InvalidOperationException($"{_transfer} has not been fetched.");
 
-    public int Length => _buffer?.Length ?? _parcel!.Length;
+    public int Length => _buffer?.Length ?? _transfer!.Length;
 
     /// <summary>Whether the content is in this process.</summary>
     public bool IsHere => _buffer is not null;
@@ -67,32 +67,32 @@ internal sealed class Payload
     [Id(0)]
     public byte[] Bytes
     {
-        get => _parcel is null && !_isDirect ? Buffer.Bytes.ToArray() : [];
+        get => _transfer is null && !_isDirect ? Buffer.Bytes.ToArray() : [];
         set => _buffer = WireBuffer.Of(value);
     }
 
     /// <summary>The location of the content, or null if it is in the message.</summary>
     [Id(1)]
-    public Parcel? Parcel
+    public Transfer? Transfer
     {
-        get => _parcel;
-        set => (_parcel, _buffer) = (value, value is null ? _buffer : null);
+        get => _transfer;
+        set => (_transfer, _buffer) = (value, value is null ? _buffer : null);
     }
 
     /// <summary>The content if it is in the message and was not copied into <see cref="Bytes"/>; otherwise null.</summary>
     [Id(2)]
     public WireBuffer? Direct
     {
-        get => _parcel is null && _isDirect ? Buffer : null;
+        get => _transfer is null && _isDirect ? Buffer : null;
         set => _buffer = value ?? _buffer;
     }
 
     /// <summary>Offers the content as a chunked transfer if it does not fit in a message.</summary>
-    internal void Leave(Parcels parcels)
+    internal void Leave(Transfers transfers)
     {
         if (IsHere)
-            _parcel = parcels.IsTooMuch(Math.Max(_load, Length)) ? parcels.Offer(this) : null;
+            _transfer = transfers.IsTooMuch(Math.Max(_load, Length)) ? transfers.Offer(this) : null;
     }
 
-    internal void Arrive(WireBuffer content) => (_buffer, _parcel) = (content, null);
+    internal void Arrive(WireBuffer content) => (_buffer, _transfer) = (content, null);
 }

@@ -43,7 +43,8 @@ internal sealed record ClientResult(
         };
     }
 
-    public static ClientResult Of(ClientOrder order, WorkFailure failure) => new(order.At, order.Who.Client, 0, null, 0, 0, [], failure);
+    public static ClientResult Failed(ClientRequest order, WorkFailure failure) =>
+        new(order.At, order.Who.Client, 0, null, 0, 0, [], failure);
 
     public RoundReply ToReply() => new(Client, BytesUp, BytesDown, Digest, Lengths)
     {
@@ -117,7 +118,7 @@ internal sealed record RemoteReply(
     [property: Id(7)] string? Failure,
     [property: Id(8)] SecureReply? Secure = null)
 {
-    public static RemoteReply Failed(RemoteOrder order, string reason) =>
+    public static RemoteReply Failed(RemoteRequest order, string reason) =>
         new(order.At, order.Work, order.Phase, 0, null, [], false, reason);
 }
 
@@ -130,10 +131,10 @@ internal sealed record StoredReply([property: Id(0)] string Silo, [property: Id(
 {
     /// <summary>Reads the message, from whichever silo it is on.</summary>
     /// <exception cref="CodecException">The file no longer exists.</exception>
-    public async Task<Payload> Read(IGrainFactory grains, Parcels parcels)
+    public async Task<Payload> Read(IGrainFactory grains, Transfers transfers)
     {
         var content = await grains.GetGrain<IGatewayGrain>(Silo).Read(this);
-        await parcels.Open(content);
+        await transfers.Open(content);
         return content;
     }
 }

@@ -9,7 +9,7 @@ namespace Starling.Server.Messaging;
 [Alias("starling.WorkFailure")]
 internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property: Id(1)] string Reason, [property: Id(2)] int Round = 0)
 {
-    public static WorkFailure Of(Exception e) => e switch
+    public static WorkFailure From(Exception e) => e switch
     {
         WorkFailedException { Failure: var failure } => failure,
         DivergedException => new(FailureKind.Diverged, e.Message),

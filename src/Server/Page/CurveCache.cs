@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Caching.Memory;
-using Starling.Reports.Page;
+using Starling.Runs.Page;
 
 namespace Starling.Server.Page;
 

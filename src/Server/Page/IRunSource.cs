@@ -1,5 +1,5 @@
-using Starling.Reports.Page;
-using Starling.Reports.Studies;
+using Starling.Runs.Page;
+using Starling.Runs.Studies;
 
 namespace Starling.Server.Page;
 
@@ -33,7 +33,7 @@ internal interface IRunSource
 internal sealed record RunList(bool Accepts, int Total, IReadOnlyList<ListedRun> Runs)
 {
     /// <summary>The experiments of the listed runs.</summary>
-    public ComparedKeys Keys { get; } = ComparedKeys.Of(Runs);
+    public ComparedKeys Keys { get; } = ComparedKeys.From(Runs);
 }
 
 /// <summary>What the page shows of one run beside its curves.</summary>

@@ -1,5 +1,5 @@
-using Starling.Reports.Page;
-using Starling.Reports.Studies;
+using Starling.Runs.Page;
+using Starling.Runs.Studies;
 
 namespace Starling.Server.Page;
 
@@ -64,7 +64,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
             ? RunViews.Parse(SharedFile.ReadAllBytes(Checked(folder.Views, MaxText)), folder.Views)
             : null;
         var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
-        return Task.FromResult(new PageDetails(manifest.Observations, views, RunConfiguration.Of(experiment)));
+        return Task.FromResult(new PageDetails(manifest.Observations, views, RunConfiguration.From(experiment)));
     }
 
     public void Dispose() => _curves.Dispose();
@@ -77,7 +77,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
 
     private ListedRun View(string id, RunFolder folder)
     {
-        var stamp = Stamp.Of(folder);
+        var stamp = Stamp.From(folder);
         if (_known.TryGetValue(id, out var known) && known.Stamp == stamp)
             return known.View;
         var view = Read(folder, id, stamp.Changed);
@@ -92,7 +92,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         {
             var manifest = Manifest.Read(Checked(folder.Manifest, MaxText));
             var experiment = SharedFile.ReadAllText(Checked(folder.Experiment, MaxText));
-            return ListedRun.Of(id, place, manifest.Status, experiment, Curves(folder)) with
+            return ListedRun.From(id, place, manifest.Status, experiment, Curves(folder)) with
             {
                 Name = manifest.Name,
                 StartedAt = StartOf(folder),
@@ -122,7 +122,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
     {
         if (!File.Exists(folder.Metrics))
             return RunCurves.None;
-        var content = (folder.Path, Stamp.Of(folder));
+        var content = (folder.Path, Stamp.From(folder));
         return _curves.Get(content) ?? _curves.Keep(content, RunCurves.Read(
             Checked(folder.Metrics, MaxMetrics),
             Reports.Configuration.IsDecentralised(SharedFile.ReadAllText(Checked(folder.Experiment, MaxText)))));
@@ -144,7 +144,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
     /// <summary>What changes with the content of a run directory.</summary>
     private readonly record struct Stamp(long Length, DateTime Changed, DateTime Stated)
     {
-        public static Stamp Of(RunFolder folder)
+        public static Stamp From(RunFolder folder)
         {
             var (metrics, manifest) = (new FileInfo(folder.Metrics), new FileInfo(folder.Manifest));
             var stated = manifest.LastWriteTimeUtc;

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
-using Starling.Reports.Page;
-using Starling.Reports.Studies;
+using Starling.Runs.Page;
+using Starling.Runs.Studies;
 using FromQueryAttribute = Microsoft.AspNetCore.Mvc.FromQueryAttribute;
 
 namespace Starling.Server.Page;
@@ -128,7 +128,7 @@ internal static class PageApi
                 found.Add(studied);
         }
 
-        return ComparedArms.Of(found);
+        return ComparedArms.From(found);
     }
 
     private static Task Send(HttpContext http, string type, string content)

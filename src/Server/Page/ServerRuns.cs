@@ -1,5 +1,5 @@
-using Starling.Reports.Page;
-using Starling.Reports.Studies;
+using Starling.Runs.Page;
+using Starling.Runs.Studies;
 
 namespace Starling.Server.Page;
 
@@ -41,7 +41,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
     private static ListedRun View(ExperimentInfo info, RunCurves curves)
     {
         var (submission, status) = (info.Submission, info.Status);
-        return ListedRun.Of(info.Id, info.Id, status.State, TextOf(submission), curves) with
+        return ListedRun.From(info.Id, info.Id, status.State, TextOf(submission), curves) with
         {
             Name = submission.Name,
             Algorithm = submission.Algorithm,
@@ -61,14 +61,14 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         var next = await control.Rounds(id, known.Round.Length + 1, done - known.Round.Length);
         if (next.Count == 0)
             return known;
-        return _curves.Keep(id, known.With(RunCurves.Of(
+        return _curves.Keep(id, known.With(RunCurves.From(
             [.. next.Select(commit => commit.Record)], Reports.Configuration.IsDecentralised(TextOf(info.Submission)))));
     }
 
     public async Task<PageDetails> Details(string id)
     {
         var info = await control.Get(id);
-        var configuration = RunConfiguration.Of(TextOf(info.Submission));
+        var configuration = RunConfiguration.From(TextOf(info.Submission));
         if (info.Status.Phase != ExperimentPhase.Complete)
         {
             var details = await control.Details(id);
@@ -90,7 +90,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue)).Select(commit => commit.Record)];
         return manifest is null
             ? StudyRun.Diverged(id, TextOf(info.Submission), rounds)
-            : StudyRun.Of(id, Manifest.Parse(manifest, "manifest.json"), TextOf(info.Submission), rounds);
+            : StudyRun.From(id, Manifest.Parse(manifest, "manifest.json"), TextOf(info.Submission), rounds);
     }
 
     private async Task<byte[]?> File(string id, string name)

@@ -20,7 +20,7 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
         try
         {
             var run = await load();
-            if (run.Commits.Count > 0 && run.IsDrawable && !await experiment.MayGoOn())
+            if (run.Commits.Count > 0 && run.IsDrawable && !await experiment.MayContinue())
                 await Task.Run(() => RunPublisher.PublishInterim(silo, run));
         }
         catch (Exception e)

@@ -13,7 +13,7 @@ internal static class RunPublisher
         if (setup is { Time: not null, IsGossip: false })
             EventsFile.Write(folder, timings, records);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
-        new MetricsCsv(folder.Metrics, records, [.. ExtraColumns.Of(setup).Select(column => column.Name)]).Dispose();
+        new MetricsCsv(folder.Metrics, records, [.. ExtraColumns.For(setup).Select(column => column.Name)]).Dispose();
         run.Outputs.Write(folder, records);
         var result = files.Complete(soFar);
         var paths = Directory.EnumerateFiles(folder.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
@@ -39,9 +39,9 @@ internal static class RunPublisher
         if (setup.Time is { TakesAll: false })
             EventsFile.Write(folder, timings, records);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>().TakeLast(1));
-        var observed = ObservedRun.Of(folder, setup, records, soFar.Totals) with { Times = soFar.Schedule?.Times, GoesOn = true };
-        var timeline = Timeline.Of(setup, Math.Min(records.Count, TimedRound.MostRounds));
-        return new RunDetails(Observation.Of(observed), RunViews.Of(folder, soFar, timeline));
+        var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { Times = soFar.Schedule?.Times, IsRunning = true };
+        var timeline = Timeline.Create(setup, Math.Min(records.Count, TimedRound.MostRounds));
+        return new RunDetails(Observation.Collect(observed), RunViews.From(folder, soFar, timeline));
     }));
 
     private static T InFolder<T>(Func<RunFolder, T> work)
@@ -62,7 +62,7 @@ internal static class RunPublisher
     {
         var setup = run.Experiment.Setup with { MixedKernels = run.Commits is [.., { MixedKernels: true }] };
         var (totals, timings) = (new ClientTotals(), new List<RoundTiming>());
-        var clock = RoundClock.Of(setup);
+        var clock = RoundClock.Create(setup);
         foreach (var (index, commit) in run.Commits.Index())
         {
             var outcome = commit.ToOutcome();

@@ -11,7 +11,7 @@ internal sealed class PhaseCalls(IGrainFactory grains, TimeProvider time, Waitin
     /// <param name="needed">Replies without which the sum is void, for the message.</param>
     /// <returns>By client: its answer, which may be a failure.</returns>
     public async Task<Dictionary<int, RemoteReply>> Ask(
-        RoundAddress at, RemoteWork phase, Seat[] seats, Func<int, (byte[] Bytes, int Reply)> order, int needed,
+        RoundAddress at, RemoteWork phase, SecureMember[] seats, Func<int, (byte[] Bytes, int Reply)> order, int needed,
         CancellationToken cancellation)
     {
         var orders = await Task.Run(() => Array.ConvertAll(seats, seat => OrderOf(at, phase, order(seat.Client))), cancellation);
@@ -36,13 +36,13 @@ internal sealed class PhaseCalls(IGrainFactory grains, TimeProvider time, Waitin
         return seats.Index().ToDictionary(seat => seat.Item.Client, seat => replies[seat.Index]);
     }
 
-    private RemoteOrder OrderOf(RoundAddress at, RemoteWork phase, (byte[] Bytes, int Reply) order) => new(
+    private RemoteRequest OrderOf(RoundAddress at, RemoteWork phase, (byte[] Bytes, int Reply) order) => new(
         at, phase, 0, 0, order.Bytes.Length == 0 ? null : new(new(WireBuffer.Of(order.Bytes)), false, false, 0), [], seconds, false,
         order.Reply);
 
     // Each call brings the order, so that a grain that was lost meanwhile goes on with it.
     private async Task<RemoteReply> Ask(
-        int client, RemoteOrder order, SortedDictionary<int, AwaitedClient> awaited, CancellationToken cancellation)
+        int client, RemoteRequest order, SortedDictionary<int, AwaitedClient> awaited, CancellationToken cancellation)
     {
         var grain = grains.Participant(order.At.Experiment, client, isNode: false);
         while (true)

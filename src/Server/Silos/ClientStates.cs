@@ -9,7 +9,7 @@ internal sealed class ClientStates(string experiment, AlgorithmRuntime runtime, 
     private readonly ConcurrentDictionary<int, ((int Round, object Row) Last, (int Round, object Row) Before)> _known = [];
 
     /// <summary>The state that a participant starts from; null: the initial one.</summary>
-    public object? Of(Participant who)
+    public object? Get(Participant who)
     {
         var (client, round) = who;
         if (round == 0 || !runtime.HasClientState)

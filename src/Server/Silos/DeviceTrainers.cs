@@ -40,7 +40,7 @@ internal sealed class DeviceTrainers : IDisposable
 
     /// <summary>Returns the threads that train a client.</summary>
     /// <param name="setup">The experiment, loaded on the first device.</param>
-    public Trainers Of(RunSetup setup, int client)
+    public Trainers For(RunSetup setup, int client)
     {
         var devices = DevicesOf(setup);
         return devices[client % devices.Length];

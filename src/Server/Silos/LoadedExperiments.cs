@@ -4,7 +4,7 @@ namespace Starling.Server.Silos;
 
 /// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
 /// <param name="folder">Folder into which input files are copied.</param>
-internal sealed partial class LoadedExperiments(ExperimentStore store, FilePieces files, string folder, Catalogue catalogue)
+internal sealed partial class LoadedExperiments(ExperimentStore store, FileChunks files, string folder, Catalogue catalogue)
 {
     private readonly ConcurrentDictionary<(string Id, string Device), Lazy<LoadedExperiment>> _loaded = [];
 
@@ -99,7 +99,7 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
     public Lazy<(string Configuration, IReadOnlyList<string> LaterKeys, BlobSource Initial)> Invitation { get; } = new(() => (
         ExternalConfiguration.Write(setup),
         ExternalConfiguration.LaterKeys(setup),
-        new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.Of(setup.Start).Buffer.Memory)));
+        new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.From(setup.Start).Buffer.Memory)));
 
     public ClientStates States { get; } = new(id, setup.Runtime, store);
 }

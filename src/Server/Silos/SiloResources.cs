@@ -5,10 +5,10 @@ namespace Starling.Server.Silos;
 /// <param name="Experiments">The experiments in this silo's memory.</param>
 /// <param name="Trainers">The training threads of each device.</param>
 /// <param name="ReplyFiles">Replies of external clients.</param>
-/// <param name="Parcels">Chunked transfer of payloads that are too large for messages between silos.</param>
+/// <param name="Transfers">Chunked transfer of payloads that are too large for messages between silos.</param>
 internal sealed record SiloResources(
-    ExperimentStore Store, FilePieces Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
-    ReplyFiles ReplyFiles, Parcels Parcels, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options)
+    ExperimentStore Store, FileChunks Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
+    ReplyFiles ReplyFiles, Transfers Transfers, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options)
 {
     /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);
@@ -26,7 +26,7 @@ internal sealed record SiloResources(
     public async ValueTask<(Trainers Trainers, LoadedExperiment Experiment)> PlaceAsync(string id, int client)
     {
         var first = await LoadAsync(id);
-        var trainers = Trainers.Of(first.Setup, client);
+        var trainers = Trainers.For(first.Setup, client);
         return (trainers, await LoadAsync(first, trainers));
     }
 }

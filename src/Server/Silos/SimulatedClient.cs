@@ -8,12 +8,13 @@ internal static class SimulatedClient
     /// <param name="batch">Collects the state for a batched write, or null to write it immediately.</param>
     /// <param name="cancellation">Checked before each local step.</param>
     public static ClientResult Work(
-        LoadedExperiment experiment, ClientOrder order, ClientObjective objective, StateBatch? batch, CancellationToken cancellation)
+        LoadedExperiment experiment, ClientRequest order, ClientObjective objective, StateBatch? batch, CancellationToken cancellation)
     {
         var (who, broadcast) = (order.Who, order.Message!.ToBroadcast());
-        var update = ClientStep.Train(experiment.Setup, who.Client, experiment.States.Of(who), broadcast, objective, cancellation);
+        var update = ClientStep.Train(experiment.Setup, who.Client, experiment.States.Get(who), broadcast, objective, cancellation);
         if (update.State is { } state)
-            experiment.States.Store(who.Client, order.At.Round, state, order.Block == ClientOrder.Scheduled ? who.StateRound : null, batch);
+            experiment.States.Store(
+                who.Client, order.At.Round, state, order.Block == ClientRequest.Scheduled ? who.StateRound : null, batch);
         return ClientResult.From(order.At, update);
     }
 }

@@ -44,7 +44,7 @@ internal sealed class Trainers : IDisposable
         return result!;
     }
 
-    /// <summary>Runs one work item per client, in work batches (<see cref="Portions"/>).</summary>
+    /// <summary>Runs one work item per client, in work batches (<see cref="WorkBatches"/>).</summary>
     /// <param name="experiment">The experiment whose model the work items use.</param>
     /// <param name="clients">At least one client, in ascending order.</param>
     /// <param name="samples">Returns a client's number of samples. Clients with more samples start earlier.</param>
@@ -52,7 +52,7 @@ internal sealed class Trainers : IDisposable
     /// <returns>A task that completes when all threads have stopped working on these items. It fails if a work item threw.</returns>
     public Task Run(LoadedExperiment experiment, int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
     {
-        return Run(experiment, Portions.Of(clients, samples, Threads).ConvertAll(portion => new Piece(
+        return Run(experiment, WorkBatches.Split(clients, samples, Threads).ConvertAll(portion => new Piece(
             samples(portion[0]), objective => Do(portion, objective))));
 
         void Do(ArraySegment<int> portion, ClientObjective objective)
@@ -85,7 +85,7 @@ internal sealed class Trainers : IDisposable
         {
             try
             {
-                piece.Work(models.Of(experiment));
+                piece.Work(models.Get(experiment));
             }
             catch (Exception e)
             {
@@ -130,7 +130,7 @@ internal sealed class ResidentModels
     private readonly List<WeakReference<LoadedExperiment>> _last = [];
 
     /// <summary>Returns the objective of an experiment, with its own network.</summary>
-    public ClientObjective Of(LoadedExperiment experiment)
+    public ClientObjective Get(LoadedExperiment experiment)
     {
         _last.RemoveAll(entry => !entry.TryGetTarget(out var other) || ReferenceEquals(other, experiment));
         _last.Insert(0, new(experiment));

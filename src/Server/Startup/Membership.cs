@@ -32,7 +32,7 @@ internal static class Membership
             return silo.Alone(options.HasDashboard);
         silo.Join(member, options.Database!);
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, JoinWatch>();
-        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, Farewell>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, LeaveCluster>();
         return identity.Certificate is { } certificate ? silo.UseTls(certificate, tls => Encrypt(tls, identity)) : silo;
     }
 
@@ -59,7 +59,7 @@ internal static class Membership
         .UseAdoNetClustering(table => (table.Invariant, table.ConnectionString) = ("Npgsql", database))
         .ConfigureEndpoints(member.Address, member.SiloPort, member.GatewayPort)
         .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (member.Name, ServiceName))
-        .Configure<SiloOptions>(options => options.SiloName = $"{LargeRows.SiloPrefix}{member.Address}:{member.SiloPort}")
+        .Configure<SiloOptions>(options => options.SiloName = $"{LargeRecords.SiloPrefix}{member.Address}:{member.SiloPort}")
         .Configure<ClusterMembershipOptions>(members =>
         {
             members.MaxJoinAttemptTime = _maxJoin;
@@ -85,7 +85,7 @@ internal static class Membership
 /// Lets a silo stop within seconds while the database is away. Orleans tries every change of a silo's status for as long as a silo may take
 /// to join.
 /// </summary>
-internal sealed class Farewell(IOptions<ClusterMembershipOptions> members, IHostApplicationLifetime lifetime)
+internal sealed class LeaveCluster(IOptions<ClusterMembershipOptions> members, IHostApplicationLifetime lifetime)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(1);

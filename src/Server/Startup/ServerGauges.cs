@@ -13,21 +13,21 @@ internal sealed class ServerGauges
     }
 
     private static Measurement<long>[] Memory() =>
-        [Of(Environment.WorkingSet, "kind", "resident"), Of(GC.GetTotalMemory(forceFullCollection: false), "kind", "managed")];
+        [Measure(Environment.WorkingSet, "kind", "resident"), Measure(GC.GetTotalMemory(forceFullCollection: false), "kind", "managed")];
 
     private static Measurement<int>[] Clients(Gateway gateway)
     {
         var (working, waiting) = gateway.Count();
-        return [Of(working, "state", "working"), Of(waiting, "state", "waiting")];
+        return [Measure(working, "state", "working"), Measure(waiting, "state", "waiting")];
     }
 
     private static IEnumerable<Measurement<int>> Experiments(ExperimentStore store)
     {
         var phases = store.All().Select(id => store.Status(id).Phase).CountBy(phase => phase).ToDictionary();
         return Enum.GetValues<ExperimentPhase>()
-            .Select(phase => Of(phases.GetValueOrDefault(phase), "phase", $"{phase}".ToLowerInvariant()));
+            .Select(phase => Measure(phases.GetValueOrDefault(phase), "phase", $"{phase}".ToLowerInvariant()));
     }
 
-    private static Measurement<T> Of<T>(T value, string label, string name)
+    private static Measurement<T> Measure<T>(T value, string label, string name)
         where T : struct => new(value, new KeyValuePair<string, object?>(label, name));
 }

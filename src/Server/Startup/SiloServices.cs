@@ -36,21 +36,21 @@ internal static class SiloServices
         services.AddSingleton<Rejections>();
         if (database is not null)
             services.AddSingleton(_ => NpgsqlDataSource.Create(database));
-        services.AddSingleton<IRowStore>(provider => provider.GetService<NpgsqlDataSource>() is { } source
-            ? new PostgresRowStore(source)
-            : new FileRowStore(Path.Combine(folder, "experiments")));
+        services.AddSingleton<IRecordStore>(provider => provider.GetService<NpgsqlDataSource>() is { } source
+            ? new PostgresRecordStore(source)
+            : new FileRecordStore(Path.Combine(folder, "experiments")));
         services.AddSingleton<ExperimentStore>();
-        services.AddSingleton<FilePieces>();
+        services.AddSingleton<FileChunks>();
         services.AddSingleton(provider => new LoadedExperiments(
-            provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FilePieces>(), Path.Combine(folder, "inputs"),
+            provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
             catalogue ?? Catalogue.BuiltIn));
         services.AddSingleton(_ => new DeviceTrainers(devices));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
         services.AddSingleton<ClusterView>();
-        services.AddSingleton<Parcels>();
-        services.AddSingleton<ParcelHooks>();
+        services.AddSingleton<Transfers>();
+        services.AddSingleton<TransferHooks>();
         services.AddSingleton<Delivery>();
-        silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Parcels.MostWithContent);
+        silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Transfers.MostWithContent);
         services.AddSingleton<SiloResources>();
         services.AddSingleton<SessionServices>();
         services.AddSingleton<Gateway>();

@@ -63,7 +63,7 @@ internal sealed record UnsummedClient(int Client, long BytesUp);
 /// <summary>A committed round as it is stored.</summary>
 /// <param name="Version">Version of the row's format; 0 in rows without one, whose format is <see cref="LineCommit"/>.</param>
 /// <param name="Commit">The round; null in rows without a version.</param>
-internal sealed record CommitRow(int Version, Commit? Commit)
+internal sealed record CommitRecord(int Version, Commit? Commit)
 {
     /// <summary>The version that is written.</summary>
     public const int Current = 1;

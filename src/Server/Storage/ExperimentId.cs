@@ -7,7 +7,7 @@ internal static partial class ExperimentId
 {
     /// <param name="time">When it was submitted.</param>
     /// <param name="hash">SHA-256 of its file, hexadecimal.</param>
-    public static string Of(string name, DateTimeOffset time, string hash) =>
+    public static string Create(string name, DateTimeOffset time, string hash) =>
         $"{Short(name)}-{time.UtcDateTime:yyyyMMdd-HHmmss}-{hash[..8]}";
 
     public static bool IsOne(string text) => Form().IsMatch(text);

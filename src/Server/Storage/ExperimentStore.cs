@@ -1,7 +1,7 @@
 namespace Starling.Server.Storage;
 
 /// <summary>Experiments, committed rounds and states in the row store, as JSON documents and encoded states.</summary>
-internal sealed class ExperimentStore(IRowStore rows)
+internal sealed class ExperimentStore(IRecordStore rows)
 {
     /// <summary>
     /// States that are kept: the newest may belong to a round that is not committed yet, or be damaged; then an earlier one is loaded.
@@ -39,7 +39,7 @@ internal sealed class ExperimentStore(IRowStore rows)
     {
         try
         {
-            var key = new RowKey(id, Table.Status);
+            var key = new RecordKey(id, Table.Status);
             var status = Read<ExperimentStatus>(key) ?? ExperimentStatus.Queued;
             return Enum.IsDefined(status.Phase) ? status : throw new NewerVersionException(key);
         }
@@ -71,8 +71,8 @@ internal sealed class ExperimentStore(IRowStore rows)
     /// <exception cref="NewerVersionException">A newer version wrote the row.</exception>
     public Commit? Commit(string id, int round)
     {
-        var key = new RowKey(id, Table.Commit, 0, round);
-        return Read<CommitRow>(key) switch
+        var key = new RecordKey(id, Table.Commit, 0, round);
+        return Read<CommitRecord>(key) switch
         {
             null => null,
             { Version: 0 } => Read<LineCommit>(key)!.ToCommit(),
@@ -88,8 +88,8 @@ internal sealed class ExperimentStore(IRowStore rows)
     /// <returns>False if the round is committed already; then nothing has changed.</returns>
     public bool Add(string id, int round, Commit commit, WireBuffer? server)
     {
-        var (key, state) = (new RowKey(id, Table.Commit, 0, round), new RowKey(id, Table.Server, 0, round));
-        var document = Document(new CommitRow(CommitRow.Current, commit));
+        var (key, state) = (new RecordKey(id, Table.Commit, 0, round), new RecordKey(id, Table.Server, 0, round));
+        var document = Document(new CommitRecord(CommitRecord.Current, commit));
         if (server is null)
             return rows.Add(key, document);
         if (!rows.Add(key, document, state, server.Bytes))
@@ -101,17 +101,17 @@ internal sealed class ExperimentStore(IRowStore rows)
     /// <summary>Whether several rounds or states can be written at once: all of them, or none.</summary>
     public bool AddsTogether => Batches is not null;
 
-    private IBatchRowStore? Batches => rows as IBatchRowStore;
+    private IBatchRecordStore? Batches => rows as IBatchRecordStore;
 
     /// <summary>Commits rounds that follow each other, all or none; several only where <see cref="AddsTogether"/>.</summary>
     /// <param name="server">The server's state after the last of them; null without a server, for one round alone.</param>
     /// <returns>False if one of them is committed already; then nothing has changed.</returns>
     public bool Add(string id, IReadOnlyList<Commit> commits, WireBuffer? server)
     {
-        var state = new RowKey(id, Table.Server, 0, commits[^1].Record.Round);
+        var state = new RecordKey(id, Table.Server, 0, commits[^1].Record.Round);
         if (commits is [var only])
             return Add(id, state.Round, only, server);
-        byte[][] documents = [.. commits.Select(commit => Document(new CommitRow(CommitRow.Current, commit)))];
+        byte[][] documents = [.. commits.Select(commit => Document(new CommitRecord(CommitRecord.Current, commit)))];
         if (!Batches!.Add(new(id, Table.Commit, 0, commits[0].Record.Round), documents, state, server!.Bytes))
             return false;
         Prune(state);
@@ -140,7 +140,7 @@ internal sealed class ExperimentStore(IRowStore rows)
     /// </param>
     public void SetClient(string id, int client, int round, WireBuffer state, int? from = null)
     {
-        var key = new RowKey(id, Table.Client, client, round);
+        var key = new RecordKey(id, Table.Client, client, round);
         rows.Write(key, state.Bytes);
         if (from is not { } start)
         {
@@ -194,7 +194,7 @@ internal sealed class ExperimentStore(IRowStore rows)
     }
 
     /// <summary>The underlying storage, for records whose format is defined elsewhere.</summary>
-    public IRowStore Rows => rows;
+    public IRecordStore Records => rows;
 
     /// <summary>The files of a complete run, or null.</summary>
     public IReadOnlyList<StoredFile>? RunFiles(string id) => Read<IReadOnlyList<StoredFile>>(new(id, Table.Run));
@@ -209,7 +209,7 @@ internal sealed class ExperimentStore(IRowStore rows)
 
     public void DeleteDetails(string id) => rows.Delete(new(id, Table.Details));
 
-    private void Prune(RowKey key)
+    private void Prune(RecordKey key)
     {
         var rounds = rows.Rounds(key.Experiment, key.Table, key.Owner);
         foreach (var old in rounds.Take(rounds.Count - KeptStates))
@@ -218,7 +218,7 @@ internal sealed class ExperimentStore(IRowStore rows)
 
     private static byte[] Document<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, _json);
 
-    private T? Read<T>(RowKey key)
+    private T? Read<T>(RecordKey key)
         where T : class
     {
         if (rows.Read(key) is not { } row)
@@ -239,5 +239,5 @@ internal sealed class ExperimentStore(IRowStore rows)
         }
     }
 
-    private WireBuffer Require(RowKey key) => rows.Read(key) ?? throw new StorageException(key, "it is missing");
+    private WireBuffer Require(RecordKey key) => rows.Read(key) ?? throw new StorageException(key, "it is missing");
 }

@@ -140,7 +140,7 @@ public sealed class ClientTimes
     {
         if (Network is not { } network)
             return (null, 0);
-        var (rate, latency) = network.Edges?.Of(from, to) ?? (Math.Min(network.Up[from], network.Down[to]), network.Latency[from]);
+        var (rate, latency) = network.Edges?.For(from, to) ?? (Math.Min(network.Up[from], network.Down[to]), network.Latency[from]);
         return (rate, Jittered(latency, from, version));
     }
 

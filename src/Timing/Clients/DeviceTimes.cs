@@ -30,7 +30,7 @@ public sealed class DeviceTimes
                     Format = FileFormat.Durations,
                 },
             ],
-            (o, clients) => new(DurationFile.Of(o, clients)))
+            (o, clients) => new(DurationFile.Read(o, clients)))
         {
             Traits = [Trait.MessageTimes.RuledOut("gives only the total time of a dispatch")],
             Validate = v => v.Forbid(

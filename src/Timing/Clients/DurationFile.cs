@@ -5,7 +5,7 @@ internal static class DurationFile
 {
     /// <returns>Nanoseconds, shape (1, N), or (versions, N) where each version of the model has its own.</returns>
     /// <exception cref="InputException">They do not fit the clients or the rounds.</exception>
-    public static long[][] Of(OptionValues options, Population clients)
+    public static long[][] Read(OptionValues options, Population clients)
     {
         if (options.List<double>("seconds") is { } seconds)
         {

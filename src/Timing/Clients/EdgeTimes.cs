@@ -42,7 +42,7 @@ internal sealed class EdgeTimes
                 "A CSV file with the columns from, to, bits_per_second and latency_s, and one row per "
                 + "directed edge.", FileFormat.EdgeSpeeds),
         ],
-        (o, task) => NetworkTimes.Of(Read(o.Text("path"), task.Clients.Clients)))
+        (o, task) => NetworkTimes.From(Read(o.Text("path"), task.Clients.Clients)))
     { Validate = Validate };
 
     /// <summary>Reads a CSV file of edges between so many nodes.</summary>
@@ -53,7 +53,7 @@ internal sealed class EdgeTimes
     public void Check(HashSet<(int From, int To)> edges)
     {
         foreach (var (from, to) in edges)
-            _ = Of(from, to);
+            _ = For(from, to);
         if (_edges.Keys.Where(edge => !edges.Contains(edge)).Cast<(int From, int To)?>().FirstOrDefault() is { } surplus)
         {
             throw new InputException(
@@ -66,7 +66,7 @@ internal sealed class EdgeTimes
 
     /// <summary>Bits per second and latency in nanoseconds of an edge.</summary>
     /// <exception cref="InputException">The file has no line for it.</exception>
-    public (long Rate, long Latency) Of(int from, int to) => Find(from, to) is { Rate: > 0 } edge
+    public (long Rate, long Latency) For(int from, int to) => Find(from, to) is { Rate: > 0 } edge
         ? edge
         : throw new InputException($"network.path: {_path} has no line for the edge {from} → {to}; add one.");
 

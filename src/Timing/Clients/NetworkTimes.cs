@@ -45,7 +45,7 @@ public sealed class NetworkTimes
     internal void CheckEdges(IEnumerable<(int From, int To)> edges) => Edges?.Check([.. edges.Where(edge => edge.From != edge.To)]);
 
     /// <summary>The times of a graph whose edges are described one by one.</summary>
-    internal static NetworkTimes Of(EdgeTimes edges) => new([], [], []) { Edges = edges };
+    internal static NetworkTimes From(EdgeTimes edges) => new([], [], []) { Edges = edges };
 
     private static NetworkTimes Spread(OptionValues options, double[] factors)
     {

@@ -63,7 +63,7 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
         {
             // PowerShell writes UTF-16.
             using var document = JsonDocument.Parse(new StreamReader(file).ReadToEnd());
-            return Of(path, document.RootElement);
+            return Parse(path, document.RootElement);
         }
         catch (JsonException e)
         {
@@ -71,7 +71,7 @@ internal sealed record IperfReport(string Path, string From, string To, long Rat
         }
     }
 
-    private static IperfReport[] Of(string path, JsonElement report)
+    private static IperfReport[] Parse(string path, JsonElement report)
     {
         if (Text("error") is { } error)
             throw new InputException($"{path}: iperf3 failed ({error}); measure again.");

@@ -27,7 +27,7 @@ internal sealed partial record LinkColumns(LinkColumn From, LinkColumn To, LinkC
 {
     /// <summary>Recognises the headings.</summary>
     /// <exception cref="InputException">A column is missing or appears twice. All faults are reported together.</exception>
-    public static LinkColumns Of(string path, CsvStart start)
+    public static LinkColumns Read(string path, CsvStart start)
     {
         LinkColumn[] all = [.. start.Columns.Index().Where(column => !start.IsUnnamed(column.Index)).Select(Recognise)];
         var (faults, place) = (new List<string>(), $"{path}, line {start.Line}");

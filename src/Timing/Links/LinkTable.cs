@@ -30,7 +30,7 @@ internal sealed partial class LinkTable
     private double _leastBareRate = double.MaxValue, _mostBareLatency;
 
     private LinkTable(string path, CsvStart start) =>
-        (_path, _start, _columns, _numbers) = (path, start, LinkColumns.Of(path, start), new(start.Separator));
+        (_path, _start, _columns, _numbers) = (path, start, LinkColumns.Read(path, start), new(start.Separator));
 
     /// <summary>The links, in the order of the file.</summary>
     public IReadOnlyList<LinkRow> Rows => _rows;

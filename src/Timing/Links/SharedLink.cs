@@ -18,7 +18,7 @@ internal sealed class SharedLink(long limit) : ServerLink
 
     public override (long Start, long? End) Begin(long now, int client, long bytes, long? rate)
     {
-        GoOn(now);
+        Resume(now);
         var transfer = new Transfer(rate ?? long.MaxValue, client, (Int128)bytes * WorkPerByte);
         _transfers.Insert(~_transfers.BinarySearch(transfer), transfer);
         _nextEnd = null;
@@ -27,7 +27,7 @@ internal sealed class SharedLink(long limit) : ServerLink
 
     public override IReadOnlyList<int> End()
     {
-        GoOn(NextEnd);
+        Resume(NextEnd);
         int[] ended = [.. _transfers.Where(transfer => transfer.Left <= 0).Select(transfer => transfer.Client).Order()];
         _transfers.RemoveAll(transfer => transfer.Left <= 0);
         _nextEnd = null;
@@ -36,7 +36,7 @@ internal sealed class SharedLink(long limit) : ServerLink
 
     public override void Abandon(long now, int client)
     {
-        GoOn(now);
+        Resume(now);
         if (_transfers.RemoveAll(transfer => transfer.Client == client) > 0)
             _nextEnd = null;
     }
@@ -80,7 +80,7 @@ internal sealed class SharedLink(long limit) : ServerLink
         return _now + (long)first;
     }
 
-    private void GoOn(long now)
+    private void Resume(long now)
     {
         if (now == _now)
             return;

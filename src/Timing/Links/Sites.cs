@@ -26,7 +26,7 @@ internal sealed record Site(int Clients, long Up, long Down, long Latency)
     /// <param name="sections">Values of <see cref="Key"/>.</param>
     /// <param name="clients">Number of clients N.</param>
     /// <exception cref="InputException">They have more clients or fewer.</exception>
-    public static Site[] Of(IEnumerable<OptionValues> sections, int clients)
+    public static Site[] Read(IEnumerable<OptionValues> sections, int clients)
     {
         Site[] sites = [.. sections.Select(o =>
             new Site(o.Integer("clients"), o.BitsPerSecond("up"), o.BitsPerSecond("down"), o.Nanoseconds("latency")))];

@@ -6,7 +6,8 @@ public abstract class Availability
     /// <summary>The built-in kinds of the <c>availability</c> section.</summary>
     public static IReadOnlyList<Kind<Availability, Population>> Kinds { get; } =
     [
-        new("always", "Every client is always online.", [], (_, _) => new AlwaysThere()), OnOffAvailability.Kind, DiurnalAvailability.Kind,
+        new("always", "Every client is always online.", [], (_, _) => new AlwaysAvailable()),
+        OnOffAvailability.Kind, DiurnalAvailability.Kind,
         ListedAvailability.Kind,
     ];
 
@@ -42,7 +43,7 @@ public abstract class Availability
 }
 
 /// <summary>Every client is always there.</summary>
-internal sealed class AlwaysThere : Availability
+internal sealed class AlwaysAvailable : Availability
 {
     public override bool IsAlways => true;
 

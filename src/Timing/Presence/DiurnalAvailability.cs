@@ -17,7 +17,7 @@ internal sealed class DiurnalAvailability(long on, long period, long[] shifts) :
                 Required = false, DefaultText = "the period",
             },
         ],
-        Of);
+        From);
 
     public override (bool IsThere, long Until) At(int client, long time)
     {
@@ -27,7 +27,7 @@ internal sealed class DiurnalAvailability(long on, long period, long[] shifts) :
 
     private static string Text(long nanoseconds) => $"{new Duration(nanoseconds)}";
 
-    private static DiurnalAvailability Of(OptionValues options, Population clients)
+    private static DiurnalAvailability From(OptionValues options, Population clients)
     {
         var (on, period) = (options.Nanoseconds("on"), options.Nanoseconds("period"));
         var spread = options.NanosecondsOrNull("spread") ?? period;

@@ -40,7 +40,7 @@ public sealed record Aggregation(int Version, Arrival[] Updates)
     internal (long[] Sent, long[] Received)? Exchanged { get; init; }
 
     /// <summary>How its secure sum went; null where updates were sent as they are.</summary>
-    internal SecureCourse? Course { get; init; }
+    internal SecureSimulation? Course { get; init; }
 }
 
 /// <summary>

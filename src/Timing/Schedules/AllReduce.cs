@@ -29,7 +29,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     /// <param name="isCompressed">Whether messages are compressed, and so cannot be added on the way.</param>
     /// <param name="root">The client that adds up in a star, 0-based.</param>
     /// <exception cref="InputException">The pattern is not for so many clients.</exception>
-    public static AllReduce Of(string word, int clients, Site[]? sites, bool isCompressed, int root = 0) => word switch
+    public static AllReduce From(string word, int clients, Site[]? sites, bool isCompressed, int root = 0) => word switch
     {
         "star" => Star(clients, root),
         "halving" => Halving(clients),

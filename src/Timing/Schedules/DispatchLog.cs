@@ -72,7 +72,7 @@ internal sealed class DispatchLog(int clients)
     /// <param name="dispatch">Its dispatch, with the keys arrived.</param>
     /// <param name="place">Its place in the sum.</param>
     /// <param name="start">The instant of the last aggregation.</param>
-    public void Exchange(int client, in Dispatch dispatch, TimedSum sum, int place, long start)
+    public void Exchange(int client, in Dispatch dispatch, TimedAggregation sum, int place, long start)
     {
         var ((down, up), course) = (sum.Times[place], sum.Course);
         _busy += down + up;

@@ -203,7 +203,7 @@ internal sealed class Dispatches(DispatchRules rules)
             GoTo(first.Time);
             if (first.Kind == EventKind.Trained)
             {
-                SendUpdate(first.Client, rules.SendsKeys ? SecureCourse.KeyBytes : length.Value);
+                SendUpdate(first.Client, rules.SendsKeys ? SecureSimulation.KeyBytes : length.Value);
                 continue;
             }
 
@@ -230,7 +230,7 @@ internal sealed class Dispatches(DispatchRules rules)
     }
 
     /// <summary>Goes on to the end of a secure sum, and ends the dispatches that are not in it. No other one is under way.</summary>
-    public void Pass(TimedSum sum)
+    public void Pass(TimedAggregation sum)
     {
         _queue.Clear();
         GoTo(sum.End);

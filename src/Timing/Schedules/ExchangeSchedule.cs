@@ -36,7 +36,7 @@ internal sealed class ExchangeSchedule(int[][] neighbours, RandomKey key, int ev
     /// <summary>The events of a round, by time. Rounds that are asked for in their order cost least.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <exception cref="StarlingException">292 years have passed.</exception>
-    public IReadOnlyList<Exchange> Of(int round)
+    public IReadOnlyList<Exchange> EventsOf(int round)
     {
         if (round < _round)
             Restart();
@@ -129,7 +129,7 @@ internal sealed class ExchangeParticipation(ExchangeSchedule schedule) : IPartic
         lock (_gate)
         {
             while (_rounds.Count < round)
-                _rounds.Add(NodesOf(schedule.Of(_rounds.Count + 1)));
+                _rounds.Add(NodesOf(schedule.EventsOf(_rounds.Count + 1)));
             return _rounds[round - 1];
         }
     }

@@ -43,14 +43,14 @@ internal sealed class IdleClients
     /// <summary>How many are there.</summary>
     public int CountAt(long now)
     {
-        GoOn(now);
+        Resume(now);
         return _present.Count;
     }
 
     /// <summary>Those that are there, ascending.</summary>
     public int[] PresentAt(long now)
     {
-        GoOn(now);
+        Resume(now);
         return _present.ToArray();
     }
 
@@ -60,7 +60,7 @@ internal sealed class IdleClients
     /// <summary>When the next one comes; null for never.</summary>
     public long? NextComing(long now)
     {
-        GoOn(now);
+        Resume(now);
         while (_comings.TryPeek(out var client, out var coming))
         {
             if (IsCurrent(client, coming.Time))
@@ -75,13 +75,13 @@ internal sealed class IdleClients
     /// <summary>Clients that wait, ascending.</summary>
     public int[] Waiting() => [.. Enumerable.Range(0, _waits.Length).Where(client => _waits[client])];
 
-    private void GoOn(long now)
+    private void Resume(long now)
     {
-        GoOn(now, _comings);
-        GoOn(now, _goings);
+        Resume(now, _comings);
+        Resume(now, _goings);
     }
 
-    private void GoOn(long now, PriorityQueue<int, (long Time, int Client)> changes)
+    private void Resume(long now, PriorityQueue<int, (long Time, int Client)> changes)
     {
         while (changes.TryPeek(out var client, out var change) && change.Time <= now)
         {

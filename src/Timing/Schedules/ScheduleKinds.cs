@@ -141,7 +141,7 @@ public static class ScheduleKinds
     private static EventSchedule Rounds(OptionValues options, ScheduleTask task)
     {
         var rules = task.Rules;
-        var phases = task.Secure is var (rounds, seconds) ? SecurePhases.Of(rules, rounds, seconds) : null;
+        var phases = task.Secure is var (rounds, seconds) ? SecurePhases.From(rules, rounds, seconds) : null;
         return new(rules, server => new RoundsRule(server, task.Participation, Limits(options, task), phases));
     }
 

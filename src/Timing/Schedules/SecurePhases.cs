@@ -14,7 +14,7 @@ internal sealed class SecurePhases(DispatchRules rules, SecureRounds rounds, lon
 
     /// <summary>The exchanges with a patience in seconds.</summary>
     /// <exception cref="InputException">A client cannot answer within it.</exception>
-    public static SecurePhases Of(DispatchRules rules, SecureRounds rounds, double seconds)
+    public static SecurePhases From(DispatchRules rules, SecureRounds rounds, double seconds)
     {
         var (patience, latency) = (Nanoseconds.Round(seconds * Nanoseconds.PerSecond), rules.Times.Network?.Latency.Max() ?? 0);
         return 2 * latency <= patience ? new(rules, rounds, patience) : throw new InputException(string.Create(
@@ -26,15 +26,15 @@ internal sealed class SecurePhases(DispatchRules rules, SecureRounds rounds, lon
     /// <param name="version">The version of the model that the clients have worked on.</param>
     /// <param name="clients">Whose keys are there, ascending.</param>
     /// <param name="now">Nanoseconds since the start; nothing else is on the links.</param>
-    public TimedSum Run(int version, int[] clients, long now)
+    public TimedAggregation Run(int version, int[] clients, long now)
     {
-        var sum = new TimedSum(rounds.Begin(version + 1, clients)) { End = now };
+        var sum = new TimedAggregation(rounds.Begin(version + 1, clients)) { End = now };
         while (sum.Course.Next is { } exchange)
             Exchange(sum, version, exchange);
         return sum;
     }
 
-    private void Exchange(TimedSum sum, int version, SecureExchange exchange)
+    private void Exchange(TimedAggregation sum, int version, SecureExchange exchange)
     {
         var (course, start, network) = (sum.Course, sum.End, rules.Times.Network);
         int[] asked = [.. Enumerable.Range(0, course.Clients.Length).Where(course.IsAsked)];
@@ -95,10 +95,10 @@ internal sealed class SecurePhases(DispatchRules rules, SecureRounds rounds, lon
 }
 
 /// <summary>A secure sum with its times, in nanoseconds. Arrays go by the places of its clients.</summary>
-internal sealed class TimedSum(SecureCourse course)
+internal sealed class TimedAggregation(SecureSimulation course)
 {
     /// <summary>Who answered, and the bytes.</summary>
-    public SecureCourse Course => course;
+    public SecureSimulation Course => course;
 
     /// <summary>When the last exchange so far ended.</summary>
     public long End { get; set; }

@@ -33,7 +33,7 @@ internal sealed class Augmentation
     /// <param name="section">The section of the experiment file.</param>
     /// <param name="input">What a sample looks like.</param>
     /// <exception cref="InputException">They are no images, or would be shifted out of sight.</exception>
-    public static Augmentation Of(OptionValues section, InputShape input)
+    public static Augmentation From(OptionValues section, InputShape input)
     {
         if (input.Image is not { } image)
         {

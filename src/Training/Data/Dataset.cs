@@ -130,11 +130,11 @@ public sealed class Dataset
     internal (int Label, float Target) AnswerOf(int row) => Classes > 0 ? (_labels![row], _labels[row]) : (0, Targets[row]);
 
     /// <summary>Creates a classification dataset from features in any storage format.</summary>
-    internal static Dataset Of(IFeatures features, int width, int[] labels, int classes, ImageShape? image) =>
+    internal static Dataset From(IFeatures features, int width, int[] labels, int classes, ImageShape? image) =>
         new(features, width, labels, classes, targets: null, image);
 
     /// <summary>Creates a regression dataset from features in any storage format.</summary>
-    internal static Dataset Of(IFeatures features, int width, float[] targets, ImageShape? image) =>
+    internal static Dataset From(IFeatures features, int width, float[] targets, ImageShape? image) =>
         new(features, width, labels: null, classes: 0, targets, image);
 
     /// <summary>Returns the same samples with their features replaced.</summary>

@@ -80,7 +80,7 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
     /// </summary>
     /// <param name="samples">A data set.</param>
     /// <param name="rows">The samples that count; at least one.</param>
-    public static Normalisation Of(Dataset samples, ReadOnlySpan<int> rows)
+    public static Normalisation From(Dataset samples, ReadOnlySpan<int> rows)
     {
         var count = samples.Image?.Channels ?? samples.Features;
         var means = Averages(samples, rows, count, _ => { });

@@ -14,7 +14,7 @@ internal sealed class TextWindows(ushort[] tokens, int[] starts, int context) : 
 
     /// <summary>The windows as samples: the label of each is the token behind it.</summary>
     public Dataset AsSamples(int vocabulary) =>
-        Dataset.Of(this, context, Array.ConvertAll(starts, start => (int)tokens[start + context]), vocabulary, image: null);
+        Dataset.From(this, context, Array.ConvertAll(starts, start => (int)tokens[start + context]), vocabulary, image: null);
 
     public void Gather(ReadOnlySpan<int> rows, Span<float> into) => Widen(rows, into);
 

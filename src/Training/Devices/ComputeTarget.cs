@@ -36,7 +36,7 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
     public string Kind() => IndexOf(Device) is { } index ? $"cuda {CudaDriver.NameOf(index)}" : Device;
 
     /// <summary>A vector of the given numbers where this target keeps its vectors.</summary>
-    public Vector Place(float[] values) => UsesTensors ? new(TorchStorage.Of(values, torch.device(Device))) : Vector.Of(values);
+    public Vector Place(float[] values) => UsesTensors ? new(TorchStorage.From(values, torch.device(Device))) : Vector.Of(values);
 
     private static int? IndexOf(string device) =>
         device is "auto" or "cuda" ? 0

@@ -23,7 +23,7 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
     /// <summary>Numbers on a device.</summary>
     /// <param name="values">Host numbers, shape (d).</param>
     /// <param name="device">cpu, cuda or cuda:N.</param>
-    public static TorchStorage Of(float[] values, Device device)
+    public static TorchStorage From(float[] values, Device device)
     {
         TorchRuntime.Prepare();
         using var scope = NewDisposeScope();
@@ -61,38 +61,38 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
         GC.KeepAlive(this);
     }
 
-    private static Tensor Of(VectorStorage storage) => storage is TorchStorage torch
+    private static Tensor From(VectorStorage storage) => storage is TorchStorage torch
         ? torch.Tensor
         : throw new InvalidOperationException("A vector on a device and one in host memory cannot be combined.");
 
-    public override void Copy(VectorStorage x) => Write(() => Of(x));
+    public override void Copy(VectorStorage x) => Write(() => From(x));
 
     public override void Fill(float value) => Change(() => Tensor.FillWith(value));
 
-    public override void AddScaled(float a, VectorStorage x) => Change(() => Tensor.PlusScaledInPlace(a, Of(x)));
+    public override void AddScaled(float a, VectorStorage x) => Change(() => Tensor.PlusScaledInPlace(a, From(x)));
 
     public override void Combine(float a, VectorStorage x, float b, VectorStorage y) =>
-        Write(() => Of(x).Times(a).PlusScaledInPlace(b, Of(y)));
+        Write(() => From(x).Times(a).PlusScaledInPlace(b, From(y)));
 
-    public override void Affine(float a, VectorStorage x, float b) => Write(() => Of(x).Times(a).PlusInPlace(b));
+    public override void Affine(float a, VectorStorage x, float b) => Write(() => From(x).Times(a).PlusInPlace(b));
 
-    public override void Multiply(VectorStorage x, VectorStorage y) => Write(() => Of(x) * Of(y));
+    public override void Multiply(VectorStorage x, VectorStorage y) => Write(() => From(x) * From(y));
 
-    public override void Divide(VectorStorage x, VectorStorage y) => Write(() => Of(x) / Of(y));
+    public override void Divide(VectorStorage x, VectorStorage y) => Write(() => From(x) / From(y));
 
-    public override void Max(VectorStorage x, VectorStorage y) => Write(() => Of(x).maximum(Of(y)));
+    public override void Max(VectorStorage x, VectorStorage y) => Write(() => From(x).maximum(From(y)));
 
-    public override void Sqrt(VectorStorage x) => Write(() => Of(x).sqrt());
+    public override void Sqrt(VectorStorage x) => Write(() => From(x).sqrt());
 
     public override void Sign(float scale, VectorStorage x) =>
-        Write(() => Of(x).IsAtLeast(0).to_type(float32).Times(2 * scale).PlusInPlace(-scale));
+        Write(() => From(x).IsAtLeast(0).to_type(float32).Times(2 * scale).PlusInPlace(-scale));
 
-    public override void Floor(VectorStorage x) => Write(() => Of(x).floor());
+    public override void Floor(VectorStorage x) => Write(() => From(x).floor());
 
     public override void PowerOfTwo(VectorStorage x) => Write(() =>
     {
         // The logarithm may be off by one at a power of two; comparing the powers themselves settles it.
-        var magnitude = Of(x).abs();
+        var magnitude = From(x).abs();
         var power = tensor(2f, device: Tensor.device).pow(magnitude.log2().floor());
         power = where(power.gt(magnitude), power.Times(0.5f), power);
         power = where(power.Times(2).le(magnitude), power.Times(2), power);
@@ -103,12 +103,12 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
     {
         if (k == 0)
             return zeros_like(Tensor);
-        var (magnitude, zero) = (Of(x).abs(), zeros_like(Tensor));
+        var (magnitude, zero) = (From(x).abs(), zeros_like(Tensor));
         var threshold = magnitude.topk(k).values.min();
         var (above, ties) = (magnitude.gt(threshold), magnitude.eq(threshold));
         var wanted = above.to_type(int64).sum().neg().Plus((long)k);
         var rank = ties.to_type(int64).cumsum(0);
-        return where(above, Of(x), where(ties, where(rank.le(wanted), Of(x), zero), zero));
+        return where(above, From(x), where(ties, where(rank.le(wanted), From(x), zero), zero));
     });
 
     public override void Step(
@@ -119,17 +119,17 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
         if (pull != 0)
             Tensor.TimesInPlace(1 - (rate * pull));
         if (gradient is not null)
-            Tensor.PlusScaledInPlace(-rate, Of(gradient));
+            Tensor.PlusScaledInPlace(-rate, From(gradient));
         if (anchor is not null)
-            Tensor.PlusScaledInPlace(rate * mu, Of(anchor));
+            Tensor.PlusScaledInPlace(rate * mu, From(anchor));
         if (drift is not null)
-            Tensor.PlusScaledInPlace(-rate, Of(drift));
+            Tensor.PlusScaledInPlace(-rate, From(drift));
     });
 
     // Separate kernels for each product and sum: a matrix multiplication would round differently from the host.
     public void AddProduct(float scale, VectorStorage b, VectorStorage a, int rank) => Change(() =>
     {
-        var (left, right) = (Of(b).Times(scale).view(-1, rank), Of(a).view(rank, -1));
+        var (left, right) = (From(b).Times(scale).view(-1, rank), From(a).view(rank, -1));
         var sum = zeros(left.shape[0], right.shape[1], float32, Tensor.device);
         for (var k = 0; k < rank; k++)
         {
@@ -140,7 +140,7 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
         Tensor.PlusInPlace(sum.view(-1));
     });
 
-    public override double Dot(VectorStorage x) => Number(() => (Tensor.to_type(float64) * Of(x).to_type(float64)).sum());
+    public override double Dot(VectorStorage x) => Number(() => (Tensor.to_type(float64) * From(x).to_type(float64)).sum());
 
     public override double Norm1() => Number(() => Tensor.to_type(float64).abs().sum());
 

@@ -18,7 +18,7 @@ internal static class KernelCheck
             a[i] = i < 3 ? Subnormal : 1f / i;
         for (var i = 0; i < b.Length; i++)
             b[i] = 1f / (i - 20.5f);
-        MatrixProducts.Multiply(new(6, 16, 3), 1, a, b, 0, c);
+        MatMul.Multiply(new(6, 16, 3), 1, a, b, 0, c);
         var hash = 0u;
         foreach (var x in c)
             hash = (hash * 31) + BitConverter.SingleToUInt32Bits(x);

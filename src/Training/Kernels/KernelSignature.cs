@@ -25,7 +25,7 @@ public sealed record KernelSignature(string Kernels, string? Torch)
     /// <param name="model">The model.</param>
     /// <param name="target">Where it is computed.</param>
     /// <exception cref="StarlingException">A bit is wrong.</exception>
-    internal static KernelSignature Of(Architecture model, ComputeTarget target)
+    internal static KernelSignature From(Architecture model, ComputeTarget target)
     {
         var signature = Here(model.Path == "autograd", target);
         return model.Dependencies is null ? signature : signature with { Torch = model.Dependencies };

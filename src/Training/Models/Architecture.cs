@@ -59,7 +59,7 @@ public sealed record Architecture(
     /// <summary>
     /// The bilevel problem, or null for ordinary training. In a bilevel problem, an update direction replaces the gradient.
     /// </summary>
-    internal TwoLevels? Levels { get; init; }
+    internal BilevelObjective? Levels { get; init; }
 
     /// <summary>
     /// Writes the model with the given parameters, shape (d), to a file that PyTorch can load. The default is null, for models that are
@@ -173,7 +173,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
 
     /// <summary>Creates a model that uses torch autograd, with a custom initialiser for each tensor in the layout.</summary>
     public Architecture ByTorch(ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass forward) =>
-        ByTorch(layout, initial, device => TorchModel.Of(layout, forward, device));
+        ByTorch(layout, initial, device => TorchModel.From(layout, forward, device));
 
     /// <summary>Creates a model from torch modules, using autograd.</summary>
     /// <param name="layout">Names and shapes of the parameters.</param>
@@ -191,7 +191,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
     /// </summary>
     [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
     internal Architecture WithHead(ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass body, bool bias) =>
-        ByTorch(layout, initial, device => TorchModel.Of(layout, body, device).WithHead(bias));
+        ByTorch(layout, initial, device => TorchModel.From(layout, body, device).WithHead(bias));
 
     /// <summary>Rejects <c>bias: false</c> for a model whose layers are fixed.</summary>
     /// <exception cref="InputException">The experiment sets <c>bias: false</c>.</exception>

@@ -5,13 +5,14 @@ namespace Starling.Training.Models;
 /// <summary>Two convolutions with max pooling, then fully connected layers.</summary>
 internal static class CnnModel
 {
-    public static ModelKind Kind { get; } = Of("cnn", "Two 5x5 convolutions with max pooling, then 512 hidden units.", (32, 64), 512);
+    public static ModelKind Kind { get; } = CreateKind(
+        "cnn", "Two 5x5 convolutions with max pooling, then 512 hidden units.", (32, 64), 512);
 
     /// <summary>LeNet-5 (LeCun et al. 1998) as experiments on federated learning use it, with ReLU and max pooling.</summary>
-    public static ModelKind LeNet5 { get; } = Of(
+    public static ModelKind LeNet5 { get; } = CreateKind(
         "lenet5", "Two 5x5 convolutions with 6 and 16 channels and max pooling, then 120 and 84 hidden units.", (6, 16), 120, 84);
 
-    private static ModelKind Of(string name, string summary, (int First, int Second) channels, params int[] hidden) =>
+    private static ModelKind CreateKind(string name, string summary, (int First, int Second) channels, params int[] hidden) =>
         new(name, summary, [], (_, task) => Create(name, task, channels, hidden)) { NeedsImages = true };
 
     private static Architecture Create(string name, ModelTask task, (int First, int Second) channels, int[] hidden)
@@ -34,8 +35,8 @@ internal static class CnnModel
     private static ForwardPass Hidden(ImageShape image) => (x, p) =>
     {
         x = x.view(-1, image.Channels, image.Height, image.Width);
-        x = F.max_pool2d(F.relu(SameBitsConvolution.ByProduct(x, p[0], p[1])), 2);
-        x = F.max_pool2d(F.relu(SameBitsConvolution.ByProduct(x, p[2], p[3])), 2);
+        x = F.max_pool2d(F.relu(DeterministicConvolution.ByProduct(x, p[0], p[1])), 2);
+        x = F.max_pool2d(F.relu(DeterministicConvolution.ByProduct(x, p[2], p[3])), 2);
         x = x.flatten(1);
         for (var weight = 4; weight < p.Count - 2; weight += 2)
             x = F.relu(F.linear(x, p[weight], p[weight + 1]));

@@ -20,7 +20,7 @@ internal static class ModuleMetadata
     };
 
     /// <summary>The metadata entry, or none if the module has only parameters. Buffers of more than 8 MiB in all are left out.</summary>
-    public static IEnumerable<(string Key, string Text)> Of(PlugInModule? module)
+    public static IEnumerable<(string Key, string Text)> Collect(PlugInModule? module)
     {
         if (module is null || module.Tied.Count + module.Buffers.Count == 0)
             return [];

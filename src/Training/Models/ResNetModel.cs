@@ -45,7 +45,8 @@ internal static class ResNetModel
 
         layers.Layout.Add("fc.weight", task.Outputs, inputs).Add("fc.bias", task.Outputs);
         layers.Initial.AddRange(Initialiser.Uniform([inputs, inputs]));
-        var model = task.ByTorch(layers.Layout, layers.Initial, device => TorchModel.Of(layers.Layout, Body, device).WithHead(bias: true));
+        var model =
+            task.ByTorch(layers.Layout, layers.Initial, device => TorchModel.From(layers.Layout, Body, device).WithHead(bias: true));
         return model with { Layers = [Layer.Representation, Layer.Outputs] };
 
         Tensor Body(Tensor x, IReadOnlyList<Tensor> p) =>
@@ -97,7 +98,7 @@ internal static class ResNetModel
 
         private Tensor Layer(Tensor x, int stride)
         {
-            var z = SameBitsConvolution.Of(x, parameters[_next], stride);
+            var z = DeterministicConvolution.Apply(x, parameters[_next], stride);
             _next += 3;
             return F.group_norm(z, Groups, parameters[_next - 2], parameters[_next - 1]);
         }

@@ -55,9 +55,9 @@ internal sealed class ConvolutionStage(Convolution shape)
         {
             var count = Math.Min(_block, rows - start);
             _unfolding.Unfold(images[(start * shape.InputSize)..], count, _matrix.Span);
-            var product = new ProductShape(count * shape.Positions, shape.Lanes, _unfolding.PartSize);
+            var product = new MatMulShape(count * shape.Positions, shape.Lanes, _unfolding.PartSize);
             for (var part = 0; part < _unfolding.Parts; part++)
-                MatrixProducts.Multiply(product, 1, Lines(_matrix, part, count), WeightOf(_weight, part), part == 0 ? 0 : 1, _z.Span);
+                MatMul.Multiply(product, 1, Lines(_matrix, part, count), WeightOf(_weight, part), part == 0 ? 0 : 1, _z.Span);
             var at = start * shape.OutputSize;
             MaxPooling.Forward(shape, _z.Span, _bias, count, _outputs.Span[at..], _choices.AsSpan(at));
         }
@@ -78,11 +78,11 @@ internal sealed class ConvolutionStage(Convolution shape)
             var at = start * shape.OutputSize;
             MaxPooling.Backward(shape, _deltas.Span[at..], _choices.AsSpan(at), count, _z.Span, _biasGradient);
             _unfolding.Unfold(images[(start * shape.InputSize)..], count, _matrix.Span);
-            var product = new ProductShape(_unfolding.PartSize, shape.Lanes, count * shape.Positions, TransposeA: true);
+            var product = new MatMulShape(_unfolding.PartSize, shape.Lanes, count * shape.Positions, TransposeA: true);
             for (var part = 0; part < _unfolding.Parts; part++)
             {
                 var gradient = WeightOf(_weightGradient, part);
-                MatrixProducts.Multiply(product, 1, Lines(_matrix, part, count), _z.Span, start == 0 ? 0 : 1, gradient);
+                MatMul.Multiply(product, 1, Lines(_matrix, part, count), _z.Span, start == 0 ? 0 : 1, gradient);
             }
 
             if (!imageDeltas.IsEmpty)
@@ -106,10 +106,10 @@ internal sealed class ConvolutionStage(Convolution shape)
     {
         if (_matrixDelta.Length < _matrix.Length)
             _matrixDelta = FloatBlock.Allocate(_matrix.Length);
-        var product = new ProductShape(count * shape.Positions, _unfolding.PartSize, shape.Lanes, TransposeB: true);
+        var product = new MatMulShape(count * shape.Positions, _unfolding.PartSize, shape.Lanes, TransposeB: true);
         _matrixDelta.Span[(product.M * product.N)..].Clear();
         for (var part = 0; part < _unfolding.Parts; part++)
-            MatrixProducts.Multiply(product, 1, _z.Span, WeightOf(_weight, part), part == 0 ? 0 : 1, Lines(_matrixDelta, part, count));
+            MatMul.Multiply(product, 1, _z.Span, WeightOf(_weight, part), part == 0 ? 0 : 1, Lines(_matrixDelta, part, count));
         _unfolding.Fold(_matrixDelta.Span, count, imageDeltas);
     }
 

@@ -131,8 +131,8 @@ internal sealed class DenseEvaluation(IReadOnlyList<Dense> layers, LossKind loss
             for (var i = 0; i < units && !bias.IsEmpty; i++)
                 z.Slice(i * rows, rows).Fill(bias[unit + i]);
             TensorPrimitives.ConvertTruncating(weights.Slice(unit * layer.Inputs, units * layer.Inputs), _weights.AsSpan());
-            var product = new ProductShape(units, rows, layer.Inputs, TransposeB: l == 0);
-            MatrixProducts.Multiply(product, 1, _weights, _activations[l], bias.IsEmpty ? 0 : 1, z);
+            var product = new MatMulShape(units, rows, layer.Inputs, TransposeB: l == 0);
+            MatMul.Multiply(product, 1, _weights, _activations[l], bias.IsEmpty ? 0 : 1, z);
             if (l < layers.Count - 1)
                 TensorPrimitives.Max(z, 0, z);
         }

@@ -42,8 +42,8 @@ internal sealed class DenseStack(IReadOnlyList<Dense> layers, LossKind loss)
             var layer = layers[l];
             var z = _outputs[l].Span[..(rows * layer.Outputs)];
             var beta = Activations.FillRows(z, layer.BiasOf(parameters)) ? 1 : 0;
-            var product = new ProductShape(rows, layer.Outputs, layer.Inputs, TransposeB: true);
-            MatrixProducts.Multiply(product, 1, InputOf(l, inputs), layer.WeightOf(parameters), beta, z);
+            var product = new MatMulShape(rows, layer.Outputs, layer.Inputs, TransposeB: true);
+            MatMul.Multiply(product, 1, InputOf(l, inputs), layer.WeightOf(parameters), beta, z);
             if (l < layers.Count - 1)
                 Activations.Relu(z);
         }
@@ -127,8 +127,8 @@ internal sealed class DenseStack(IReadOnlyList<Dense> layers, LossKind loss)
         {
             var layer = layers[l];
             var delta = _deltas[l].Span[..(rows * layer.Outputs)];
-            var product = new ProductShape(layer.Outputs, layer.Inputs, rows, TransposeA: true);
-            MatrixProducts.Multiply(product, factor, delta, InputOf(l, inputs), beta, layer.WeightOf(target));
+            var product = new MatMulShape(layer.Outputs, layer.Inputs, rows, TransposeA: true);
+            MatMul.Multiply(product, factor, delta, InputOf(l, inputs), beta, layer.WeightOf(target));
             Activations.AddColumnSums(layer.BiasOf(target), delta, factor, beta, _columnSums);
         }
     }
@@ -139,7 +139,7 @@ internal sealed class DenseStack(IReadOnlyList<Dense> layers, LossKind loss)
     private Span<float> DeltaOf(int l, int row) => _deltas[l].Span.Slice(row * layers[l].Outputs, layers[l].Outputs);
 
     private void MultiplyByWeight(int l, ReadOnlySpan<float> parameters, int rows, Span<float> into) =>
-        MatrixProducts.Multiply(
+        MatMul.Multiply(
             new(rows, layers[l].Inputs, layers[l].Outputs), 1, _deltas[l].Span, layers[l].WeightOf(parameters), 0, into);
 
     private ReadOnlySpan<float> InputOf(int l, ReadOnlySpan<float> inputs) => l == 0 ? inputs : _outputs[l - 1].Span;

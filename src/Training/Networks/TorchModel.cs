@@ -37,7 +37,7 @@ internal sealed record TorchModel(Tensor[] Parameters, Func<Tensor, Tensor> Forw
     }
 
     /// <summary>A model that is a function of its parameters.</summary>
-    public static TorchModel Of(ParameterLayout layout, ForwardPass forward, Device device)
+    public static TorchModel From(ParameterLayout layout, ForwardPass forward, Device device)
     {
         var parameters = layout.Slots.Select(_ => empty(0, float32, device).requires_grad_(true)).ToArray();
         return new(parameters, x => forward(x, parameters));

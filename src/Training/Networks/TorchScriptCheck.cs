@@ -33,16 +33,16 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     {
         var parameters = module.named_parameters().ToArray();
         if (parameters.Length == 0)
-            throw Refused("the module has no parameters", "save a module with trainable layers");
+            throw Rejected("the module has no parameters", "save a module with trainable layers");
         var places = new Dictionary<nint, string>();
         foreach (var (name, parameter) in parameters)
         {
             if (parameter.dtype != float32)
-                throw Refused($"the elements of '{name}' are {parameter.dtype}", "call model.float() before you save it");
+                throw Rejected($"the elements of '{name}' are {parameter.dtype}", "call model.float() before you save it");
             parameter.requires_grad = true;
             var place = parameter.storage<float>().data_ptr();
             if (!places.TryAdd(place, name))
-                throw Refused($"'{name}' and '{places[place]}' are the same parameter", "give each layer its own parameters");
+                throw Rejected($"'{name}' and '{places[place]}' are the same parameter", "give each layer its own parameters");
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         long[] wanted = IsText ? [.. samples.shape, outputs] : [samples.shape[0], outputs];
         if (!y.shape.SequenceEqual(wanted))
         {
-            throw Refused(
+            throw Rejected(
                 $"{samples.shape[0]} samples produce outputs of shape ({string.Join(", ", y.shape)})",
                 $"the dataset requires ({string.Join(", ", wanted)}), one output per "
                 + $"{(IsText ? "position and token" : "class or target")}");
@@ -60,7 +60,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
 
         Differentiate(y);
         if (module.named_parameters().FirstOrDefault(pair => pair.parameter.grad is null).name is { } unused)
-            throw Refused($"'{unused}' does not affect the outputs", "remove that layer");
+            throw Rejected($"'{unused}' does not affect the outputs", "remove that layer");
     }
 
     private void CheckTraining(jit.ScriptModule<Tensor, object> module, bool frozenBuffers)
@@ -68,7 +68,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         var buffers = module.named_buffers().Select(pair => (pair.name, pair.buffer, Before: pair.buffer.clone())).ToArray();
         if (!AreSame(Compute(module), Compute(module)))
         {
-            throw Refused(
+            throw Rejected(
                 "the module's outputs are not deterministic in training mode, for example because of dropout, which the seed "
                 + "does not control",
                 "set p=0 or remove that layer");
@@ -77,7 +77,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         var changed = Array.Find(buffers, buffer => !AreSame(buffer.Before, buffer.buffer));
         if (changed.name is not null && !frozenBuffers)
         {
-            throw Refused(
+            throw Rejected(
                 $"training changes the buffer '{changed.name}', as batch normalisation does, but clients exchange only parameters",
                 "use GroupNorm, or freeze all buffers at their saved values with model.frozen_buffers: true");
         }
@@ -93,7 +93,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         }
         catch (Exception e) when (e is ExternalException or InvalidCastException)
         {
-            throw Refused(
+            throw Rejected(
                 $"the module fails on inputs of shape ({string.Join(", ", samples.shape)}): {TorchScriptFile.FirstLine(e)}",
                 IsText ? "it must take one int64 tensor of tokens with shape (n, context) and return one tensor" :
                 "it must take one float32 tensor with shape (n, channels, height, width) for images or (n, features) otherwise, and "
@@ -110,7 +110,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         }
         catch (ExternalException e)
         {
-            throw Refused(
+            throw Rejected(
                 $"the module's outputs have no gradient: {TorchScriptFile.FirstLine(e)}",
                 "remove detach, argmax and no_grad, and use device: cpu for operations that a GPU cannot train");
         }
@@ -119,5 +119,5 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     private static bool AreSame(Tensor a, Tensor b) =>
         a.detach().cpu().contiguous().bytes.SequenceEqual(b.detach().cpu().contiguous().bytes);
 
-    private InputException Refused(string what, string remedy) => new($"{file.Path}: {what}; {remedy}.");
+    private InputException Rejected(string what, string remedy) => new($"{file.Path}: {what}; {remedy}.");
 }

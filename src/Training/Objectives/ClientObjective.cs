@@ -7,7 +7,7 @@ namespace Starling.Training.Objectives;
 public sealed class ClientObjective(Architecture model, INetwork network, Dataset data) : IObjective, ILayers
 {
     private readonly Regulariser? _regulariser = model.Regulariser;
-    private readonly TwoLevels? _levels = model.Levels;
+    private readonly BilevelObjective? _levels = model.Levels;
     private bool _isReversed;
     private ReadOnlyMemory<int> _samples;
     private (int Client, Dataset Samples, ReadOnlyMemory<int> Rows) _upper;

@@ -10,17 +10,17 @@ public sealed record Regulariser(Func<Vector, double> Value, Action<Vector, Vect
     public static IReadOnlyList<Kind<Regulariser?, ParameterLayout>> Kinds { get; } =
     [
         new("none", "No regularisation.", [], (_, _) => null),
-        Of("l2", "lambda/2 * sum of x^2: weight decay as part of the loss.", lambda => new(
+        CreateKind("l2", "lambda/2 * sum of x^2: weight decay as part of the loss.", lambda => new(
             x => lambda / 2 * x.Dot(x),
             (x, into) => into.Add(lambda, x))),
-        Of("l1", "lambda * sum of |x|, with subgradient 0 at x = 0.", lambda => new(
+        CreateKind("l1", "lambda * sum of |x|, with subgradient 0 at x = 0.", lambda => new(
             x => lambda * x.Norm1(),
             (x, into) =>
             {
                 into.Add(lambda / 2, x.Sign());
                 into.Add(-lambda / 2, (-x).Sign());     // Sign(0) is +1 in both
             })),
-        Of("nonconvex", "lambda * sum of x^2/(1 + x^2), as used in papers on compression.", lambda => new(
+        CreateKind("nonconvex", "lambda * sum of x^2/(1 + x^2), as used in papers on compression.", lambda => new(
             x => lambda * x.Dot(x / (x * x).Affine(1, 1)),
             (x, into) =>
             {
@@ -29,7 +29,7 @@ public sealed record Regulariser(Func<Vector, double> Value, Action<Vector, Vect
             })),
     ];
 
-    private static Kind<Regulariser?, ParameterLayout> Of(string name, string summary, Func<double, Regulariser> create) => new(
+    private static Kind<Regulariser?, ParameterLayout> CreateKind(string name, string summary, Func<double, Regulariser> create) => new(
         name, summary, [Option.NonNegative("lambda", null, "Regularisation strength.")], (o, _) => Scoped(create(o.Number("lambda"))));
 
     private static Regulariser Scoped(Regulariser r) => new(

@@ -91,7 +91,7 @@ public sealed class ClientPartition
     /// <returns>The training samples of each client, and the held-out samples in ascending order.</returns>
     internal (ClientPartition Training, int[] Left) Without(int samples, double share, RandomKey key)
     {
-        var (kept, left) = WithoutHoldings.Of(_holdings, samples, share, key);
+        var (kept, left) = WithoutHoldings.Split(_holdings, samples, share, key);
         return (new(kept), left);
     }
 

@@ -26,7 +26,7 @@ internal sealed class WithoutHoldings : IHoldings
     /// <param name="share">The share, above 0 and below 1.</param>
     /// <param name="key">Where the randomness comes from.</param>
     /// <returns>What clients keep, and the samples that are left out, ascending.</returns>
-    public static (WithoutHoldings Kept, int[] Left) Of(IHoldings whole, int samples, double share, RandomKey key)
+    public static (WithoutHoldings Kept, int[] Left) Split(IHoldings whole, int samples, double share, RandomKey key)
     {
         var isDealt = new bool[samples];
         for (var client = 0; client < whole.Clients; client++)

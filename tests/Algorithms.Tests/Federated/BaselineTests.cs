@@ -69,7 +69,7 @@ public sealed class BaselineTests
     public void WhatWouldBeWithoutEffectOrWrong_IsRefused()
     {
         Assert.StartsWith("algorithm.alpha:", Assert.Throws<InputException>(() => Run("fedlesam", ("alpha", 0.5))).Message);
-        Assert.StartsWith("algorithm.name:", Assert.Throws<InputException>(() => ILayers.Of(_clients[0])).Message);
+        Assert.StartsWith("algorithm.name:", Assert.Throws<InputException>(() => ILayers.From(_clients[0])).Message);
         Assert.Throws<CodecException>(
             () => new FedWmSam(0.1, 0.1, false).Contribute(new(0, 1, 1, 1, new(double.NaN, Packet.Dense(Vector.Of(1)))), null!));
     }

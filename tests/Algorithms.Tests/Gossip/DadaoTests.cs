@@ -9,8 +9,8 @@ public sealed class DadaoTests
     public void Exchanges_AreAsFrequentAsTheGraphAsks(string kind, double chi1, double chi2, double rate)
     {
         var graph = kind == "symmetric exponential"
-            ? Graph.Of(Graphs.Build("exponential", new(8, default), ("symmetric", true)).First)
-            : Graph.Of(Graphs.Of(kind, 8));
+            ? Graph.From(Graphs.Build("exponential", new(8, default), ("symmetric", true)).First)
+            : Graph.From(Graphs.Of(kind, 8));
 
         Assert.Equal(chi1, graph.Connectivity.Chi1, 1e-8);
         Assert.Equal(chi2, graph.Connectivity.Chi2, 1e-8);
@@ -23,7 +23,7 @@ public sealed class DadaoTests
     public void Flow_MayStopAtAnyTime(double a, double b)
     {
         var m = Algorithms.Gossip.Dadao.FlowOf(0.5, 0.24);
-        var (first, second, whole) = (MatrixExponential.Of(m, a), MatrixExponential.Of(m, b), MatrixExponential.Of(m, a + b));
+        var (first, second, whole) = (MatrixExponential.Compute(m, a), MatrixExponential.Compute(m, b), MatrixExponential.Compute(m, a + b));
 
         for (var i = 0; i < 6; i++)
         {
@@ -43,5 +43,5 @@ public sealed class DadaoTests
     [Fact]
     public void TooManyNodes_AreRefused() => Assert.Equal(
         "topology: 1001 nodes are too many to compute the exchange rate; use at most 1000 nodes.",
-        Assert.Throws<InputException>(() => Graph.Of(Graphs.Ring(1001)).Connectivity).Message);
+        Assert.Throws<InputException>(() => Graph.From(Graphs.Ring(1001)).Connectivity).Message);
 }

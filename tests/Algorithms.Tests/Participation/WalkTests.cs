@@ -57,7 +57,7 @@ public sealed class WalkTests
 
     [Fact]
     public void Graph_LinksWhoHearsOrIsHeard() =>
-        Assert.Equal([1, 2, 4, 6, 7], Graph.Of(Graphs.Of("exponential", 8)).Neighbours(0));
+        Assert.Equal([1, 2, 4, 6, 7], Graph.From(Graphs.Of("exponential", 8)).Neighbours(0));
 
     private static WalkParticipation Walk(Graph graph, double[] target, double repulsion, ulong seed) =>
         new(graph, target, repulsion, 0.8, 0, new(seed));

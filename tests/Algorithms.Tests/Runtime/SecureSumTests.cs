@@ -41,7 +41,7 @@ public sealed class SecureSumTests
         var (round, settings) = Recorded(name);
         JsonElement[] clients = [.. round.GetProperty("clients").EnumerateArray()];
         var ids = Array.ConvertAll(clients, client => client.GetProperty("client").GetInt32());
-        var course = new SecureCourse(
+        var course = new SecureSimulation(
             ids, Bytes(clients[0], "masked"), () => RingOf(clients, ids), least: 3, settings.GetProperty("degree").GetInt32());
         while (course.Next is { } exchange)
             course.Pass(id => $"{exchange}".Equals(clients[Array.IndexOf(ids, id)].GetProperty("gone").GetString(), StringComparison.OrdinalIgnoreCase));
@@ -100,7 +100,7 @@ public sealed class SecureSumTests
     [InlineData(typeof(Gathered), null, null)]
     public void Parts_OfVectorsAndNumbersAlone_HaveAShape(Type part, int? numbers, int? vectors)
     {
-        var shape = PartShape.Of(part, null);
+        var shape = PartShape.From(part, null);
 
         Assert.Equal((numbers, vectors), (shape?.Numbers, shape?.Vectors));
     }
@@ -111,7 +111,7 @@ public sealed class SecureSumTests
     {
         var problem = new Problem(Vector.Zeros(dim), new ParameterLayout().Add("x", dim), 20, Survey.None);
         var inner = FederatedRuntime.Of(algorithm, new(problem, 7, new() { Steps = 1, LearningRate = 1 }, Link.Dense, Link.Dense));
-        return inner.WithSecureSum(PartShape.Of(inner.PartType, null)!, grid);
+        return inner.WithSecureSum(PartShape.From(inner.PartType, null)!, grid);
     }
 
     private static (JsonElement Round, JsonElement Settings) Recorded(string name)

@@ -28,7 +28,7 @@ public sealed class GridRoundingTests
     [InlineData(1001, 333)]
     public void Words_AreThoseOfTheStream_FromAnyPlace(int first, int count)
     {
-        var words = PhiloxWords.Of(_key, Purpose.Rounding, first, count, new uint[count + PhiloxWords.Spare]);
+        var words = PhiloxWords.Generate(_key, Purpose.Rounding, first, count, new uint[count + PhiloxWords.Spare]);
 
         Assert.Equal(Words(first + count)[first..], words.ToArray());
     }

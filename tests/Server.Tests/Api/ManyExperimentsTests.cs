@@ -17,7 +17,7 @@ public sealed class ManyExperimentsTests : IDisposable
     [BrowserFact]
     public async Task FiveThousandExperiments_AreListedInPages()
     {
-        var store = new ExperimentStore(new FileRowStore(_folder["experiments"]));
+        var store = new ExperimentStore(new FileRecordStore(_folder["experiments"]));
         var yaml = Digits.Of("fedavg");
         string[] ids = [.. Enumerable.Range(0, Count).Select(number => $"many-20260101-000000-{number:x8}")];
         foreach (var (number, id) in ids.Index())

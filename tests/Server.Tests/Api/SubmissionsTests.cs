@@ -14,8 +14,8 @@ public sealed class SubmissionsTests : IDisposable
     [Fact]
     public async Task AnExperiment_IsListedAsActiveAfterItsSubmissionIsStored()
     {
-        var rows = new Order(new FileRowStore(_folder.Path));
-        await using var silo = await TestSilo.Start(_folder.Path, builder => builder.Services.AddSingleton<IRowStore>(rows));
+        var rows = new Order(new FileRecordStore(_folder.Path));
+        await using var silo = await TestSilo.Start(_folder.Path, builder => builder.Services.AddSingleton<IRecordStore>(rows));
         using var submissions = new Submissions(
             silo.Resources, RunningServer.Options(_folder.Path), silo.Grains, TimeProvider.System, NullLogger<Submissions>.Instance);
         var yaml = Digits.Of("fedavg");
@@ -41,11 +41,11 @@ public sealed class SubmissionsTests : IDisposable
         Assert.Empty(silo.Store.All());
     }
 
-    private sealed class Order(IRowStore rows) : ForwardingRows(rows)
+    private sealed class Order(IRecordStore rows) : ForwardingRows(rows)
     {
-        public List<RowKey> TooEarly { get; } = [];
+        public List<RecordKey> TooEarly { get; } = [];
 
-        public override void Write(RowKey key, ReadOnlySpan<byte> value)
+        public override void Write(RecordKey key, ReadOnlySpan<byte> value)
         {
             if (key.Table is Table.Active or Table.Status && Read(new(key.Experiment, Table.Submission)) is null)
                 TooEarly.Add(key);

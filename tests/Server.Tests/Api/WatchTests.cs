@@ -13,13 +13,13 @@ public sealed class WatchTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task StorageThatIsAwayWhenTheExperimentHasEnded_HidesNoRound()
     {
-        var store = new ExperimentStore(new AwayOnce(new FileRowStore(_folder.Path), round: 2));
+        var store = new ExperimentStore(new AwayOnce(new FileRecordStore(_folder.Path), round: 2));
         store.Add("e", new("", "e", 3, DateTimeOffset.UnixEpoch, []));
         for (var round = 1; round <= 3; round++)
             store.Add("e", round, new(new() { Round = round }, [], [], [], [], false), null);
         store.SetStatus("e", new(ExperimentPhase.Complete, "", "hash"));
         var control = new ExperimentControl(
-            store, new(new FileRowStore(_folder.Path)), null!, TimeProvider.System, new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance));
+            store, new(new FileRecordStore(_folder.Path)), null!, TimeProvider.System, new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance));
 
         var rounds = new List<int>();
         await foreach (var item in control.Watch("e", 1, CancellationToken.None))
@@ -28,11 +28,11 @@ public sealed class WatchTests : IDisposable
         Assert.Equal([1, 2, 3], rounds);
     }
 
-    private sealed class AwayOnce(IRowStore rows, int round) : ForwardingRows(rows)
+    private sealed class AwayOnce(IRecordStore rows, int round) : ForwardingRows(rows)
     {
         private bool _wasAway;
 
-        public override WireBuffer? Read(RowKey key)
+        public override WireBuffer? Read(RecordKey key)
         {
             if (_wasAway || key.Table != Table.Commit || key.Round != round)
                 return base.Read(key);

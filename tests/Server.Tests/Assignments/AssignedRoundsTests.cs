@@ -56,7 +56,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     public async Task AnAssignmentThatFailsOrIsNeverAnswered_IsDoneByTheAggregatorsSilo(bool fails)
     {
         var (yaml, never) = (Digits.Of("scaffold"), new TaskCompletionSource());
-        _log.Before = call => call.Argument is not SiloOrder ? Task.CompletedTask : fails ? throw new OrleansException("lost in a test") : never.Task;
+        _log.Before = call => call.Argument is not SiloRequest ? Task.CompletedTask : fails ? throw new OrleansException("lost in a test") : never.Task;
 
         var status = await _one.End(_one.Submit(yaml));
         never.SetCanceled();
@@ -69,7 +69,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     public async Task ASiloThatCannotStoreStates_GivesItsAssignmentBack()
     {
         await using var cut = await _one.StartAnother(
-            Path.Combine(_folder.FullName, "cut"), silo => silo.Services.AddSingleton<IRowStore>(new NoStates(_one.Of<IRowStore>())));
+            Path.Combine(_folder.FullName, "cut"), silo => silo.Services.AddSingleton<IRecordStore>(new NoStates(_one.Of<IRecordStore>())));
         var (yaml, here) = (Digits.Of("scaffold"), cut.Resources.Cluster.Here);
         var run = await cut.LoadByHand("held", yaml);
         Participant[] first = [run.Participants()[0]];
@@ -138,7 +138,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
         }
     }
 
-    private IEnumerable<SiloOrder> Orders => _log.Calls.Where(call => call.Grain is IAssignmentGrain).Select(call => call.Argument).OfType<SiloOrder>();
+    private IEnumerable<SiloRequest> Orders => _log.Calls.Where(call => call.Grain is IAssignmentGrain).Select(call => call.Argument).OfType<SiloRequest>();
 
     private static (string, long, long, double?) Facts(RoundRecord record) => (record.StateHash, record.BytesUp, record.BytesDown, record.TestLoss);
 
@@ -149,9 +149,9 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(_log);
     }
 
-    private sealed class NoStates(IRowStore rows) : ForwardingRows(rows)
+    private sealed class NoStates(IRecordStore rows) : ForwardingRows(rows)
     {
-        public override void Write(RowKey key, ReadOnlySpan<byte> value) =>
+        public override void Write(RecordKey key, ReadOnlySpan<byte> value) =>
             base.Write(key.Table == Table.Client ? throw new IOException("no room") : key, value);
     }
 }

@@ -47,9 +47,9 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         _log.After = call => Helped(IsSecondOrder(call));
 
         await FirstRounds("scaffold", isAggregatorLate: true, silo =>
-            silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Parcels>(provider, 700)));
+            silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Transfers>(provider, 700)));
 
-        Assert.Contains(_log.Calls, call => call.Grain is IParcelGrain);
+        Assert.Contains(_log.Calls, call => call.Grain is ITransferGrain);
         Assert.Empty(_lines.Lines);
     }
 
@@ -83,16 +83,16 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         Assert.DoesNotContain(_log.Calls, call => call.Method == nameof(IHandoverGrain.HandOver));
     }
 
-    private SiloOrder[] Orders => [.. _log.Calls.Select(call => call.Argument).OfType<SiloOrder>()];
+    private SiloRequest[] Orders => [.. _log.Calls.Select(call => call.Argument).OfType<SiloRequest>()];
 
-    private bool IsSecondOrder(Call call) => call.Argument is SiloOrder order && !ReferenceEquals(order, Orders[0]);
+    private bool IsSecondOrder(Call call) => call.Argument is SiloRequest order && !ReferenceEquals(order, Orders[0]);
 
     // Of the aggregator's silo at the start: it had what the first order left.
     private int OwnBranches()
     {
         var blocks = new Blocks(45);
         var other = Orders[0].Blocks.SelectMany(branch => branch.Participants).Select(who => blocks.Of(who.Client)).ToHashSet();
-        return Branch.Of(block => !other.Contains(block), Enumerable.Range(0, blocks.Count), blocks.Count).Count;
+        return Branch.Covering(block => !other.Contains(block), Enumerable.Range(0, blocks.Count), blocks.Count).Count;
     }
 
     private Task Helped(bool has)
@@ -115,7 +115,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         var rounds = new AssignedRounds(run.Setup, _one.Resources, _one.Grains, _lines);
         var (late, early) = isAggregatorLate ? (_one, _other) : (_other, _one);
         var ordered = new TaskCompletionSource();
-        _log.Before = call => Task.FromResult(call.Argument is SiloOrder && ordered.TrySetResult());
+        _log.Before = call => Task.FromResult(call.Argument is SiloRequest && ordered.TrySetResult());
         await Hold(late, _helped.Task);
         await Hold(early, ordered.Task.ContinueWith(_ => Task.Delay(_long), TaskScheduler.Default).Unwrap());
 

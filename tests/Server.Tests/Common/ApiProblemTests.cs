@@ -13,7 +13,7 @@ public sealed class ApiProblemTests
     [MemberData(nameof(WhatPasses))]
     public void WhatPasses_IsUnavailable_AndTellsNothing(Exception e)
     {
-        var problem = ApiProblem.Of(e)!;
+        var problem = ApiProblem.From(e)!;
 
         Assert.Equal((StatusCode.Unavailable, 503), (problem.Grpc, problem.Http));
         Assert.DoesNotContain("not-to-be-told", problem.Message);
@@ -22,11 +22,11 @@ public sealed class ApiProblemTests
     [Fact]
     public void WhatTheCallerCanChange_IsToldInFull()
     {
-        var problem = ApiProblem.Of(new InputException("rounds: must be positive"))!;
+        var problem = ApiProblem.From(new InputException("rounds: must be positive"))!;
 
         Assert.Equal((StatusCode.InvalidArgument, 400, "rounds: must be positive"), (problem.Grpc, problem.Http, problem.Message));
     }
 
     [Fact]
-    public void AFaultOfTheServer_IsNotDescribed() => Assert.Null(ApiProblem.Of(new InvalidOperationException("There must be one.")));
+    public void AFaultOfTheServer_IsNotDescribed() => Assert.Null(ApiProblem.From(new InvalidOperationException("There must be one.")));
 }

@@ -49,7 +49,7 @@ public sealed class OpenRoundTests
     private static OpenRound Open(bool isGossip, params int[] blocks)
     {
         var message = isGossip ? null : new BroadcastMessage(3, new(WireBuffer.Of([1])), null, 0);
-        return new(_at, message, [.. blocks.Select(block => new BlockOrder(_at, block, [], null, false, 1, []))], 0);
+        return new(_at, message, [.. blocks.Select(block => new BlockRequest(_at, block, [], null, false, 1, []))], 0);
     }
 
     private static BlockResult Report(int block) => new(_at, block, null, [], []);

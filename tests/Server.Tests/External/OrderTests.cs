@@ -45,7 +45,7 @@ public sealed class OrderTests : IDisposable
         return (new(new("silo", 1), new(await host.Resources.LoadAsync(id), 0), host.Service<SessionServices>()), id);
     }
 
-    private static RemoteOrder Order(string id, int round) =>
+    private static RemoteRequest Order(string id, int round) =>
         new(new(id, round, 1), RemoteWork.Local, 0, 0, new(new(new WireBuffer(MessageBytes)), false, false, 0), [], 60, false);
 
     private static async Task<IEnumerable<uint>> Sent(ClientSession session)

@@ -46,7 +46,7 @@ public sealed class ProcessTests : IDisposable
         if (algorithm == "onebit_adam")
             yaml = yaml.Replace("learning_rate: 0.05", "learning_rate: 0.0003", StringComparison.Ordinal);
         var expected = Digits.InProcess(yaml);
-        var store = new ExperimentStore(new FileRowStore(Path.Combine(Folder("server"), "experiments")));
+        var store = new ExperimentStore(new FileRecordStore(Path.Combine(Folder("server"), "experiments")));
         var external = ExternalDigits.Of(yaml, deadline: 100, clients: Clients);
         store.Add("killed", new(external, "killed", Rounds, DateTimeOffset.UnixEpoch, []));
         var port = FreePort.Next();

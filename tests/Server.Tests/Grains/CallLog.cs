@@ -40,7 +40,7 @@ internal sealed class CallLog : IIncomingGrainCallFilter
 internal sealed record Call(string Method, string Key, object Grain, object? Argument)
 {
     /// <summary>A client's or node's order.</summary>
-    public ClientOrder? Order => Grain is IClientGrain or INodeGrain ? Argument as ClientOrder : null;
+    public ClientRequest? Order => Grain is IClientGrain or INodeGrain ? Argument as ClientRequest : null;
 
     /// <summary>A client's or node's result on its way to its block.</summary>
     public ClientResult? Result => Argument as ClientResult;

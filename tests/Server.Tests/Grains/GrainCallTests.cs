@@ -76,10 +76,10 @@ public sealed class GrainCallTests : IDisposable
         Assert.Equal((ExperimentPhase.Complete, Digits.InProcess(Digits.Asynchronous()).FinalHash), (status.Phase, status.FinalHash));
         Assert.True(overtaken > 0, "No result arrived before the answer to its dispatch.");
 
-        bool HasResult(ClientOrder order) => ResultsOf(order.At.Round).Any(result => (result.At, result.Client) == (order.At, order.Who.Client));
+        bool HasResult(ClientRequest order) => ResultsOf(order.At.Round).Any(result => (result.At, result.Client) == (order.At, order.Who.Client));
     }
 
-    // Such calls may take half an hour, for the parcels that their receivers fetch.
+    // Such calls may take half an hour, for the transfers that their receivers fetch.
     [Fact]
     public async Task AnOrderThatNeverArrives_IsGivenAgain()
     {
@@ -96,7 +96,7 @@ public sealed class GrainCallTests : IDisposable
 
         static string? ExperimentOf(Call call) => call switch
         {
-            { Argument: SiloOrder { Message: not null } order } => order.Blocks[0].At.Experiment,
+            { Argument: SiloRequest { Message: not null } order } => order.Blocks[0].At.Experiment,
             { Argument: SiloDispatch dispatch } => dispatch.Clients[0].At.Experiment,
             { Grain: INodeGrain, Order.At: { Round: 2 } at } => at.Experiment,
             _ => null,
@@ -211,7 +211,7 @@ public sealed class GrainCallTests : IDisposable
 
         var arrived = errors.Select(error => serializer.Deserialize<Exception>(serializer.SerializeToArray(error))!);
 
-        Assert.Equal(errors.Select(error => new WorkFailure(FailureKind.Interrupted, error.Message)), arrived.Select(WorkFailure.Of));
+        Assert.Equal(errors.Select(error => new WorkFailure(FailureKind.Interrupted, error.Message)), arrived.Select(WorkFailure.From));
     }
 
     [Fact]
@@ -220,7 +220,7 @@ public sealed class GrainCallTests : IDisposable
         await using var silo = await Start();
         var (serializer, refusal) = (silo.Of<Serializer>(), new PostgresException("permission denied for table rows", "ERROR", "ERROR", "42501"));
 
-        var arrived = WorkFailure.Of(serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(refusal))!);
+        var arrived = WorkFailure.From(serializer.Deserialize<Exception>(serializer.SerializeToArray<Exception>(refusal))!);
 
         Assert.Equal(new(FailureKind.Failed, $"The database rejected an operation of the experiment: {refusal.Message}"), arrived);
     }
@@ -235,7 +235,7 @@ public sealed class GrainCallTests : IDisposable
         Assert.InRange(threads, Environment.ProcessorCount + 3, int.MaxValue);
     }
 
-    private IEnumerable<ClientOrder> OrdersOf(int round) => _log.Calls.Select(call => call.Order).Where(order => order?.At.Round == round)!;
+    private IEnumerable<ClientRequest> OrdersOf(int round) => _log.Calls.Select(call => call.Order).Where(order => order?.At.Round == round)!;
 
     private IEnumerable<ClientResult> ResultsOf(int round) => _log.Calls.Select(call => call.Result).Where(result => result?.At.Round == round)!;
 

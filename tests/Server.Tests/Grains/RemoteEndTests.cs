@@ -153,9 +153,9 @@ public sealed class RemoteEndTests : IDisposable
         Assert.Null((await reply).Failure);
     }
 
-    private static RemoteOrder Order(int round = 1, int phase = 0) => new(_at with { Round = round }, RemoteWork.Local, phase, 0, null, [], 10, false);
+    private static RemoteRequest Order(int round = 1, int phase = 0) => new(_at with { Round = round }, RemoteWork.Local, phase, 0, null, [], 10, false);
 
-    private static RemoteReply Reply(RemoteOrder order) => new(order.At, order.Work, order.Phase, 3, null, [], false, null);
+    private static RemoteReply Reply(RemoteRequest order) => new(order.At, order.Work, order.Phase, 3, null, [], false, null);
 
     private sealed class Gateway : IGatewayGrain
     {
@@ -163,13 +163,13 @@ public sealed class RemoteEndTests : IDisposable
 
         public bool IsSilent { get; set; }
 
-        public List<(long Session, RemoteOrder Order)> Delivered { get; } = [];
+        public List<(long Session, RemoteRequest Order)> Delivered { get; } = [];
 
         public List<long> Excluded { get; } = [];
 
         public List<long> Replaced { get; } = [];
 
-        public Task<bool> Deliver(long session, RemoteOrder order)
+        public Task<bool> Deliver(long session, RemoteRequest order)
         {
             Delivered.Add((session, order));
             if (IsSilent)
@@ -177,7 +177,7 @@ public sealed class RemoteEndTests : IDisposable
             return IsGone ? Task.FromException<bool>(new OrleansException("The silo is gone.")) : Task.FromResult(true);
         }
 
-        public Task Exclude(long session, RemoteOrder order, string reason)
+        public Task Exclude(long session, RemoteRequest order, string reason)
         {
             Excluded.Add(session);
             return Task.CompletedTask;

@@ -39,8 +39,8 @@ public sealed class RestartTests : IDisposable
     [Fact]
     public async Task OnlyExperimentsThatAreNotOver_AreLookedAtAgainAndAgain()
     {
-        var reads = new StatusReads(new FileRowStore(Path.Combine(_folder.FullName, "experiments")));
-        await using var silo = await TestSilo.Start(_folder.FullName, silo => silo.Services.AddSingleton<IRowStore>(reads));
+        var reads = new StatusReads(new FileRecordStore(Path.Combine(_folder.FullName, "experiments")));
+        await using var silo = await TestSilo.Start(_folder.FullName, silo => silo.Services.AddSingleton<IRecordStore>(reads));
         var over = silo.Submit(Digits.Of("fedavg", rounds: 1));
         await silo.End(over);
         await FederationHost.Until(() => silo.Store.Active().Count == 0, "no experiment is active");
@@ -77,13 +77,13 @@ public sealed class RestartTests : IDisposable
     }
 
     /// <summary>Counts how often the status of an experiment is read.</summary>
-    private sealed class StatusReads(IRowStore rows) : ForwardingRows(rows)
+    private sealed class StatusReads(IRecordStore rows) : ForwardingRows(rows)
     {
         private readonly ConcurrentDictionary<string, int> _reads = [];
 
         public int Of(string experiment) => _reads.GetValueOrDefault(experiment);
 
-        public override WireBuffer? Read(RowKey key)
+        public override WireBuffer? Read(RecordKey key)
         {
             if (key.Table == Table.Status)
                 _reads.AddOrUpdate(key.Experiment, 1, (_, count) => count + 1);

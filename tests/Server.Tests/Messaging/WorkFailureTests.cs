@@ -27,7 +27,7 @@ public sealed class WorkFailureTests
     [MemberData(nameof(Failures))]
     public void WhatPasses_IsToldFromWhatDoesNot(FailureKind kind, Exception e)
     {
-        var failure = WorkFailure.Of(e);
+        var failure = WorkFailure.From(e);
 
         Assert.Equal((kind, kind == FailureKind.Damaged ? 7 : 0), (failure.Kind, failure.Round));
         Assert.Contains(e.Message, failure.Reason, StringComparison.Ordinal);

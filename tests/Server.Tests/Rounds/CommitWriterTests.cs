@@ -67,7 +67,7 @@ public sealed class CommitWriterTests
     public async Task AfterARoundThatAnotherProcessHasCommitted_ThereIsNoRoomForMore()
     {
         using var folder = new TempFolder();
-        var store = new ExperimentStore(new FileRowStore(folder.Path));
+        var store = new ExperimentStore(new FileRecordStore(folder.Path));
         var writer = new CommitWriter(store, Id, gathers: false, TimeProvider.System, commit => _committed.Add(commit.Record.Round));
         store.Add(Id, [Round(2)], WireBuffer.Of([7]));
 
@@ -84,7 +84,7 @@ public sealed class CommitWriterTests
     {
         var (database, yaml) = (SharedPostgres.NewDatabase(), Digits.Of("fedavg", rounds: 200, more: "evaluation: { every: 0 }"));
         await using var silo = await TestSilo.StartOnDatabase(database);
-        var (id, rows, damaged) = (silo.Submit(yaml), silo.Of<IRowStore>(), new RejectionLog());
+        var (id, rows, damaged) = (silo.Submit(yaml), silo.Of<IRecordStore>(), new RejectionLog());
         var status = await silo.End(id);
         var before = rows.Rounds(id, Table.Server).SkipLast(1).LastOrDefault();
         rows.Delete(new(id, Table.Server, 0, 200));

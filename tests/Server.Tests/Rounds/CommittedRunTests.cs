@@ -39,7 +39,7 @@ public sealed class CommittedRunTests : IDisposable
         var id = silo.Submit(Digits.Of("fedspeed", rounds: All));
         await silo.End(id);
 
-        var run = await Load(silo, id, new(new LateRows(new FileRowStore(Path.Combine(_folder.FullName, "experiments")), 20)));
+        var run = await Load(silo, id, new(new LateRows(new FileRecordStore(Path.Combine(_folder.FullName, "experiments")), 20)));
 
         Assert.Equal(All + 1, run.NextRound);
         Assert.Empty(_damaged.Lines);
@@ -49,7 +49,7 @@ public sealed class CommittedRunTests : IDisposable
     private Task<CommittedRun> Load(TestSilo silo, string id, ExperimentStore store) => silo.Load(id, _damaged, store);
 
     // Whoever asks for the first time learns of a few rounds only, as if the others were made right after that.
-    private sealed class LateRows(IRowStore rows, int known) : ForwardingRows(rows)
+    private sealed class LateRows(IRecordStore rows, int known) : ForwardingRows(rows)
     {
         private bool _isAsked;
 

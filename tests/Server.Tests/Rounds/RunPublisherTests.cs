@@ -1,5 +1,5 @@
 using System.Text;
-using Starling.Reports.Views;
+using Starling.Runs.Views;
 using Starling.Server.Tests.Hostile;
 using Xunit;
 

@@ -61,7 +61,7 @@ public sealed class AdmissionTests : IDisposable
     public async Task ExperimentWithSecureSums_IsStoredAsNewerForEarlierServers_AndOthersAreNot()
     {
         await using var server = await RunningServer.Start(_folder.Path);
-        var rows = new FileRowStore(_folder["experiments"]);
+        var rows = new FileRecordStore(_folder["experiments"]);
 
         string[] ids = [(await server.Submit(_secure)).Id, (await server.Submit(Digits.Of("fedavg"))).Id];
         await server.Watch(ids[0]);

@@ -29,7 +29,7 @@ internal sealed class SecureRun : IAsyncDisposable
         _yaml = Digits.Of(algorithm, rounds, $"secure_aggregation: {{ max_samples: 1000{secure} }}\n")
             .Replace("clients: 6", $"clients: {clients}").Replace("participation: { kind: uniform, count: 4 }\n", "");
         _data = ExternalDigits.Export(_yaml, Directory.CreateDirectory(_folder["data"]).FullName);
-        Store = new(new FileRowStore(_folder["server/experiments"]));
+        Store = new(new FileRecordStore(_folder["server/experiments"]));
         Store.Add(Id, new(ExternalDigits.Of(_yaml, 60, federation, clients), Id, rounds, DateTimeOffset.UnixEpoch, []));
         Tap = new(_port);
     }

@@ -23,9 +23,9 @@ public sealed class DeviceTrainersTests
         var (onCpu, onGpu) = (ExperimentSetup.Load(experiment, ComputeTarget.Host), ExperimentSetup.Load(experiment, _gpu));
         using var trainers = new DeviceTrainers([_gpu, _gpu]);
 
-        Assert.Same(trainers.Of(onCpu, 0), trainers.Of(onCpu, 1));
-        Assert.Equal((ComputeTarget.Host, Environment.ProcessorCount), (trainers.Of(onCpu, 0).Target, trainers.ThreadsOf(onCpu)));
-        Assert.NotSame(trainers.Of(onGpu, 0), trainers.Of(onGpu, 1));
-        Assert.Equal((_gpu, 2), (trainers.Of(onGpu, 1).Target, trainers.ThreadsOf(onGpu)));
+        Assert.Same(trainers.For(onCpu, 0), trainers.For(onCpu, 1));
+        Assert.Equal((ComputeTarget.Host, Environment.ProcessorCount), (trainers.For(onCpu, 0).Target, trainers.ThreadsOf(onCpu)));
+        Assert.NotSame(trainers.For(onGpu, 0), trainers.For(onGpu, 1));
+        Assert.Equal((_gpu, 2), (trainers.For(onGpu, 1).Target, trainers.ThreadsOf(onGpu)));
     }
 }

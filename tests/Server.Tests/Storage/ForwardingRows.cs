@@ -1,19 +1,19 @@
 namespace Starling.Server.Tests.Storage;
 
 /// <summary>Rows of another store; a test overrides what shall happen differently.</summary>
-internal abstract class ForwardingRows(IRowStore rows) : IRowStore
+internal abstract class ForwardingRows(IRecordStore rows) : IRecordStore
 {
-    public bool Add(RowKey key, ReadOnlySpan<byte> value) => rows.Add(key, value);
+    public bool Add(RecordKey key, ReadOnlySpan<byte> value) => rows.Add(key, value);
 
-    public bool Add(RowKey key, ReadOnlySpan<byte> value, RowKey with, ReadOnlySpan<byte> content) => rows.Add(key, value, with, content);
+    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content) => rows.Add(key, value, with, content);
 
-    public virtual void Write(RowKey key, ReadOnlySpan<byte> value) => rows.Write(key, value);
+    public virtual void Write(RecordKey key, ReadOnlySpan<byte> value) => rows.Write(key, value);
 
-    public virtual WireBuffer? Read(RowKey key) => rows.Read(key);
+    public virtual WireBuffer? Read(RecordKey key) => rows.Read(key);
 
     public virtual IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0) => rows.Rounds(experiment, table, owner);
 
-    public void Delete(RowKey key) => rows.Delete(key);
+    public void Delete(RecordKey key) => rows.Delete(key);
 
     public IReadOnlyList<string> Experiments(Table table) => rows.Experiments(table);
 }

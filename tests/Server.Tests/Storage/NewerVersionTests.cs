@@ -10,7 +10,7 @@ public sealed class NewerVersionTests : IDisposable
     private static readonly Table[] _tables = [Table.Server, Table.Commit, Table.Status, Table.Submission];
     private readonly TempFolder _folder = new();
 
-    private ExperimentStore Store => new(new FileRowStore(_folder["experiments"]));
+    private ExperimentStore Store => new(new FileRecordStore(_folder["experiments"]));
 
     public void Dispose() => _folder.Dispose();
 
@@ -61,8 +61,8 @@ public sealed class NewerVersionTests : IDisposable
     [InlineData(nameof(Table.Status), "{\"Phase\":6,\"Message\":\"\",\"FinalHash\":null}")]
     public void ADocumentOfANewerVersion_IsNotCalledDamaged(string table, string document)
     {
-        var key = new RowKey("e", Enum.Parse<Table>(table), 0, table == "Commit" ? 1 : 0);
-        new FileRowStore(_folder["experiments"]).Write(key, System.Text.Encoding.UTF8.GetBytes(document));
+        var key = new RecordKey("e", Enum.Parse<Table>(table), 0, table == "Commit" ? 1 : 0);
+        new FileRecordStore(_folder["experiments"]).Write(key, System.Text.Encoding.UTF8.GetBytes(document));
         Action read = key.Table switch
         {
             Table.Submission => () => Store.Submission("e"),

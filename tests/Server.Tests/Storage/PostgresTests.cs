@@ -11,10 +11,10 @@ public sealed class PostgresTests
         using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
 
         await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => Task.Run(() => PostgresSchema.Migrate(source))));
-        new PostgresRowStore(source).Write(new("x", Table.Input), [1]);
+        new PostgresRecordStore(source).Write(new("x", Table.Input), [1]);
         PostgresSchema.Migrate(source);
 
-        Assert.Equal([1], new PostgresRowStore(source).Read(new("x", Table.Input))!.Bytes.ToArray());
+        Assert.Equal([1], new PostgresRecordStore(source).Read(new("x", Table.Input))!.Bytes.ToArray());
     }
 
     [PostgresFact]

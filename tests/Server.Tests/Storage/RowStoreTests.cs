@@ -6,7 +6,7 @@ namespace Starling.Server.Tests.Storage;
 
 public sealed class RowStoreTests
 {
-    private static readonly RowKey _key = new("an-experiment", Table.Client, 7, 3);
+    private static readonly RecordKey _key = new("an-experiment", Table.Client, 7, 3);
 
     public static TheoryData<string> Kinds => ["files", "postgres", "pieces"];
 
@@ -111,7 +111,7 @@ public sealed class RowStoreTests
     {
         using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(source);
-        var rows = new PostgresRowStore(source, most: 5, piece: 2);
+        var rows = new PostgresRecordStore(source, most: 5, piece: 2);
         Execute("INSERT INTO starling_cluster VALUES ('c')");
         Execute("INSERT INTO starling_silo VALUES ('c', '10.0.0.1', 11111, 1, 'rows-2 10.0.0.1:11111', 'new', 3, 30000, NULL, now(), now())");
         Execute("INSERT INTO starling_silo VALUES ('c', '10.0.0.2', 11111, 1, 'Silo_a1b2c', 'old', 3, 30000, NULL, now(), now())");
@@ -134,7 +134,7 @@ public sealed class RowStoreTests
     {
         using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(source);
-        var (rows, usual) = (new PostgresRowStore(source, most: 5, piece: 2), new PostgresRowStore(source));
+        var (rows, usual) = (new PostgresRecordStore(source, most: 5, piece: 2), new PostgresRecordStore(source));
 
         rows.Write(_key, [1, 2, 3, 4, 5, 6, 7]);
         rows.Write(_key, [9, 8, 7, 6, 5, 4]);
@@ -158,7 +158,7 @@ public sealed class RowStoreTests
     {
         using var source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(source);
-        new PostgresRowStore(source, most: 5, piece: 2).Write(_key, [1, 2, 3, 4, 5]);
+        new PostgresRecordStore(source, most: 5, piece: 2).Write(_key, [1, 2, 3, 4, 5]);
 
         using var command = source.CreateCommand("SELECT content FROM starling_row");
         Assert.Equal([.. "starling-row-01\n"u8, 5, 0, 0, 0, 0, 0, 0, 0, .. SHA256.HashData([1, 2, 3, 4, 5]), 1, 2, 3, 4, 5], (byte[])command.ExecuteScalar()!);
@@ -168,7 +168,7 @@ public sealed class RowStoreTests
     public void TheBytesOfAFile_DoNotChangeBetweenVersions()
     {
         var folder = Directory.CreateTempSubdirectory("starling-test-");
-        new FileRowStore(folder.FullName).Write(_key, [1, 2, 3]);
+        new FileRecordStore(folder.FullName).Write(_key, [1, 2, 3]);
 
         var file = Path.Combine(folder.FullName, "an-experiment", "client", "7", "000000003.row");
         Assert.Equal([.. "starling-row-01\n"u8, 3, 0, 0, 0, 0, 0, 0, 0, .. SHA256.HashData([1, 2, 3]), 1, 2, 3], File.ReadAllBytes(file));

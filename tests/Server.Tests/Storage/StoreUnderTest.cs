@@ -13,19 +13,19 @@ internal sealed class StoreUnderTest : IDisposable
         if (kind == "files")
         {
             _folder = Directory.CreateTempSubdirectory("starling-test-");
-            Rows = new FileRowStore(_folder.FullName);
+            Rows = new FileRecordStore(_folder.FullName);
             return;
         }
 
         _source = NpgsqlDataSource.Create(SharedPostgres.NewDatabase());
         PostgresSchema.Migrate(_source);
-        Rows = kind == "pieces" ? new PostgresRowStore(_source, most: 0, piece: 30_000) : new PostgresRowStore(_source);
+        Rows = kind == "pieces" ? new PostgresRecordStore(_source, most: 0, piece: 30_000) : new PostgresRecordStore(_source);
     }
 
-    public IRowStore Rows { get; }
+    public IRecordStore Rows { get; }
 
     /// <summary>Changes one byte of a stored row.</summary>
-    public void Damage(RowKey key)
+    public void Damage(RecordKey key)
     {
         if (_folder is not null)
         {

@@ -21,7 +21,7 @@ public sealed class StoredCommitTests : IDisposable
             await silo.Reach(id, 3);
         }
 
-        var rows = new FileRowStore(Path.Combine(_folder.Path, "experiments"));
+        var rows = new FileRecordStore(Path.Combine(_folder.Path, "experiments"));
         var store = new ExperimentStore(rows);
         var done = store.RoundsDone(id);
         Assert.InRange(done, 3, 39);
@@ -39,7 +39,7 @@ public sealed class StoredCommitTests : IDisposable
     [Fact]
     public void ARowWithoutAVersion_HasEveryValue()
     {
-        var rows = new FileRowStore(_folder.Path);
+        var rows = new FileRecordStore(_folder.Path);
         rows.Write(new("e", Table.Commit, 0, 2), """
             {"Line":"2,1.88556855484005,,0.4,2,192400,1924,0.0052,1E-07,,,,ccf0","Participants":[1,4],"BytesUp":[192396,4],
             "BytesDown":[1920,4],"Dropped":[{"Client":3,"Reason":"It left."}],"MixedKernels":true}
@@ -68,7 +68,7 @@ public sealed class StoredCommitTests : IDisposable
     [Fact]
     public void ARecord_IsStoredToTheBit()
     {
-        var store = new ExperimentStore(new FileRowStore(_folder.Path));
+        var store = new ExperimentStore(new FileRecordStore(_folder.Path));
         var record = new RoundRecord { Round = 1, TrainLoss = 1.0 / 3, TestLoss = double.PositiveInfinity, BytesUp = long.MaxValue };
         store.Add("e", 1, new(record with { Extra = new Dictionary<string, double> { ["epsilon"] = 0.1 } }, [], [], [], [], false), null);
 

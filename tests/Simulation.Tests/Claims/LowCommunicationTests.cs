@@ -149,7 +149,7 @@ public sealed class LowCommunicationTests : IDisposable
     public void ThePlan_SaysWhatTheExchangeCosts(string text, params string[] sets)
     {
         var setup = ExperimentSetup.Load(Digits.Of("diloco", [Devices, Links, Ring, .. sets]));
-        Assert.Contains(text, string.Join('\n', PlanRows.Of(setup, RunPlan.Of(setup))));
+        Assert.Contains(text, string.Join('\n', PlanRows.Create(setup, RunPlan.Of(setup))));
     }
 
     [Theory]

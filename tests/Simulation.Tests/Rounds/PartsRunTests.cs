@@ -120,7 +120,7 @@ public sealed class PartsRunTests : IDisposable
     public void FineTuning_MovesTheWholeModel_OrTheAdapters(string parts, bool movesHead)
     {
         var setup = ExperimentSetup.Load(Of("fedavg", parts, Personalised, "evaluation.fine_tune={ steps: 1, learning_rate: 0.1 }"));
-        var models = (WholeModels)Run(setup.Experiment);
+        var models = (CompleteModels)Run(setup.Experiment);
         var tuned = models.FineTuned(0, ObjectiveOf(setup, 0), (x, f) =>
         {
             f.Descend(x, Batch.Full(f.SampleCount), new(0.1f));

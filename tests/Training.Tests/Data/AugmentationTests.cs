@@ -59,11 +59,11 @@ public sealed class AugmentationTests
     [Fact]
     public void WhatIsNoImage_AndWhatWouldLeaveNothing_IsRefused()
     {
-        Refusal.Says("the samples are not images", () => Augmentation.Of(Section(("crop", 1)), new(12, 5, null)));
-        Refusal.Says("images of 2x3 pixels cannot be shifted by 2; use at most 1", () => Augmentation.Of(Section(("crop", 2)), new(12, 5, _image)));
+        Refusal.Says("the samples are not images", () => Augmentation.From(Section(("crop", 1)), new(12, 5, null)));
+        Refusal.Says("images of 2x3 pixels cannot be shifted by 2; use at most 1", () => Augmentation.From(Section(("crop", 2)), new(12, 5, _image)));
     }
 
-    private static Augmentation Of(params (string Name, object? Value)[] options) => Augmentation.Of(Section(options), new(12, 5, _image));
+    private static Augmentation Of(params (string Name, object? Value)[] options) => Augmentation.From(Section(options), new(12, 5, _image));
 
     private static OptionValues Section(params (string Name, object? Value)[] options) =>
         new Kind("augment", "", Augmentation.Key.Section!.Keys).Values(options);

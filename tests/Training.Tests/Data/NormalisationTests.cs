@@ -54,7 +54,7 @@ public sealed class NormalisationTests
     public void Of_TakesEachColumn_OverTheRowsThatCount()
     {
         var samples = Dataset.OfFloats([1, 7, 5, 7, 1000, 7, 3, 7], 2, new int[4], 1);
-        var by = Normalisation.Of(samples, [0, 1, 3]);
+        var by = Normalisation.From(samples, [0, 1, 3]);
 
         // Mean 3, variance (4 + 4 + 0)/3; what is the same everywhere becomes 0.
         Assert.Equal("{ mean: [3, 7], deviation: [1.6329932, 1] }", $"{by}");
@@ -66,7 +66,7 @@ public sealed class NormalisationTests
     {
         var samples = Dataset.OfBytes([0, 2, 4, 4, 1, 3, 2, 4, 4, 4, 5, 7], 6, 1, [0, 0], 1, _colour);
 
-        Assert.Equal("{ mean: [2, 4, 4], deviation: [1.4142135, 1, 2.236068] }", $"{Normalisation.Of(samples, [0, 1])}");
+        Assert.Equal("{ mean: [2, 4, 4], deviation: [1.4142135, 1, 2.236068] }", $"{Normalisation.From(samples, [0, 1])}");
     }
 
     [Fact]

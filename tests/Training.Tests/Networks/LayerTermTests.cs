@@ -19,7 +19,7 @@ public sealed class LayerTermTests
     {
         const double h = 1e-3;
         var (f, x) = Make(kind, byTorch);
-        var (layers, all, g) = (ILayers.Of(f), Batch.Full(Samples), x.Empty());
+        var (layers, all, g) = (ILayers.From(f), Batch.Full(Samples), x.Empty());
 
         Assert.Equal(width, layers.Read(x, all, Layer.Representation)[0].Length);
         foreach (var layer in Enum.GetValues<Layer>())

@@ -43,7 +43,7 @@ public sealed class TorchModelsTests
         var kernel = tensor(Hashes(4 * 3 * 3 * 3, 101).Select(hash => hash / 101f).ToArray()).view(4, 3, 3, 3);
 
         var expected = nn.functional.conv2d(x, kernel, strides: [2, 2], padding: [1, 1]);
-        var actual = SameBitsConvolution.ByProduct(nn.functional.pad(x, [1, 1, 1, 1]), kernel, null, stride: 2);
+        var actual = DeterministicConvolution.ByProduct(nn.functional.pad(x, [1, 1, 1, 1]), kernel, null, stride: 2);
 
         Assert.Equal(expected.shape, actual.shape);
         Assert.InRange((expected - actual).abs().max().item<float>(), 0, 1e-5);

@@ -107,7 +107,7 @@ public sealed class TorchScriptTests : IDisposable
         {
             var f = new ClientObjective(model, model.CreateNetwork(), data).Of(Enumerable.Range(0, data.Count).ToArray());
             var g = Vector.Zeros(f.Dim);
-            ILayers.Of(f).Gradient(Start(module), Batch.Full(data.Count), new(Layer.Representation, (_, _, z, into) => z.CopyTo(into)), g);
+            ILayers.From(f).Gradient(Start(module), Batch.Full(data.Count), new(Layer.Representation, (_, _, z, into) => z.CopyTo(into)), g);
             return g.ToArray();
         }
     }

@@ -16,7 +16,7 @@ public sealed class AugmentedStepTests
         var random = new RandomKey(2).Stream(Purpose.Synthetic);
         var stored = Dataset.OfFloats([.. Enumerable.Range(0, 6 * 256).Select(_ => (float)random.NextNormal())], 256, [0, 1, 2, 0, 1, 2], 3, _image);
         var section = new Kind("augment", "", Augmentation.Key.Section!.Keys).Values(("flip", true), ("crop", 4));
-        var augmented = stored.AugmentedBy(Augmentation.Of(section, InputShape.Of(stored)));
+        var augmented = stored.AugmentedBy(Augmentation.From(section, InputShape.Of(stored)));
         var seen = augmented.InStep(_rows, _draws).Subset([0, 1, 2, 3]);
         var (f, changed, plain) = (Of(augmented), Of(seen), Of(stored));
         var (step, all, same) = (new Batch(_rows, 0, 4) { Draws = _draws }, Batch.Full(4), new Batch(_rows, 0, 4));

@@ -9,7 +9,7 @@ internal sealed class Masks(int most) : IDisposable
     private const int BlockBytes = 16;
 
     // A piece stays in the processor's cache while all masks pass over it.
-    private const int PieceBytes = 1 << 16;
+    private const int ChunkBytes = 1 << 16;
     private readonly Secrets _keys = new(most);
     private readonly bool[] _isNegative = new bool[most];
     private int _count;
@@ -33,17 +33,17 @@ internal sealed class Masks(int most) : IDisposable
     /// <param name="threads">Threads at most; the result does not depend on it.</param>
     public void Apply(byte[] integers, IntegerLayout layout, int threads)
     {
-        var pieces = (int)(((long)integers.Length + PieceBytes - 1) / PieceBytes);
+        var pieces = (int)(((long)integers.Length + ChunkBytes - 1) / ChunkBytes);
         threads = Math.Min(threads, pieces);
         Parallel.For(0, threads, thread =>
         {
             using var aes = Aes.Create();
-            var size = Math.Min(PieceBytes, Blocks(integers.Length));
+            var size = Math.Min(ChunkBytes, Blocks(integers.Length));
             var (counters, stream) = (new byte[size], new byte[size]);
             for (var piece = thread; piece < pieces; piece += threads)
             {
-                var offset = piece * PieceBytes;
-                var to = integers.AsSpan(offset, Math.Min(PieceBytes, integers.Length - offset));
+                var offset = piece * ChunkBytes;
+                var to = integers.AsSpan(offset, Math.Min(ChunkBytes, integers.Length - offset));
                 Count((uint)(offset / BlockBytes), counters);
                 for (var mask = 0; mask < _count; mask++)
                 {

@@ -9,10 +9,10 @@ internal sealed class Roster
     private readonly byte[] _hash;
 
     /// <param name="ring">Sound keys, none of them doubled, of 3 to 4096 clients, in their order on the ring.</param>
-    public Roster(SumTerms terms, IReadOnlyList<KeyEntry> ring)
+    public Roster(SecureTerms terms, IReadOnlyList<KeyEntry> ring)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(ring.Count, SumTerms.LeastClients);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(ring.Count, SumTerms.MostClients);
+        ArgumentOutOfRangeException.ThrowIfLessThan(ring.Count, SecureTerms.LeastClients);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(ring.Count, SecureTerms.MostClients);
         (Terms, Ring) = (terms, ring);
         _seats = ring.Index().ToDictionary(seat => seat.Item.Client, seat => (seat.Item, seat.Index));
         Clients = [.. ring.Select(entry => entry.Client).Order()];
@@ -20,7 +20,7 @@ internal sealed class Roster
         Session = new(terms, ring.Count, _hash);
     }
 
-    public SumTerms Terms { get; }
+    public SecureTerms Terms { get; }
 
     public IReadOnlyList<KeyEntry> Ring { get; }
 
@@ -36,7 +36,7 @@ internal sealed class Roster
     public int ReplyLength => SHA256.HashSizeInBytes + (Session.SealedBytes * (Terms.Holders(Ring.Count) - 1));
 
     /// <summary>Seats the clients by the system's randomness, so that none can choose its neighbours.</summary>
-    public static Roster Draw(SumTerms terms, IReadOnlyList<KeyEntry> entries)
+    public static Roster Draw(SecureTerms terms, IReadOnlyList<KeyEntry> entries)
     {
         int[] order = [.. Enumerable.Range(0, entries.Count)];
         SystemSecrets.Shuffle(order);
@@ -55,5 +55,5 @@ internal sealed class Roster
     }
 
     /// <summary>The order SHARE for a client.</summary>
-    public byte[] Order(int client) => ShareOrder.Write(Ring.Count, _hash, Holders(client).Select(EntryOf));
+    public byte[] Order(int client) => ShareRequest.Write(Ring.Count, _hash, Holders(client).Select(EntryOf));
 }

@@ -27,7 +27,7 @@ internal readonly struct Scalar
     /// <summary>q − 1.</summary>
     public static Scalar MinusOne { get; } = new Scalar([Q[0] - 1, Q[1], Q[2], Q[3]]) * Entry;
 
-    public static Scalar Of(uint number) => new Scalar([number, 0, 0, 0]) * Entry;
+    public static Scalar From(uint number) => new Scalar([number, 0, 0, 0]) * Entry;
 
     /// <summary>Reads 32 bytes, modulo q.</summary>
     public static Scalar Read(ReadOnlySpan<byte> bytes)
@@ -74,7 +74,7 @@ internal readonly struct Scalar
     public Scalar Inverse()
     {
         ReadOnlySpan<ulong> exponent = [Q[0] - 2, Q[1], Q[2], Q[3]];
-        var power = Of(1);
+        var power = From(1);
         for (var bit = (64 * Count) - 1; bit >= 0; bit--)
         {
             power *= power;

@@ -14,7 +14,7 @@ internal sealed class Session
 
     /// <param name="clients">Number of clients n who gave keys.</param>
     /// <param name="roster">SHA-256 of their entries.</param>
-    public Session(SumTerms terms, int clients, ReadOnlySpan<byte> roster)
+    public Session(SecureTerms terms, int clients, ReadOnlySpan<byte> roster)
     {
         var name = Encoding.UTF8.GetBytes(terms.Experiment);
         _salt = SHA256.HashData(

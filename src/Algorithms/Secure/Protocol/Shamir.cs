@@ -29,7 +29,7 @@ internal static class Shamir
     {
         // Πx_j · Σ y_i / (x_i Π(x_j − x_i)), kept as one fraction so that it takes one inverse.
         Scalar[] places = [.. shares.Select(share => PlaceOf(share.Holder))];
-        var (all, above, below) = (Scalar.Of(1), default(Scalar), Scalar.Of(1));
+        var (all, above, below) = (Scalar.From(1), default(Scalar), Scalar.From(1));
         for (var i = 0; i < places.Length; i++)
         {
             var (divisor, minus) = (places[i], places[i] * Scalar.MinusOne);
@@ -41,5 +41,5 @@ internal static class Shamir
         (all * above * below.Inverse()).Write(into);
     }
 
-    private static Scalar PlaceOf(int holder) => Scalar.Of((uint)holder + 1);
+    private static Scalar PlaceOf(int holder) => Scalar.From((uint)holder + 1);
 }

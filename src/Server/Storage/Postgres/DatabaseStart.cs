@@ -30,7 +30,7 @@ internal static class DatabaseStart
             }
             catch (Exception e) when (e is DbException or TimeoutException)
             {
-                throw Refused(e);
+                throw Rejected(e);
             }
         }
     }
@@ -45,7 +45,7 @@ internal static class DatabaseStart
         }
         catch (Exception e) when (e is DbException or TimeoutException or SocketException)
         {
-            throw Refused(e);
+            throw Rejected(e);
         }
     }
 
@@ -67,6 +67,6 @@ internal static class DatabaseStart
     // Not running or not resolvable yet, unlike a wrong password or a missing database.
     private static bool IsAway(Exception e) => e is DbException { IsTransient: true } or TimeoutException or SocketException;
 
-    private static InputException Refused(Exception e) =>
+    private static InputException Rejected(Exception e) =>
         new($"--database: the database cannot be used: {e.Message} Check that it is running and that this user may create tables.");
 }

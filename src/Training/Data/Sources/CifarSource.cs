@@ -16,12 +16,12 @@ internal sealed class CifarSource
         (_entry, _archive, _pixels, _labels) = (entry, archive, new byte[records * CifarFile.Pixels], new int[records]);
     }
 
-    public static Kind<SourceData, DataTask> Ten { get; } = Of("cifar10", "60,000 colour images, 32x32 pixels.", CifarArchive.Ten);
+    public static Kind<SourceData, DataTask> Ten { get; } = CreateKind("cifar10", "60,000 colour images, 32x32 pixels.", CifarArchive.Ten);
 
     public static Kind<SourceData, DataTask> Hundred { get; } =
-        Of("cifar100", "60,000 colour images in 100 classes, 32x32 pixels.", CifarArchive.Hundred);
+        CreateKind("cifar100", "60,000 colour images in 100 classes, 32x32 pixels.", CifarArchive.Hundred);
 
-    private static Kind<SourceData, DataTask> Of(string name, string summary, CifarArchive archive) => new(
+    private static Kind<SourceData, DataTask> CreateKind(string name, string summary, CifarArchive archive) => new(
         name, summary, SourceOptions.Dealt,
         (_, task) => Load(DataCatalogue.Find(name), archive, task.Store.Fetch(DataCatalogue.Find(name))))
     { Traits = SourceOptions.Labelled };

@@ -13,7 +13,7 @@ public static class CsvSource
             new("columns", OptionKind.Words, "The feature columns.") { IsLater = true, DefaultText = "all other columns, in file order" },
             SourceOptions.Encoding, SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")))
+        (o, task) => Load(FileRules.From(o, task), o, task.PartitionOptions.TextOrNull("column")))
     { Traits = [Trait.Columns.Provided] };
 
     private static SourceData Load(FileRules rules, OptionValues options, string? column)
@@ -53,7 +53,7 @@ public static class CsvSource
 
     private static StoredSamples Stored(FileRules rules, string path, string label, CsvTable table)
     {
-        var image = ImageAxes.Of(rules, path, [table.Rows, table.Columns.Count]);
+        var image = ImageAxes.Detect(rules, path, [table.Rows, table.Columns.Count]);
         var labels = new StoredLabels($"{path}, column '{label}'", table.Labels, table.TextLabels);
         return new(table.Features, table.Columns.Count, image, labels with { IsInteger = labels.AreClasses }) { Exact = table.Exact };
     }

@@ -17,7 +17,7 @@ internal sealed partial class FederatedNpzSource
         "federated-npz",
         "An NPZ file that is already partitioned, with the arrays client0_X, client0_y, client1_X and so on.",
         [SourceOptions.File(FileFormat.FederatedNpz), .. SourceOptions.Shape],
-        (o, task) => Load(FileRules.Of(o, task)));
+        (o, task) => Load(FileRules.From(o, task)));
 
     private static SourceData Load(FileRules rules)
     {
@@ -125,7 +125,7 @@ internal sealed partial class FederatedNpzSource
         var width = NpzArrays.Width(shape);
         if (total * width > Array.MaxLength)
             throw new InputException($"{_rules.Path}: {total} samples with {width} features are too large for one array in memory.");
-        var image = ImageAxes.Of(_rules, $"{_rules.Path}, array '{parts[0].X}'", _reader.Header(parts[0].X).Shape);
+        var image = ImageAxes.Detect(_rules, $"{_rules.Path}, array '{parts[0].X}'", _reader.Header(parts[0].X).Shape);
         var (features, labels) = (new float[total * width], new double[total]);
         var (at, isInteger) = (0, true);
         foreach (var (x, y) in parts)

@@ -3,11 +3,12 @@ namespace Starling.Training.Data.Sources;
 /// <summary>MNIST and sets of its form: four IDX files, each pixel p ÷ 255 with p = 0 … 255.</summary>
 internal static class IdxSource
 {
-    public static Kind<SourceData, DataTask> FashionMnist { get; } = Of("fashion-mnist", "70,000 images of clothing, 28x28 pixels.");
+    public static Kind<SourceData, DataTask> FashionMnist { get; } = CreateKind(
+        "fashion-mnist", "70,000 images of clothing, 28x28 pixels.");
 
-    public static Kind<SourceData, DataTask> Mnist { get; } = Of("mnist", "70,000 handwritten digits, 28x28 pixels.");
+    public static Kind<SourceData, DataTask> Mnist { get; } = CreateKind("mnist", "70,000 handwritten digits, 28x28 pixels.");
 
-    private static Kind<SourceData, DataTask> Of(string name, string summary) =>
+    private static Kind<SourceData, DataTask> CreateKind(string name, string summary) =>
         new(name, summary, SourceOptions.Dealt, (_, task) => Load(DataCatalogue.Find(name), task.Store.Fetch(DataCatalogue.Find(name))))
         { Traits = SourceOptions.Labelled };
 

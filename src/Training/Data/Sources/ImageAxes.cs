@@ -25,7 +25,7 @@ internal static class ImageAxes
     /// <param name="where">File and array, for messages.</param>
     /// <param name="shape">The array's shape, samples first.</param>
     /// <exception cref="InputException">The key does not fit, or images are needed and the axes are others.</exception>
-    public static ImageShape? Of(FileRules rules, string where, ReadOnlySpan<long> shape)
+    public static ImageShape? Detect(FileRules rules, string where, ReadOnlySpan<long> shape)
     {
         var text = $"({string.Join(", ", shape.ToArray())})";
         var byAxes = shape switch

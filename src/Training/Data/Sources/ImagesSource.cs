@@ -12,7 +12,7 @@ internal static class ImagesSource
             SourceOptions.Folder(FileFormat.Images, "The directory, or a zip archive of it, relative to the experiment file."),
             SourceOptions.TestFraction, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task)));
+        (o, task) => Load(FileRules.From(o, task)));
 
     private static SourceData Load(FileRules rules)
     {

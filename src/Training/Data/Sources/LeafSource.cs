@@ -16,7 +16,7 @@ internal static class LeafSource
             },
             .. SourceOptions.Shape,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o.TextOrNull("test_path")));
+        (o, task) => Load(FileRules.From(o, task), o.TextOrNull("test_path")));
 
     private static SourceData Load(FileRules rules, string? testPath)
     {
@@ -44,7 +44,7 @@ internal static class LeafSource
     {
         var labels = new StoredLabels($"{path}, labels (y)", samples.Labels, samples.TextLabels is [] ? null : samples.TextLabels);
         labels = labels with { IsInteger = labels.AreClasses };
-        var image = ImageAxes.Of(rules, path, [samples.Count, samples.Width]);
+        var image = ImageAxes.Detect(rules, path, [samples.Count, samples.Width]);
         return samples.IsText
             ? new(new ByteFeatures(samples.Letters, samples.Width, divisor: 1), samples.Width, image, labels)
             : new(samples.Numbers, samples.Width, image, labels);

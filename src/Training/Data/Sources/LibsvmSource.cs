@@ -14,7 +14,7 @@ internal static class LibsvmSource
             },
             SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o.TextOrNull("test_path"), o.IntegerOrNull("features")));
+        (o, task) => Load(FileRules.From(o, task), o.TextOrNull("test_path"), o.IntegerOrNull("features")));
 
     private static SourceData Load(FileRules rules, string? testPath, int? features)
     {
@@ -31,7 +31,7 @@ internal static class LibsvmSource
     private static StoredSamples Dense(FileRules rules, string path, LibsvmFile file, int width)
     {
         var labels = new StoredLabels($"{path}, labels", file.Labels);
-        var image = ImageAxes.Of(rules, path, [file.Count, width]);
+        var image = ImageAxes.Detect(rules, path, [file.Count, width]);
         return new(file.ToDense(width), width, image, labels with { IsInteger = labels.AreClasses })
         {
             Exact = rules.KeepsDigits(image) ? file.ToDense<double>(width) : null,

@@ -35,7 +35,7 @@ internal static class NpzArrays
     public static StoredSamples Read(FileRules rules, NpzReader reader, string path, string features, string labels)
     {
         var array = ReadFeatures(reader, path, features);
-        var image = ImageAxes.Of(rules, $"{path}, array '{features}'", array.Shape);
+        var image = ImageAxes.Detect(rules, $"{path}, array '{features}'", array.Shape);
         return new(array.Data, Width(array.Shape), image, ReadLabels(reader, path, labels, array.Shape[0]))
         {
             Exact = rules.KeepsDigits(image) && IsWide(reader, features) ? reader.ReadAsDouble(features).Data : null,

@@ -9,7 +9,7 @@ public static class NpzSource
         "npz",
         "An NPZ file with the arrays X and y, and optionally test_X and test_y.",
         [SourceOptions.FileOrClients(FileFormat.Npz), SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt],
-        (o, task) => Load(FileRules.Of(o, task), task.PartitionOptions.TextOrNull("path")));
+        (o, task) => Load(FileRules.From(o, task), task.PartitionOptions.TextOrNull("path")));
 
     private static SourceData Load(FileRules rules, string? partition)
     {

@@ -16,7 +16,7 @@ internal static class ParquetSource
             },
             SourceOptions.TestFraction, .. SourceOptions.Shape, .. SourceOptions.PerhapsDealt,
         ],
-        (o, task) => Load(FileRules.Of(o, task), o, task.PartitionOptions.TextOrNull("column")))
+        (o, task) => Load(FileRules.From(o, task), o, task.PartitionOptions.TextOrNull("column")))
     { Traits = [Trait.Columns.Provided] };
 
     private static SourceData Load(FileRules rules, OptionValues options, string? clients)
@@ -92,7 +92,7 @@ internal static class ParquetSource
         {
             var pictures = table.ReadPictures(only, rules.LaterRules.IsStored);
             var shape = pictures.Shape;
-            var image = ImageAxes.Of(rules, $"{path}, column '{only.Name}'", [table.Rows, shape.Channels, shape.Height, shape.Width]);
+            var image = ImageAxes.Detect(rules, $"{path}, column '{only.Name}'", [table.Rows, shape.Channels, shape.Height, shape.Width]);
             return new(new ByteFeatures(pictures.Bytes, shape.Size, divisor: 255), shape.Size, image, labels);
         }
 
@@ -100,7 +100,7 @@ internal static class ParquetSource
             throw new InputException($"data.columns: '{picture.Name}' contains images, so it must be the only feature column.");
         var (features, width) = table.ReadFeatures<float>(columns);
         var keepsDigits = rules.KeepsDigits(rules.Image) && Array.Exists(columns, column => column.Leaf!.ClrType != typeof(float));
-        return new(features, width, ImageAxes.Of(rules, path, [table.Rows, width]), labels)
+        return new(features, width, ImageAxes.Detect(rules, path, [table.Rows, width]), labels)
         {
             Exact = keepsDigits ? table.ReadFeatures<double>(columns).Values : null,
         };

@@ -121,7 +121,7 @@ internal sealed record FileRules(
     /// <param name="image">The image shape of the samples, or null.</param>
     public bool KeepsDigits(ImageShape? image) => Normalises && image is null && !LaterRules.ReadsAsBefore;
 
-    public static FileRules Of(OptionValues options, DataTask task) =>
+    public static FileRules From(OptionValues options, DataTask task) =>
         new(options.Text("path"), task.Labels, options.IntegerOrNull("classes"), SourceOptions.ImageOf(options), task.NeedsImages)
         {
             LaterRules = task.LaterRules,

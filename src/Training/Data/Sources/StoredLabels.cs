@@ -58,8 +58,8 @@ internal sealed record StoredSamples(IFeatures Features, int Width, ImageShape? 
     }
 
     /// <summary>The samples with classes.</summary>
-    public Dataset WithClasses(int[] labels, int classes) => Dataset.Of(Features, Width, labels, classes, Image);
+    public Dataset WithClasses(int[] labels, int classes) => Dataset.From(Features, Width, labels, classes, Image);
 
     /// <summary>The samples with numbers.</summary>
-    public Dataset WithTargets() => Dataset.Of(Features, Width, Labels.ToSingles(), Image);
+    public Dataset WithTargets() => Dataset.From(Features, Width, Labels.ToSingles(), Image);
 }

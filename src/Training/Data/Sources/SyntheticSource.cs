@@ -67,7 +67,7 @@ internal static class SyntheticSource
             {
                 "fedprox" => FedProxClient.Load(section, clients, task.Key),
                 "fcube" => FeatureCube.Load(task.Key),
-                _ => Load(Problem.Of(section), clients, task.Key),
+                _ => Load(Problem.From(section), clients, task.Key),
             };
         });
 
@@ -156,7 +156,7 @@ internal static class SyntheticSource
 
     private sealed record Problem(int Classes, int Features, int Samples, bool HasTargets, double Heterogeneity)
     {
-        public static Problem Of(OptionValues o) => new(
+        public static Problem From(OptionValues o) => new(
             o.Integer("classes"), o.Integer("features"), o.Integer("samples"), o.Text("kind") == "least-squares",
             o.Number("heterogeneity"));
     }

@@ -15,7 +15,7 @@ internal static class TokenIds
     /// <exception cref="InputException">The file holds token IDs.</exception>
     public static string? Check(string path, Stream file, bool asBytes, LaterRules laterRules)
     {
-        var (kind, buffer) = (FileKind.Of(file), new byte[Looked]);
+        var (kind, buffer) = (FileKind.Detect(file), new byte[Looked]);
         var start = buffer.AsSpan(0, file.ReadAtLeast(buffer, Looked, throwOnEndOfStream: false));
         file.Seek(0, SeekOrigin.Begin);
         if (kind is not (null or FileKind.Utf16) || file.Length % sizeof(ushort) != 0)
@@ -28,7 +28,7 @@ internal static class TokenIds
             return null;
         if (asBytes && !areSmall && kind is null)
             return $"{path}: this binary file is read byte by byte. If it holds token IDs, as nanoGPT's train.bin does, {Remedy}.";
-        laterRules.Refuse(
+        laterRules.Reject(
             $"{path}: this is not text; it looks like token IDs stored as uint16, which nanoGPT's prepare.py writes. Starling does its "
             + $"own tokenisation, so {Remedy}.");
         return null;

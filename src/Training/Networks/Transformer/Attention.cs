@@ -6,7 +6,7 @@ internal sealed class Attention(GptShape shape, Workspace work)
     private const int Query = 0, Key = 1, Value = 2, Parts = 3;
 
     private readonly int _places = shape.Context, _depth = shape.Width / shape.Heads;
-    private readonly Room _parts = new(), _shares = new(), _outputs = new();
+    private readonly ScratchArray _parts = new(), _shares = new(), _outputs = new();
 
     /// <summary>What the last forward pass gave, shape (samples, T, C).</summary>
     public ReadOnlySpan<float> Outputs => _outputs.Span;
@@ -17,9 +17,9 @@ internal sealed class Attention(GptShape shape, Workspace work)
 
     private float Scale => 1 / MathF.Sqrt(_depth);
 
-    private ProductShape Compare => new(_places, _places, _depth, TransposeB: true);
+    private MatMulShape Compare => new(_places, _places, _depth, TransposeB: true);
 
-    private ProductShape Mix => new(_places, _depth, _places);
+    private MatMulShape Mix => new(_places, _depth, _places);
 
     /// <summary>softmax(q·kᵀ/√(C/H))·v over the places up to each one's own.</summary>
     /// <param name="qkv">Queries, keys and values, shape (samples, T, 3, H, C/H).</param>
@@ -33,9 +33,9 @@ internal sealed class Attention(GptShape shape, Workspace work)
         {
             for (var part = 0; part < Parts; part++)
                 Copy(qkv[Start(head, part, Parts)..], Parts * shape.Width, Part(head, part), _depth);
-            MatrixProducts.Multiply(Compare, Scale, Part(head, Query), Part(head, Key), 0, Shares(head));
+            MatMul.Multiply(Compare, Scale, Part(head, Query), Part(head, Key), 0, Shares(head));
             work.Kernels.CausalSoftmax(Shares(head), _places);
-            MatrixProducts.Multiply(Mix, 1, Shares(head), Part(head, Value), 0, mixed);
+            MatMul.Multiply(Mix, 1, Shares(head), Part(head, Value), 0, mixed);
             Copy(mixed, _depth, outputs[Start(head, 0, 1)..], shape.Width);
         }
 
@@ -43,7 +43,7 @@ internal sealed class Attention(GptShape shape, Workspace work)
     }
 
     /// <summary>δ by queries, keys and values, from δ by the outputs.</summary>
-    public Span<float> Backward(ReadOnlySpan<float> delta, Room into)
+    public Span<float> Backward(ReadOnlySpan<float> delta, ScratchArray into)
     {
         var byQkv = into.Take(Parts * delta.Length);
         var scratch = work.Scratch.Take(((Parts + 1) * Size) + (_places * _places));
@@ -53,11 +53,11 @@ internal sealed class Attention(GptShape shape, Workspace work)
         for (var head = 0; head < AllHeads; head++)
         {
             Copy(delta[Start(head, 0, 1)..], shape.Width, byMixed, _depth);
-            MatrixProducts.Multiply(Compare, 1, byMixed, Part(head, Value), 0, byScores);
+            MatMul.Multiply(Compare, 1, byMixed, Part(head, Value), 0, byScores);
             work.Kernels.SoftmaxBack(Shares(head), _places, byScores);
-            MatrixProducts.Multiply(Mix, Scale, byScores, Part(head, Key), 0, scratch[(Query * Size)..]);
-            MatrixProducts.Multiply(back, Scale, byScores, Part(head, Query), 0, scratch[(Key * Size)..]);
-            MatrixProducts.Multiply(back, 1, Shares(head), byMixed, 0, scratch[(Value * Size)..]);
+            MatMul.Multiply(Mix, Scale, byScores, Part(head, Key), 0, scratch[(Query * Size)..]);
+            MatMul.Multiply(back, Scale, byScores, Part(head, Query), 0, scratch[(Key * Size)..]);
+            MatMul.Multiply(back, 1, Shares(head), byMixed, 0, scratch[(Value * Size)..]);
             for (var part = 0; part < Parts; part++)
                 Copy(scratch[(part * Size)..], _depth, byQkv[Start(head, part, Parts)..], Parts * shape.Width);
         }

@@ -13,7 +13,7 @@ internal sealed class GptNetwork : INetwork
     private readonly LoadedSamples _samples, _evaluated;
     private readonly TransformerBlock[] _blocks;
     private readonly LayerNorm _last;
-    private readonly Room _stream = new();
+    private readonly ScratchArray _stream = new();
     private readonly int _context, _width;
 
     /// <summary>Makes a network with buffers of its own.</summary>

@@ -3,7 +3,7 @@ namespace Starling.Training.Networks.Transformer;
 /// <summary>Layer normalisation (Ba, Kiros and Hinton 2016), with what its backward pass needs.</summary>
 internal sealed class LayerNorm(Dense layer, Workspace work)
 {
-    private readonly Room _unit = new(), _scales = new(), _outputs = new();
+    private readonly ScratchArray _unit = new(), _scales = new(), _outputs = new();
 
     /// <summary>What the last forward pass gave, shape (rows, width).</summary>
     public ReadOnlySpan<float> Outputs => _outputs.Span;

@@ -7,7 +7,7 @@ internal sealed class TransformerBlock(GptShape shape, BlockLayers layers, Works
 {
     private readonly LayerNorm _first = new(layers.FirstNorm, work), _second = new(layers.SecondNorm, work);
     private readonly Attention _attention = new(shape, work);
-    private readonly Room _hidden = new(), _slopes = new();
+    private readonly ScratchArray _hidden = new(), _slopes = new();
 
     /// <summary>Changes the residual stream h, shape (samples, T, C), with parameters x.</summary>
     public void Forward(ReadOnlySpan<float> x, Span<float> h)

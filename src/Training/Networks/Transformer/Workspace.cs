@@ -1,7 +1,7 @@
 namespace Starling.Training.Networks.Transformer;
 
 /// <summary>Numbers that are kept from pass to pass, in memory that grows with the batch.</summary>
-internal sealed class Room
+internal sealed class ScratchArray
 {
     private FloatBlock _block;
     private int _length;
@@ -23,32 +23,33 @@ internal sealed class Room
 internal sealed record Workspace(RowKernels Kernels)
 {
     /// <summary>For several numbers per number of the residual stream.</summary>
-    public Room Wide { get; } = new();
+    public ScratchArray Wide { get; } = new();
 
     /// <summary>For as many as the residual stream has.</summary>
-    public Room Narrow { get; } = new();
+    public ScratchArray Narrow { get; } = new();
 
     /// <summary>For what lives within one call.</summary>
-    public Room Scratch { get; } = new();
+    public ScratchArray Scratch { get; } = new();
 
     /// <summary>z ← a·Wᵀ + b, for a of shape (rows, inputs) and parameters x.</summary>
-    public static Span<float> Apply(Dense layer, ReadOnlySpan<float> x, ReadOnlySpan<float> a, Room into)
+    public static Span<float> Apply(Dense layer, ReadOnlySpan<float> x, ReadOnlySpan<float> a, ScratchArray into)
     {
         var rows = a.Length / layer.Inputs;
         var z = into.Take(rows * layer.Outputs);
         var beta = Activations.FillRows(z, layer.BiasOf(x)) ? 1 : 0;
-        MatrixProducts.Multiply(new(rows, layer.Outputs, layer.Inputs, TransposeB: true), 1, a, layer.WeightOf(x), beta, z);
+        MatMul.Multiply(new(rows, layer.Outputs, layer.Inputs, TransposeB: true), 1, a, layer.WeightOf(x), beta, z);
         return z;
     }
 
     /// <summary>Adds the derivatives by W and b of <see cref="Apply"/> to the gradient g, from δ by z, and returns δ by a.</summary>
-    public Span<float> Back(Dense layer, ReadOnlySpan<float> x, ReadOnlySpan<float> a, ReadOnlySpan<float> delta, Span<float> g, Room into)
+    public Span<float> Back(
+        Dense layer, ReadOnlySpan<float> x, ReadOnlySpan<float> a, ReadOnlySpan<float> delta, Span<float> g, ScratchArray into)
     {
         var rows = a.Length / layer.Inputs;
         var byInputs = into.Take(a.Length);
         AddBiasGradient(layer, delta, g);
-        MatrixProducts.Multiply(new(layer.Outputs, layer.Inputs, rows, TransposeA: true), 1, delta, a, 1, layer.WeightOf(g));
-        MatrixProducts.Multiply(new(rows, layer.Inputs, layer.Outputs), 1, delta, layer.WeightOf(x), 0, byInputs);
+        MatMul.Multiply(new(layer.Outputs, layer.Inputs, rows, TransposeA: true), 1, delta, a, 1, layer.WeightOf(g));
+        MatMul.Multiply(new(rows, layer.Inputs, layer.Outputs), 1, delta, layer.WeightOf(x), 0, byInputs);
         return byInputs;
     }
 

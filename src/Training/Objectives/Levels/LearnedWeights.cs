@@ -23,7 +23,7 @@ internal sealed class LearnedWeights(UpperTask task, double ridge, double start)
     /// <summary>How much each client counts, 0 to 1; null where the upper level learns something else.</summary>
     /// <param name="layout">The tensors of z.</param>
     /// <param name="z">The parameters, shape (d).</param>
-    public static double[]? Of(ParameterLayout layout, Vector z) => layout.Slots[0] is { Name: Name } slot
+    public static double[]? Read(ParameterLayout layout, Vector z) => layout.Slots[0] is { Name: Name } slot
         ? Array.ConvertAll(z.Slice(slot.Offset, slot.Length).ToArray(), x => PortableMath.Sigmoid(x))
         : null;
 

@@ -15,7 +15,7 @@ public sealed class RecordedRoundTests
         var round = JsonNode.Parse(SourceTree.Read($"tests/golden/data/secure-rounds/{name}.json"))!;
         var recorded = round["clients"]!.AsArray().ToDictionary(client => (int)client!["client"]!, client => client!);
         var terms = TermsOf(round);
-        var clients = recorded.ToDictionary(client => client.Key, client => new SumClient(terms, client.Key, 3, SecretsOf(client.Value)));
+        var clients = recorded.ToDictionary(client => client.Key, client => new SecureClient(terms, client.Key, 3, SecretsOf(client.Value)));
         Assert.All(clients, client => Assert.Equal((string?)recorded[client.Key]["keys"], Hex(client.Value.Keys)));
 
         var roster = new Roster(terms, [.. RingOf(recorded).Select(id => new KeyEntry(id, clients[id].Keys))]);
@@ -46,7 +46,7 @@ public sealed class RecordedRoundTests
             terms.Layout.Encode(Numbers(client["integers"]).AsSpan(0, 2), [.. Numbers(client["integers"]).Skip(2).Select(element => (int)element)]);
     }
 
-    private static SumTerms TermsOf(JsonNode round)
+    private static SecureTerms TermsOf(JsonNode round)
     {
         var s = round["settings"]!;
         var layout = new IntegerLayout(1, 1, round["sum"]!["delta"]!.AsArray().Count, (int)s["bits"]!);

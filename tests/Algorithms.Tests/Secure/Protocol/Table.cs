@@ -13,14 +13,14 @@ internal sealed class Table
         _random = new(seed);
         Terms = new("test", 1, 1, SHA256.HashData("model"u8), -10, new(1, 1, elements, bits)) { MostNeighbours = neighbours };
         var ids = Enumerable.Range(0, 3 * clients).OrderBy(_ => _random.Next()).Take(clients).ToArray();
-        Clients = new(ids.ToDictionary(id => id, id => new SumClient(Terms, id, least, Draw)));
+        Clients = new(ids.ToDictionary(id => id, id => new SecureClient(Terms, id, least, Draw)));
         Updates = ids.ToDictionary(id => id, _ => Bytes((int)Terms.Layout.Length));
         Roster = new(Terms, [.. ids.Select(id => new KeyEntry(id, Clients[id].Keys))]);
     }
 
-    public SumTerms Terms { get; }
+    public SecureTerms Terms { get; }
 
-    public SortedDictionary<int, SumClient> Clients { get; }
+    public SortedDictionary<int, SecureClient> Clients { get; }
 
     public Dictionary<int, byte[]> Updates { get; }
 

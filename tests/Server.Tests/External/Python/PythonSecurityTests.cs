@@ -30,7 +30,7 @@ public sealed class PythonSecurityTests : IDisposable
     public async Task AClientWithItsToken_TakesPartOverTls_AndOneWithAnothersIsRefused()
     {
         Directory.CreateDirectory(In("server"));
-        var store = new ExperimentStore(new FileRowStore(In("server/experiments")));
+        var store = new ExperimentStore(new FileRecordStore(In("server/experiments")));
         store.Add("secure", new(Yaml, "secure", 3, DateTimeOffset.UnixEpoch, []));
         var tokens = new Tokens(In("server"), TimeProvider.System);
         File.WriteAllText(In("own"), tokens.Create(Role.Client, 0, null));

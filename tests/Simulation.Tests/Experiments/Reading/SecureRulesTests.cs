@@ -84,7 +84,7 @@ public sealed class SecureRulesTests
 
         Assert.Contains(
             ("secure aggregation", "10 clients, 7 must not drop out; quantization step 0.00012; 1.2 kB up and 2.1 kB down of overhead per participant"),
-            PlanRows.Of(quickstart, RunPlan.Of(quickstart)));
+            PlanRows.Create(quickstart, RunPlan.Of(quickstart)));
         Assert.Contains("secure_aggregation: all 3 clients must complete the protocol, so a round is discarded if one drops out", three.Notes);
     }
 

@@ -46,7 +46,7 @@ public sealed class ModelForServerTests : IDisposable
         var served = Served(experiment);
         var text = ExternalConfiguration.Write(served);
         ExternalSetup Join(string? file) => ExternalSetup.Load(
-            text, served.Problem.X0.ToArray(), Samples(), ComputeTarget.Host, ClientCatalogue.Of(Catalogue.BuiltIn, file));
+            text, served.Problem.X0.ToArray(), Samples(), ComputeTarget.Host, ClientCatalogue.Create(Catalogue.BuiltIn, file));
 
         Assert.DoesNotContain("net.pt", text);
         Assert.Equal(served.Kernels, Join(_folder["net.pt"]).Kernels);

@@ -129,7 +129,7 @@ public sealed class StoredModelTests : IDisposable
         using (var entry = archive.CreateEntry("ckpt/data.pkl", CompressionLevel.NoCompression).Open())
             entry.Write(pickle);
         var experiment = Gpt(Text, "model.heads=4");
-        var stored = StoredModel.Of(experiment with { Model = experiment.Model with { Init = new(null, _folder["ckpt.pt"]) } })!;
+        var stored = StoredModel.From(experiment with { Model = experiment.Model with { Init = new(null, _folder["ckpt.pt"]) } })!;
         var check = new StoredModelCheck(stored, ExperimentSetup.Load(experiment).Description!, experiment);
 
         Assert.Contains("trained with model.heads: 2. With 4", Assert.Throws<InputException>(check.CheckModel).Message);

@@ -12,7 +12,7 @@ public sealed class CheckpointStoreTests : IDisposable
         .Create(OptionValues.None, new(_problem, 1, new() { LearningRate = 0.1 }, Link.Dense, Link.Dense));
 
     private readonly TempFolder _folder = new();
-    private readonly StateRows _rows;
+    private readonly StateTable _rows;
     private readonly CheckpointStore _store;
 
     public CheckpointStoreTests()
@@ -127,7 +127,7 @@ public sealed class CheckpointStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private StateRows Rows() => new(_runtime, new StateShelf(_runtime.Rows, maxBytes: RowBytes, _folder.Path));
+    private StateTable Rows() => new(_runtime, new StateCache(_runtime.Rows, maxBytes: RowBytes, _folder.Path));
 
     // A row's numbers are the round that it was written in.
     private void Save(int round, int[] changed)

@@ -1,4 +1,4 @@
-using Starling.Reports.Advice;
+using Starling.Runs.Advice;
 
 namespace Starling.Simulation.Tests.Runs.Advice;
 
@@ -29,7 +29,7 @@ public sealed class PaceTests : IDisposable
         foreach (var choice in task.Steps.SelectMany(choices.With))
         {
             var setup = ExperimentSetup.Load(choices.Timed(choice) with { Rounds = Pace.Rounds });
-            var clock = new DrySchedule(setup, DryRun.Of(setup));
+            var clock = new DrySchedule(setup, DryRun.Measure(setup));
             var rounds = Enumerable.Range(0, Pace.Rounds).Select(_ => clock.Next()).ToArray();
             var work = Enumerable.Range(0, 4).Max(i => rounds[2..].Sum(round => round.Updates[i].Trained - round.Updates[i].Received));
 

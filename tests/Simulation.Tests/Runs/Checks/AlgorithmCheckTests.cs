@@ -1,4 +1,4 @@
-using Starling.Reports.Checks;
+using Starling.Runs.Checks;
 
 namespace Starling.Simulation.Tests.Runs.Checks;
 

@@ -111,7 +111,7 @@ public sealed class ObservationTests
     }
 
     [Fact]
-    public void OfARunThatHasLearnedWhatItCan_NothingIsSaid() => Assert.Empty(Observation.Of(Run(_ => _round)));
+    public void OfARunThatHasLearnedWhatItCan_NothingIsSaid() => Assert.Empty(Observation.Collect(Run(_ => _round)));
 
     [Fact]
     public void WaitingForSilentClients_IsNotBlamedOnTheSlowestAlone() => Assert.Contains(
@@ -119,11 +119,11 @@ public sealed class ObservationTests
         CostObservations.Waiting.In(Run(t => Timed(t, idle: 0.5) with { Extra = new Dictionary<string, double>(Timed(t, 0.5).Extra!) { ["silent"] = 1 } })));
 
     [Fact]
-    public void OfARunWithoutRounds_NothingIsSaid() => Assert.Empty(Observation.Of(Run(_ => _round) with { Records = [] }));
+    public void OfARunWithoutRounds_NothingIsSaid() => Assert.Empty(Observation.Collect(Run(_ => _round) with { Records = [] }));
 
     [Fact]
     public void AnInterruptedRunWhoseLastRoundWasNotEvaluated_CanBeLookedAt() => Assert.All(_cases.Values, pair =>
-        Assert.NotNull(Observation.Of(pair.Holds with { Records = [.. pair.Holds.Records.Take(98), pair.Holds.Records[98].WithoutEvaluation()] })));
+        Assert.NotNull(Observation.Collect(pair.Holds with { Records = [.. pair.Holds.Records.Take(98), pair.Holds.Records[98].WithoutEvaluation()] })));
 
     [Fact]
     public void ARunThatWasInterrupted_IsNotToldToGoOn()

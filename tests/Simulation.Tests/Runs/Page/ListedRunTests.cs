@@ -31,10 +31,10 @@ public sealed class ListedRunTests
     [Fact]
     public void Result_IsTheMeanOfTheLastQuarter()
     {
-        var curves = RunCurves.Of(
+        var curves = RunCurves.From(
             [.. Enumerable.Range(1, 8).Select(round => new RoundRecord { Round = round, TestAccuracy = round == 5 ? 0.9 : round / 10.0 })], false);
 
-        var run = ListedRun.Of("id", "folder", "complete", Experiment, curves);
+        var run = ListedRun.From("id", "folder", "complete", Experiment, curves);
 
         Assert.Equal(("test_accuracy", 0.75, 0.9, "3"), (run.Measure, run.Result!.Value, run.Best!.Value, run.Seed));
     }
@@ -42,7 +42,7 @@ public sealed class ListedRunTests
     [Fact]
     public void Configuration_BeginsWithWhatItsAuthorChose()
     {
-        var configuration = RunConfiguration.Of(Experiment);
+        var configuration = RunConfiguration.From(Experiment);
 
         Assert.Equal(["device", "local.momentum", "participation.kind", "output.directory"], configuration.Defaults.Select(key => key.Name));
         Assert.Equal(
@@ -56,10 +56,10 @@ public sealed class ListedRunTests
     [Fact]
     public void ComparedKeys_AreThoseThatDiffer()
     {
-        var runs = ((string[])["0.2", "0.4"]).Select(rate => ListedRun.Of(
+        var runs = ((string[])["0.2", "0.4"]).Select(rate => ListedRun.From(
             rate, rate, "complete", Experiment.Replace("learning_rate: 0.2", $"learning_rate: {rate}"), RunCurves.None)).ToArray();
 
-        var keys = ComparedKeys.Of(runs);
+        var keys = ComparedKeys.From(runs);
 
         Assert.Equal(["0.2", "0.4"], runs.Select(run => Assert.Single(keys.Own[run.Group])).Select(key => key.Value));
         Assert.Equal("fedavg", keys.Common["algorithm.name"]);

@@ -19,7 +19,7 @@ public sealed class RunCurvesTests
     [Fact]
     public void Thin_KeepsTheExtremesOfEachCurveAlone()
     {
-        var thin = RunCurves.Of([.. Enumerable.Range(1, 1000).Select(round => new RoundRecord
+        var thin = RunCurves.From([.. Enumerable.Range(1, 1000).Select(round => new RoundRecord
         {
             Round = round,
             TestAccuracy = round < 10 ? null : round / 1000.0,
@@ -38,7 +38,7 @@ public sealed class RunCurvesTests
         var all = Noisy(3);
         RoundRecord[] records = [.. Records(3)];
 
-        var joined = RunCurves.Of(records[..77], false).With(RunCurves.Of(records[77..], false));
+        var joined = RunCurves.From(records[..77], false).With(RunCurves.From(records[77..], false));
 
         Assert.Equal(all.Bytes, joined.Bytes);
         Assert.Equal(all.WallSeconds.Select(seconds => Math.Round(seconds!.Value, 6)), joined.WallSeconds.Select(seconds => Math.Round(seconds!.Value, 6)));
@@ -47,15 +47,15 @@ public sealed class RunCurvesTests
 
     [Fact]
     public void Losses_ThatAreNoNumbers_AreLeftOut() =>
-        Assert.Equal([null, null, 1], RunCurves.Of([new() { Round = 1, TestLoss = double.NaN }, new() { Round = 2, TestLoss = double.PositiveInfinity }, new() { Round = 3, TestLoss = 1 }], false).TestLoss);
+        Assert.Equal([null, null, 1], RunCurves.From([new() { Round = 1, TestLoss = double.NaN }, new() { Round = 2, TestLoss = double.PositiveInfinity }, new() { Round = 3, TestLoss = 1 }], false).TestLoss);
 
     [Fact]
     public void BytesBetweenNeighbours_CountOnce()
     {
         RoundRecord[] records = [new() { Round = 1, BytesUp = 8, BytesDown = 8 }, new() { Round = 2, BytesUp = 8, BytesDown = 8 }];
 
-        Assert.Equal([8, 16], RunCurves.Of(records, isDecentralised: true).Bytes);
-        Assert.Equal([16, 32], RunCurves.Of(records, isDecentralised: false).Bytes);
+        Assert.Equal([8, 16], RunCurves.From(records, isDecentralised: true).Bytes);
+        Assert.Equal([16, 32], RunCurves.From(records, isDecentralised: false).Bytes);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class RunCurvesTests
         using var folder = new TempFolder();
         new MetricsCsv(folder["metrics.csv"], records, "f1_macro").Dispose();
 
-        var curves = RunCurves.Of(records, isDecentralised: false);
+        var curves = RunCurves.From(records, isDecentralised: false);
         var metric = Assert.Single(curves.Metrics);
 
         Assert.Equal(("f1_macro", true), (metric.Name, metric.IsShare));
@@ -78,7 +78,7 @@ public sealed class RunCurvesTests
         Assert.Equivalent(curves, RunCurves.Read(folder["metrics.csv"], isDecentralised: false), strict: true);
     }
 
-    private static RunCurves Noisy(ulong seed) => RunCurves.Of([.. Records(seed)], isDecentralised: false);
+    private static RunCurves Noisy(ulong seed) => RunCurves.From([.. Records(seed)], isDecentralised: false);
 
     private static IEnumerable<RoundRecord> Records(ulong seed)
     {

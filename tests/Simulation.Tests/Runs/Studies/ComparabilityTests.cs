@@ -49,7 +49,7 @@ public sealed class ComparabilityTests : IDisposable
             File.WriteAllText(Path.Combine(Directory.CreateDirectory(new RunFolder(arm.Runs[0].Folder).Inputs).FullName, "net.py"), arm.Name);
 
         Assert.Equal("net.py differs: version ca978112 in a, version 3e23e816 in b.", new StudyTable(new(arms, new())).Notes[0]);
-        Assert.Equal(2, Starling.Reports.Studies.Arm.GroupRuns([arms[0].Runs[0], arms[1].Runs[0]], out _).Count);
+        Assert.Equal(2, Starling.Runs.Studies.Arm.GroupRuns([arms[0].Runs[0], arms[1].Runs[0]], out _).Count);
     }
 
     [Theory]

@@ -45,7 +45,7 @@ public sealed class StudyTests : IDisposable
         var comparison = await RunAsync(folder, 3, int.MaxValue, "fedavg", "scaffold", "fedprox");
         Assert.Equal(9, Hashes(folder).Count);
         Assert.Equal(0.01, comparison!.Level);
-        Assert.Equal(0.01, new ArmComparison(Starling.Reports.Studies.Arm.GroupRuns([.. Directory.GetDirectories(Path.Combine(folder, "study")).Select(StudyRun.Read)], out _), new()).Level);
+        Assert.Equal(0.01, new ArmComparison(Starling.Runs.Studies.Arm.GroupRuns([.. Directory.GetDirectories(Path.Combine(folder, "study")).Select(StudyRun.Read)], out _), new()).Level);
         Assert.Equal([2, 3], StudyFile.Read(folder)!.Looks);
     }
 

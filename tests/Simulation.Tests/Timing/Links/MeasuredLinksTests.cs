@@ -82,7 +82,7 @@ public sealed class MeasuredLinksTests : IDisposable
     {
         var edges = EdgeTimes.Read(_folder.Write("edges.csv", Header + "0,0,,\n0,1,900Mbit,12\n"), 2);
 
-        Assert.Equal((900_000_000, 12_000_000_000), edges.Of(0, 1));
+        Assert.Equal((900_000_000, 12_000_000_000), edges.For(0, 1));
         Assert.Contains("looks like a value in ms", Assert.Single(edges.Notes));
         Assert.Contains(
             "line 2: the row refers to a → b, but nodes are numbered from 0 to 1",

@@ -43,9 +43,9 @@ public class AllReduceTests
     {
         for (var n = 1; n <= 64; n++)
         {
-            Assert.Equal(8L * 1003 * (n - 1), AllReduce.Of("ring", n, null, false).BytesOfAll(4 * 1003, n));
+            Assert.Equal(8L * 1003 * (n - 1), AllReduce.From("ring", n, null, false).BytesOfAll(4 * 1003, n));
             if (int.IsPow2(n))
-                Assert.Equal(8L * 1003 * (n - 1), AllReduce.Of("halving", n, null, false).BytesOfAll(4 * 1003, n));
+                Assert.Equal(8L * 1003 * (n - 1), AllReduce.From("halving", n, null, false).BytesOfAll(4 * 1003, n));
         }
     }
 
@@ -70,7 +70,7 @@ public class AllReduceTests
     public void TheMessages_SufficeToSumEachNumberOnceFromEachClient(string word, int n)
     {
         const int Dim = 43;
-        var pattern = AllReduce.Of(word, n, null, false);
+        var pattern = AllReduce.From(word, n, null, false);
         var vectors = Enumerable.Range(0, n).Select(i => Enumerable.Repeat(1 << i, Dim).ToArray()).ToArray();
         var starts = Enumerable.Range(0, n).Select(i => word == "ring" ? i * Dim / n : 0).ToArray();
         for (var step = 0; step < pattern.Steps; step++)
@@ -143,7 +143,7 @@ public class AllReduceTests
         OptionValues options = new(("path", path), ("format", "csv"));
         var devices = DeviceTimes.Kinds.Named("trace").Create(options, clients);
         var network = NetworkTimes.Kinds.Named("trace").Create(options, new(clients, devices, null));
-        var schedule = new AllReduceSchedule(new(devices, network, clients.Key, [.. ready.Select(_ => 1L)]), AllReduce.Of(word, ready.Length, sites, isCompressed), sites);
+        var schedule = new AllReduceSchedule(new(devices, network, clients.Key, [.. ready.Select(_ => 1L)]), AllReduce.From(word, ready.Length, sites, isCompressed), sites);
         return [.. schedule.Next(new Work(length))!.Updates.Select(update => update.Arrived / 1e6)];
     }
 

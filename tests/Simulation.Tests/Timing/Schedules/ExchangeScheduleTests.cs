@@ -40,11 +40,11 @@ public sealed class ExchangeScheduleTests
     {
         var (one, many) = (Digits.Of("ad_psgd", set, "algorithm.events_per_round=1"), Digits.Of("ad_psgd", set, "algorithm.events_per_round=10"));
         var schedule = Simulator.Load(many).NewExchanges!();
-        var second = schedule.Of(2);
+        var second = schedule.EventsOf(2);
 
         Assert.Equal(EventsOf(one, rounds: 30), EventsOf(many, rounds: 3));
-        Assert.Equal(EventsOf(one, rounds: 10), schedule.Of(1));
-        Assert.Equal(second, schedule.Of(2));
+        Assert.Equal(EventsOf(one, rounds: 10), schedule.EventsOf(1));
+        Assert.Equal(second, schedule.EventsOf(2));
     }
 
     [Fact]
@@ -68,6 +68,6 @@ public sealed class ExchangeScheduleTests
     private static Exchange[] EventsOf(Experiment experiment, int rounds)
     {
         var schedule = Simulator.Load(experiment).NewExchanges!();
-        return [.. Enumerable.Range(1, rounds).SelectMany(schedule.Of)];
+        return [.. Enumerable.Range(1, rounds).SelectMany(schedule.EventsOf)];
     }
 }

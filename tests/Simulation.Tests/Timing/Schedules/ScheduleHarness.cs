@@ -24,7 +24,7 @@ internal static class ScheduleHarness
     /// <summary>The first aggregations: instants in ms, and each update's client with its staleness.</summary>
     public static string Events(RunSetup setup, int count)
     {
-        var schedule = new DrySchedule(setup, DryRun.Of(setup));
+        var schedule = new DrySchedule(setup, DryRun.Measure(setup));
         return string.Join("; ", Enumerable.Range(0, count).Select(_ => Text(schedule.Next())));
     }
 

@@ -35,5 +35,5 @@ public sealed class ImageAxesTests
         Assert.Null(Record.Exception(() => Of(new("a.npz"), shape)));
     }
 
-    private static ImageShape? Of(FileRules rules, params long[] shape) => ImageAxes.Of(rules, "a", shape);
+    private static ImageShape? Of(FileRules rules, params long[] shape) => ImageAxes.Detect(rules, "a", shape);
 }

@@ -140,7 +140,7 @@ public sealed class ParquetSourceTests : IDisposable
         var path = Write("a.parquet", [new { time = 1_700_000_001L, label = 0 }, new { time = 1_700_000_005L, label = 1 }]);
         var samples = (Given.Task with { Normalises = true }).Load(ParquetSource.Kind, ("path", path), ("clients", 1)).Train;
 
-        Assert.Equal([-1, 1], Features(samples.Normalised(Normalisation.Of(samples, [0, 1]))));
+        Assert.Equal([-1, 1], Features(samples.Normalised(Normalisation.From(samples, [0, 1]))));
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Starling.Training.Tests.Products;
+using Starling.Training.Tests.LinearAlgebra;
 
 namespace Starling.Training.Tests.Networks.Transformer;
 

@@ -1,0 +1,119 @@
+namespace Starling.Joining;
+
+/// <summary>Executes a client's orders. Holds what outlives a connection: data, algorithm and state.</summary>
+internal sealed class RequestWork(JoinRequest request) : IDisposable
+{
+    private const long MaxInitialBytes = int.MaxValue - 64;
+    private StateFolder? _folder;
+    private ExternalSetup? _setup;
+    private ClientAlgorithm? _algorithm;
+    private SecureWork? _secure;
+
+    /// <summary>Id of the experiment; may be empty until the server has told it.</summary>
+    public string Experiment { get; private set; } = request.Experiment;
+
+    /// <summary>Whether the server has taken this client in.</summary>
+    public bool HasJoined => _folder is not null;
+
+    /// <summary>Whether <see cref="Prepare"/> is done, so that orders can be executed.</summary>
+    public bool IsReady => _algorithm is not null;
+
+    /// <summary>Signature of the kernels that this client computes with; empty before <see cref="Prepare"/>.</summary>
+    public string Kernels => _setup?.Kernels.ToString() ?? "";
+
+    /// <summary>Whether updates leave this client with masks only; known after <see cref="Prepare"/>.</summary>
+    public bool IsSecure => _secure is not null;
+
+    public Downloads Downloads => Folder.Downloads;
+
+    /// <summary>Length of the longest message that the server can send now, in bytes.</summary>
+    public long MaxBytes => _setup?.Runtime.Settings.Problem is { } problem
+        ? BlobLimits.MessageBytes(problem.Parts?.Layout.Dim ?? problem.Layout.Dim)
+        : MaxInitialBytes;
+
+    private StateFolder Folder => _folder ?? throw new InvalidOperationException("The server has not sent the experiment ID yet.");
+
+    private ClientAlgorithm Algorithm => _algorithm ?? throw new InvalidOperationException("The client is not ready.");
+
+    /// <summary>Opens the state folder, once the server has named the experiment. Further calls do nothing.</summary>
+    /// <exception cref="StarlingException">Another process works as this client.</exception>
+    public void Enter(string experiment)
+    {
+        if (_folder is null)
+            (_folder, Experiment) = (new StateFolder(request.StateFolder, experiment, request.Client), experiment);
+    }
+
+    /// <summary>Sets up model, data and algorithm, once x₀ has been downloaded.</summary>
+    /// <exception cref="InputException">The samples do not fit the experiment, or it has no secure sums as asked for.</exception>
+    public void Prepare(Welcome welcome)
+    {
+        var initial = Downloads.Read(welcome.Initial);
+        var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
+        initial.Recycle();
+        var catalogue = ClientCatalogue.Create(request.Catalogue, request.ModelFile);
+        _setup = ExternalSetup.Load(welcome.Configuration, x0, request.Samples, catalogue: catalogue);
+        _secure = SecureWork.Create(_setup, request, Experiment, Folder);
+        _algorithm = new ClientAlgorithm(_setup, request.Client);
+    }
+
+    /// <summary>The reply to an order that has been executed already, or null.</summary>
+    public RequestReply? Kept(Order order) =>
+        Folder.Find(order.Round, order.Phase, order.Kind) is { } step && FingerprintOf(order).AsSpan().SequenceEqual(step.Fingerprint)
+            ? ReplyOf(order, step)
+            : null;
+
+    /// <summary>Whether the committed state that an order starts from is in the state folder.</summary>
+    public bool HasState(Order order) => !StartsRound(order) || StartsAnew(order) || Committed(order) is not null;
+
+    /// <summary>Executes an order whose messages have been downloaded. The result is on the disk before it is returned.</summary>
+    /// <param name="progress">Receives the number of gradient steps made so far.</param>
+    /// <exception cref="StarlingException">The work cannot be done; the message says why.</exception>
+    public RequestReply Do(Order order, Action<int> progress, CancellationToken cancellation)
+    {
+        if (_secure is { } secure && order.Kind != Order.Types.Kind.Local)
+            return new(secure.Answer(order, Downloads.Read), [], 0);
+        if (StartsRound(order))
+            Folder.Prune(order.StateRound, order.Round);
+        var step = Algorithm.Do(order, StateBefore(order)?.State, Downloads.Read, progress, cancellation);
+        step = step with { Fingerprint = FingerprintOf(order) };
+        Folder.Keep(order.Round, order.Phase, order.Kind, step);
+        return ReplyOf(order, step);
+    }
+
+    public void Dispose()
+    {
+        _secure?.Dispose();
+        _folder?.Dispose();
+    }
+
+    // With secure sums no digest either: by it, the server could confirm any guess of the client's data.
+    private RequestReply ReplyOf(Order order, KeptStep step) =>
+        _secure is { } secure ? new(secure.Keys(order, step), [], step.Steps) : new(step.Message, step.Digest, step.Steps);
+
+    private static bool StartsRound(Order order) => order is { Kind: Order.Types.Kind.Local } or { Kind: Order.Types.Kind.Send, Phase: 0 };
+
+    private bool StartsAnew(Order order) => order.StateRound == 0 || !Algorithm.KeepsState;
+
+    // Null for the algorithm's initial state.
+    private KeptStep? StateBefore(Order order) => StartsRound(order)
+        ? StartsAnew(order) ? null : Committed(order)
+        : StepBefore(order)
+            ?? throw new StarlingException(
+                $"The state saved before phase {order.Phase} of round {order.Round} is not in this client's state directory.");
+
+    private KeptStep? Committed(Order order) => Folder.Find(order.StateRound, Algorithm.LastPhase, Algorithm.LastKind);
+
+    private KeptStep? StepBefore(Order order) => order.Kind == Order.Types.Kind.Mix
+        ? Folder.Find(order.Round, order.Phase, Order.Types.Kind.Send)
+        : Folder.Find(order.Round, order.Phase - 1, Order.Types.Kind.Mix);
+
+    // A step of a secure sum is never taken for a plain one, whatever a server says later.
+    private byte[] FingerprintOf(Order order) =>
+        RequestFingerprint.Compute(order, IsSecure ? [.. "secure"u8] : StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
+}
+
+/// <summary>What leaves the client for an order.</summary>
+/// <param name="Message">The message of the reply; may be empty.</param>
+/// <param name="Digest">Fingerprint of the state; empty if the reply needs none.</param>
+/// <param name="Steps">Number of gradient steps made.</param>
+internal sealed record RequestReply(byte[] Message, byte[] Digest, int Steps);

@@ -1,0 +1,114 @@
+namespace Starling.Server.Storage;
+
+/// <summary>
+/// Rows as files DIRECTORY/EXPERIMENT/TABLE/OWNER/ROUND.row; those of <see cref="Table.Active"/> are in a folder by themselves. A file gets
+/// its name when it is complete. It is not flushed to disk: after a power loss, the checksum reveals a torn row, and an earlier round is
+/// loaded. Rows of <see cref="Table.SecureSum"/> are, since what they record must not be done again otherwise.
+/// </summary>
+/// <param name="directory">Created if it is missing.</param>
+internal sealed class FileRecordStore(string directory) : IRecordStore
+{
+    private const string Ending = ".row";
+
+    // No id begins with a dot.
+    private const string Active = ".active";
+    private readonly Lock _adding = new();
+    private int _writes;
+
+    public bool Add(RecordKey key, ReadOnlySpan<byte> value)
+    {
+        var path = PathOf(key);
+        if (File.Exists(path))
+            return false;
+        using var file = Begin(path, value);
+
+        // File.Exists and the rename are two steps; two callers could both succeed. Hence the lock.
+        lock (_adding)
+        {
+            if (File.Exists(path))
+                return false;
+            file.Commit(toDisk: key.Table == Table.SecureSum);
+            return true;
+        }
+    }
+
+    // Write the other row first: without the row that it belongs to, it is ignored and overwritten later.
+    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
+    {
+        if (File.Exists(PathOf(key)))
+            return false;
+        Write(with, content);
+        return Add(key, value);
+    }
+
+    public void Write(RecordKey key, ReadOnlySpan<byte> value)
+    {
+        using var file = Begin(PathOf(key), value);
+        file.Commit(toDisk: false);
+    }
+
+    public WireBuffer? Read(RecordKey key)
+    {
+        try
+        {
+            using var file = SharedFile.OpenRead(PathOf(key));
+            return RecordFormat.Parse(key, file.Length, file.ReadExactly);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    public IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0)
+    {
+        var folder = Path.GetDirectoryName(PathOf(new(experiment, table, owner)))!;
+        return Directory.Exists(folder)
+            ? [.. Directory.EnumerateFiles(folder, "*" + Ending).Select(RoundOf).Order()]
+            : [];
+    }
+
+    public void Delete(RecordKey key)
+    {
+        var path = PathOf(key);
+        if (File.Exists(path))
+            File.Delete(path);
+    }
+
+    public IReadOnlyList<string> Experiments(Table table)
+    {
+        var isActive = table == Table.Active;
+        var folder = isActive ? Path.Combine(directory, Active) : directory;
+        if (!Directory.Exists(folder))
+            return [];
+        var names = isActive
+            ? Directory.EnumerateFiles(folder, "*" + Ending).Select(path => Path.GetFileNameWithoutExtension(path))
+            : Directory.EnumerateDirectories(folder).Select(path => Path.GetFileName(path));
+        return [.. names.Where(id => ExperimentId.IsOne(id) && File.Exists(PathOf(new(id, table)))).Order(StringComparer.Ordinal)];
+    }
+
+    private static int RoundOf(string path) => int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
+
+    private string PathOf(RecordKey key) => key.Table == Table.Active
+        ? Path.Combine(directory, Active, ExperimentId.Require(key.Experiment) + Ending)
+        : Path.Combine(
+            directory, ExperimentId.Require(key.Experiment), $"{key.Table}".ToLowerInvariant(), $"{key.Owner}", $"{key.Round:D9}{Ending}");
+
+    private AtomicFile Begin(string path, ReadOnlySpan<byte> value)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var file = new AtomicFile(path, $"{path}.{Environment.ProcessId}-{Interlocked.Increment(ref _writes)}.tmp");
+        try
+        {
+            file.Stream.Write(RecordFormat.Head(value));
+            file.Stream.Write(value);
+            return file;
+        }
+        catch (IOException)
+        {
+            // Delete the partial file, or each retry on a full disk leaves one more.
+            file.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using System.Data.Common;
+
+namespace Starling.Server.Storage;
+
+/// <summary>
+/// Persistent storage of a server. A row is written completely or not at all, and survives a crash of the process once the call has
+/// returned. Thread-safe. Calls block, so grains make them outside their turns.
+/// </summary>
+internal interface IRecordStore
+{
+    /// <summary>Writes a row that does not exist yet.</summary>
+    /// <returns>False if it exists already; then it is not changed.</returns>
+    bool Add(RecordKey key, ReadOnlySpan<byte> value);
+
+    /// <summary>Writes a row that does not exist yet and, in the same transaction, adds or replaces another.</summary>
+    /// <returns>False if the first row exists already; then neither is changed.</returns>
+    bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content);
+
+    /// <summary>Adds or replaces a row.</summary>
+    void Write(RecordKey key, ReadOnlySpan<byte> value);
+
+    /// <summary>Reads a row; null if there is none.</summary>
+    /// <exception cref="StorageException">The row's checksum does not match.</exception>
+    /// <exception cref="NewerVersionException">A newer version wrote the row.</exception>
+    WireBuffer? Read(RecordKey key);
+
+    /// <summary>The rounds for which an owner has a row, ascending.</summary>
+    IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0);
+
+    /// <summary>Removes a row; it may be missing.</summary>
+    void Delete(RecordKey key);
+
+    /// <summary>The ids of the experiments with a row of a table, in ordinal order.</summary>
+    /// <param name="table">Submission or Active.</param>
+    IReadOnlyList<string> Experiments(Table table);
+}
+
+/// <summary>Storage that can write many small rows in one transaction.</summary>
+internal interface IBatchRecordStore : IRecordStore
+{
+    /// <summary>Writes rows that do not exist yet and, in the same transaction, adds or replaces another.</summary>
+    /// <param name="first">The first row. The others are those of the rounds after it.</param>
+    /// <returns>False if one of them already exists. Nothing is changed then.</returns>
+    bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content);
+
+    /// <summary>Adds or replaces the rows of several owners for one round, and removes their oldest rows.</summary>
+    /// <param name="key">The key of all rows. Its owner is ignored.</param>
+    /// <param name="kept">The maximum number of rows that each owner has afterwards.</param>
+    void Write(RecordKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept);
+}
+
+/// <summary>A stored row is missing or differs from what was written.</summary>
+/// <param name="why">The damage, as part of a sentence.</param>
+internal sealed class StorageException(RecordKey key, string why)
+    : StarlingException($"The {key.Table} record of experiment {key.Experiment}, owner {key.Owner}, round {key.Round} is damaged: {why}.")
+{
+    public RecordKey Key { get; } = key;
+
+    // Classes of SQLSTATE by which a database refuses a statement for what it is: data, constraints, syntax, limits, and its own faults.
+    private static readonly string[] _refusals = ["0A", "21", "22", "23", "42", "54", "XX"];
+
+    /// <summary>Whether storage is unavailable, such as with a full disk or a lost connection, so that a retry may help.</summary>
+    public static bool IsUnavailable(Exception e) =>
+        e is IOException or TimeoutException or UnauthorizedAccessException || (e is DbException database && !IsRejection(database));
+
+    /// <summary>Whether a database refuses a statement, and will again.</summary>
+    /// <remarks>An error that has come from another silo has its state among its data alone.</remarks>
+    public static bool IsRejection(DbException e) =>
+        (e.SqlState ?? e.Data[nameof(e.SqlState)] as string) is { Length: 5 } state && _refusals.Contains(state[..2]);
+}
+
+/// <summary>The address of a stored row.</summary>
+/// <param name="Owner">Client or node, or the number of a file; 0 where there is one owner only.</param>
+/// <param name="Round">Round, 1-based, or the number of a piece; 0 where there is one row only.</param>
+internal readonly record struct RecordKey(string Experiment, Table Table, int Owner = 0, int Round = 0);
+
+/// <summary>The kinds of rows.</summary>
+internal enum Table
+{
+    /// <summary>An experiment as it was submitted.</summary>
+    Submission,
+
+    /// <summary>Pieces of the files that an experiment refers to.</summary>
+    Input,
+
+    /// <summary>The status of an experiment.</summary>
+    Status,
+
+    /// <summary>A committed round: what it did. A round is committed once this row exists.</summary>
+    Commit,
+
+    /// <summary>The server's state after a round.</summary>
+    Server,
+
+    /// <summary>The state of a client or node after a round.</summary>
+    Client,
+
+    /// <summary>The names of the files of a complete run.</summary>
+    Run,
+
+    /// <summary>Pieces of the files of a complete run.</summary>
+    RunFile,
+
+    /// <summary>Empty rows that index the active experiments, so that the status of all others need not be read.</summary>
+    Active,
+
+    /// <summary>The message with a version of the model, while clients work on it. Its round is that of their dispatches.</summary>
+    Broadcast,
+
+    /// <summary>What the page shows of an experiment that goes on, beside its curves.</summary>
+    Details,
+
+    /// <summary>The secure sum of a round that is not committed yet: <see cref="SecureRecords"/>.</summary>
+    SecureSum,
+
+    /// <summary>A round's part of trajectory.npz or state.npz, until the run is complete.</summary>
+    Output,
+}

@@ -1,0 +1,194 @@
+using NpgsqlTypes;
+
+namespace Starling.Server.Storage.Postgres;
+
+/// <summary>Rows in a table of PostgreSQL, which several silos share. <see cref="PostgresSchema"/> creates the table.</summary>
+/// <param name="most">Bytes of a value that is stored in one row.</param>
+/// <param name="piece">Bytes of larger ones that are written or read at a time.</param>
+internal sealed class PostgresRecordStore(
+    NpgsqlDataSource source, int most = LargeRecords.MostInRow, int piece = LargeRecords.ChunkBytes) : IBatchRecordStore
+{
+    private const string Into = "INSERT INTO starling_row (experiment, kind, owner, round, content) ";
+    private const string OnConflict = " ON CONFLICT (experiment, kind, owner, round) DO ";
+    private const string Replace = "UPDATE SET content = excluded.content";
+    internal const string Where = " WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round = $4";
+    private const string Insert = Into + "VALUES ($1, $2, $3, $4, $5)" + OnConflict;
+    private readonly LargeRecords _large = new(source, most, piece);
+
+    public bool Add(RecordKey key, ReadOnlySpan<byte> value)
+    {
+        using var command = Command(Insert + "NOTHING", key);
+        command.Parameters.Add(Parameter(Content(value)));
+        return command.ExecuteNonQuery() == 1;
+    }
+
+    public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
+    {
+        if (_large.IsTooMuch((long)value.Length + content.Length))
+        {
+            var added = Content(value);
+            return _large.Write(with, content, connection =>
+            {
+                using var add = Command(connection, Insert + "NOTHING", key);
+                add.Parameters.Add(Parameter(added));
+                return add.ExecuteNonQuery() == 1;
+            });
+        }
+
+        using var command = Command(
+            $"WITH added AS ({Insert}NOTHING RETURNING 1) {Into}SELECT $6, $7, $8, $9, $10 FROM added{OnConflict}{Replace}", key);
+        command.Parameters.Add(Parameter(Content(value)));
+        AddKey(command, with);
+        command.Parameters.Add(Parameter(Content(content)));
+        LargeRecords.Allow(command, content.Length);
+        return command.ExecuteNonQuery() == 1;
+    }
+
+    public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
+    {
+        using var command = Command(
+            $"WITH added AS ({Into}SELECT $1, $2, $3, $4 + number - 1, value FROM unnest($5) WITH ORDINALITY AS given (value, number)) "
+            + $"{Into}VALUES ($6, $7, $8, $9, $10){OnConflict}{Replace}",
+            first);
+        command.Parameters.Add(new() { Value = Array.ConvertAll(values, value => Content(value)) });
+        AddKey(command, with);
+        command.Parameters.Add(Parameter(Content(content)));
+        try
+        {
+            return command.ExecuteNonQuery() == 1;
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UniqueViolation)
+        {
+            return false;
+        }
+    }
+
+    public void Write(RecordKey key, ReadOnlySpan<byte> value)
+    {
+        if (_large.IsTooMuch(value.Length))
+        {
+            _large.Write(key, value);
+            return;
+        }
+
+        using var connection = source.OpenConnection();
+        Write(connection, key, Content(value));
+    }
+
+    public void Write(RecordKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept)
+    {
+        // In one order for all, so that two silos with the same rows do not wait for each other.
+        var sorted = rows.OrderBy(row => row.Owner).ToArray();
+        var owners = Array.ConvertAll(sorted, row => row.Owner);
+        using var batch = source.CreateBatch();
+        Add(
+            $"{Into}SELECT $1, $2, owner, $4, value FROM unnest($3, $5) AS given (owner, value){OnConflict}{Replace}",
+            key.Round, Array.ConvertAll(sorted, row => Content(row.Value.Bytes)));
+        Add(
+            "DELETE FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = ANY($3) AND (owner, round) IN (SELECT owner, round "
+            + "FROM (SELECT owner, round, row_number() OVER (PARTITION BY owner ORDER BY round DESC) AS age FROM starling_row "
+            + "WHERE experiment = $1 AND kind = $2 AND owner = ANY($3)) AS aged WHERE age > $4)",
+            kept);
+        batch.ExecuteNonQuery();
+
+        void Add(string sql, params object[] more)
+        {
+            var command = new NpgsqlBatchCommand(sql);
+            foreach (var value in (object[])[ExperimentId.Require(key.Experiment), (short)key.Table, owners, .. more])
+                command.Parameters.Add(new() { Value = value });
+            batch.BatchCommands.Add(command);
+        }
+    }
+
+    /// <summary>Adds or replaces a row whose content is complete with its head.</summary>
+    internal static void Write(NpgsqlConnection connection, RecordKey key, byte[] content)
+    {
+        using var command = Command(connection, Insert + Replace, key);
+        command.Parameters.Add(Parameter(content));
+        LargeRecords.Allow(command, content.Length);
+        command.ExecuteNonQuery();
+    }
+
+    public WireBuffer? Read(RecordKey key)
+    {
+        // Of a larger row, this is its beginning.
+        using (var command = Command("SELECT octet_length(content), substring(content, 1, $5) FROM starling_row" + Where, key))
+        {
+            command.Parameters.Add(new() { Value = piece });
+            using var reader = command.ExecuteReader();
+            if (!reader.Read())
+                return null;
+            var length = reader.GetInt32(0);
+            using var content = reader.GetStream(1);
+            if (content.Length == length && !StartsPieces(content))
+                return RecordFormat.Parse(key, content.Length, content.ReadExactly);
+        }
+
+        return _large.Read(key);
+    }
+
+    public IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0)
+    {
+        using var command = Command(
+            "SELECT round FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round >= $4 ORDER BY round",
+            new(experiment, table, owner));
+        using var reader = command.ExecuteReader();
+        var rounds = new List<int>();
+        while (reader.Read())
+            rounds.Add(reader.GetInt32(0));
+        return rounds;
+    }
+
+    public void Delete(RecordKey key)
+    {
+        using var command = Command($"WITH pieces AS (DELETE FROM starling_piece{Where}) DELETE FROM starling_row{Where}", key);
+        command.ExecuteNonQuery();
+    }
+
+    public IReadOnlyList<string> Experiments(Table table)
+    {
+        using var command = source.CreateCommand("SELECT experiment FROM starling_row WHERE kind = $1 ORDER BY experiment COLLATE \"C\"");
+        command.Parameters.Add(new() { Value = (short)table });
+        using var reader = command.ExecuteReader();
+        var experiments = new List<string>();
+        while (reader.Read())
+            experiments.Add(reader.GetString(0));
+        return experiments;
+    }
+
+    /// <summary>The whole content of a row.</summary>
+    internal static byte[] Content(ReadOnlySpan<byte> value) => [.. RecordFormat.Head(value), .. value];
+
+    /// <summary>A statement about a row, whose key is parameters 1 to 4.</summary>
+    internal static NpgsqlCommand Command(NpgsqlConnection connection, string sql, RecordKey key)
+    {
+        var command = new NpgsqlCommand(sql, connection);
+        AddKey(command, key);
+        return command;
+    }
+
+    private static bool StartsPieces(Stream content)
+    {
+        var head = new byte[RecordFormat.HeadBytes];
+        var length = content.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
+        content.Position = 0;
+        return RecordFormat.IsInPieces(head.AsSpan(0, length));
+    }
+
+    private static NpgsqlParameter Parameter(byte[] content) => new() { Value = content, NpgsqlDbType = NpgsqlDbType.Bytea };
+
+    private NpgsqlCommand Command(string sql, RecordKey key)
+    {
+        var command = source.CreateCommand(sql);
+        AddKey(command, key);
+        return command;
+    }
+
+    private static void AddKey(NpgsqlCommand command, RecordKey key)
+    {
+        command.Parameters.Add(new() { Value = ExperimentId.Require(key.Experiment) });
+        command.Parameters.Add(new() { Value = (short)key.Table });
+        command.Parameters.Add(new() { Value = key.Owner });
+        command.Parameters.Add(new() { Value = key.Round });
+    }
+}
