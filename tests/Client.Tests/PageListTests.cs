@@ -88,8 +88,11 @@ public sealed class PageListTests : IDisposable
         await using var browser = await Browser.OpenAsync(relay.Address);
         await browser.WaitAsync("document.querySelectorAll('#charts canvas').length === 3");
 
+        // If the browser's open connections are busy, it makes a new one for the list. That one must be silent too.
+        relay.SilencesNewConnections = true;
         relay.FallSilent();
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('Starling is not responding')");
+        relay.SilencesNewConnections = false;
         await RunAsync();
 
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('2 runs')");

@@ -25,6 +25,9 @@ public sealed class Relay : IDisposable
     /// <summary>The server's address by way of this relay.</summary>
     public Uri Address => new($"{_to.Scheme}://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}");
 
+    /// <summary>While true, new connections are accepted and never forwarded.</summary>
+    public bool SilencesNewConnections { get; set; }
+
     /// <summary>Forwards nothing more of the connections that there are.</summary>
     public void FallSilent()
     {
@@ -52,6 +55,8 @@ public sealed class Relay : IDisposable
                     _open.AddRange([caller, server]);
                 await server.ConnectAsync(IPAddress.Loopback, _to.Port);
                 var silence = _silence.Token;
+                if (SilencesNewConnections)
+                    continue;
                 _ = ForwardAsync(caller, server, silence);
                 _ = ForwardAsync(server, caller, silence);
             }
