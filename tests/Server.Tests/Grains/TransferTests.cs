@@ -92,7 +92,7 @@ public sealed class TransferTests : IAsyncLifetime
 
         Assert.Equal(content, sent.Buffer.Bytes.ToArray());
         Assert.Equal(content, payload.Buffer.Bytes.ToArray());
-        Assert.Equal([hasPieces ? "ReadPiece" : "Read"], _log.Calls.Where(call => call.Grain is ITransferGrain).Select(call => call.Method).Distinct());
+        Assert.Equal([hasPieces ? "ReadChunk" : "Read"], _log.Calls.Where(call => call.Grain is ITransferGrain).Select(call => call.Method).Distinct());
     }
 
     [Fact]
