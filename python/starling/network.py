@@ -10,8 +10,9 @@ import torch
 from torch import Tensor, nn
 
 from . import losses, seeds
+from .buffers import Buffers, restore_changed
 from .losses import Loss
-from .placement import Placement, are_equal, changing_buffer
+from .placement import Placement
 
 
 class Traits(NamedTuple):
@@ -27,13 +28,16 @@ class Traits(NamedTuple):
     """Whether the forward pass or the loss draws from PyTorch's generator."""
     draws_python: bool = False
     """Whether they draw from `random` or NumPy."""
+    buffers: Optional[Sequence[str]] = None
+    """The names of the buffers that training changes, or None if a trial step is to find them."""
 
 
 class Network:
     """A module with its loss. Raises TypeError if Starling cannot train it."""
 
     def __init__(
-        self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int, traits: Traits = Traits(), is_earlier: bool = False
+        self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int, traits: Traits = Traits(), is_earlier: bool = False,
+        has_constant_buffers: bool = False,
     ) -> None:
         self.module, self.traits = module, traits
         self.shape, self.is_text = list(shape), loss == "next_token"
@@ -43,11 +47,13 @@ class Network:
         self.width = 0      # of the representation, where the module returns one beside its outputs
         before = torch.get_rng_state()
         self._check_parameters()
-        self._check_forward(outputs)
+        changing = self._check_forward(outputs)
+        self.changing = changing if traits.buffers is None else list(traits.buffers)
+        self.buffers = Buffers(module, self.changing, has_constant_buffers)
         self._is_random |= not torch.equal(before, torch.get_rng_state())       # F.dropout, attention, noise
         self.start = torch.cat([p.detach().reshape(-1) for p in module.parameters()])
         self.dim = len(self.start)
-        self.memory = Placement(module, is_earlier)
+        self.memory = Placement(module, is_earlier, self.buffers.tensors)
 
     @property
     def layout(self) -> List[Tuple[str, List[int]]]:
@@ -62,7 +68,7 @@ class Network:
 
     def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None) -> float:
         """Return the scaled sum of losses and store its gradient, adding that of the scaled `term(outputs, representation)` if given."""
-        self.module.train()
+        self.buffers.train()
         self._seed(inputs)
         self.memory.zero_gradient()
         z, representation = self.forward(inputs)
@@ -71,6 +77,23 @@ class Network:
         (loss + term(z, representation) * scale if term else loss).backward()  # type: ignore[no-untyped-call]
         self.memory.settle(after_backward=True)
         return float(loss.item())
+
+    def update_statistics(self, inputs: Tensor, is_first: bool) -> None:
+        """Add a batch to the statistics of all BatchNorm layers, as `torch.optim.swa_utils.update_bn` does."""
+        self.buffers.train()
+        self._seed(inputs)
+        momenta = {norm: norm.momentum for norm in self.buffers.norms}
+        try:
+            for norm in momenta:
+                setattr(norm, "momentum", None)
+                if is_first:
+                    norm.reset_running_stats()
+            with torch.no_grad():
+                self.forward(inputs)
+        finally:
+            for norm, momentum in momenta.items():
+                norm.momentum = momentum
+        self.memory.settle()
 
     def by_inputs(self, inputs: Tensor, labels: Tensor, into: Tensor) -> float:
         """Return the sum of losses in evaluation mode, and store its flattened gradient with respect to the inputs in `into`."""
@@ -135,8 +158,8 @@ class Network:
                     "model.parts.frozen in the experiment file, or register it as a buffer"
                 )
 
-    # Aggregation sees the trained parameters alone, so that whatever else a step changed would be wrong at once.
-    def _check_forward(self, outputs: int) -> None:
+    # Returns the names of the buffers that change in training.
+    def _check_forward(self, outputs: int) -> List[str]:
         name = type(self.module).__name__
         before = {key: buffer.clone() for key, buffer in self.module.named_buffers()}
         # Zeros and ones are valid tokens, too.
@@ -144,10 +167,7 @@ class Network:
         self.module.train()
         with torch.no_grad():
             z = self.module(inputs.long() if self.is_text else inputs)
-        for key, buffer in self.module.named_buffers():
-            # A cache that forward creates and the state dict leaves out is not state.
-            if (key in before or key in self.module.state_dict()) and not are_equal(buffer, before.get(key)):
-                raise changing_buffer(name, key)
+        changing = restore_changed(self.module, before)
         wanted = (2, *self.shape, outputs) if self.is_text else (2, outputs)
         if isinstance(z, tuple) and len(z) == 2 and isinstance(z[1], Tensor) and z[1].shape[:-1] == (2,):
             z, self.width = z[0], z[1].shape[1]
@@ -155,3 +175,4 @@ class Network:
             raise TypeError(f"{name}: forward returned a {type(z).__name__} for a batch of two samples; expected one tensor of shape {wanted}")
         if z.numel() != math.prod(wanted) or (self.is_text and tuple(z.shape) != wanted):
             raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}")
+        return changing

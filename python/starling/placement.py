@@ -1,9 +1,9 @@
-"""Keeps a module's parameters in the memory that the engine shares, and its buffers constant."""
+"""Keeps a module's parameters in the memory that the engine shares, and checks that its constant buffers stay constant."""
 
 from __future__ import annotations
 
 import sys
-from typing import Any, List, NamedTuple, Optional
+from typing import Any, Container, List, NamedTuple, Optional
 
 import torch
 from torch import Tensor, nn
@@ -35,16 +35,17 @@ class Placement:
     that the run was started by a version that did not.
     """
 
-    def __init__(self, module: nn.Module, is_earlier: bool) -> None:
+    def __init__(self, module: nn.Module, is_earlier: bool, changing: Container[str] = ()) -> None:
         self._module, self._is_earlier, self._has_warned = module, is_earlier, False
         self._parameters: List[Tensor] = list(module.parameters())
         tables: List[Any] = [table for part in module.modules() for table in (part._parameters, part._buffers, part._modules)]
         self._tables = [(table, dict(table)) for table in tables]
+        self._changing = [(part, name) for prefix, part in module.named_modules() for name in part._buffers if _key(prefix, name) in changing]
         self._buffers = [
-            _Buffer(f"{prefix}.{name}".lstrip("."), part, name, tensor, 0 if tensor is None else tensor._version, _copy(tensor))
+            _Buffer(_key(prefix, name), part, name, tensor, 0 if tensor is None else tensor._version, _copy(tensor))
             for prefix, part in module.named_modules()
             for name, tensor in part._buffers.items()
-            if name not in part._non_persistent_buffers_set
+            if name not in part._non_persistent_buffers_set and _key(prefix, name) not in changing
         ]
         self._parts: List[Tensor] = []
         self._addresses: List[int] = []
@@ -93,14 +94,20 @@ class Placement:
                 return
             if after_backward:
                 self.grad.copy_(torch.cat([(torch.zeros_like(p) if p.grad is None else p.grad).reshape(-1) for p in self._parameters]))
+            moved = [part._buffers[name] for part, name in self._changing]
             for table, content in self._tables:
                 table.clear()
                 table.update(content)
+            for (part, name), tensor in zip(self._changing, moved):
+                part._buffers[name] = None if tensor is None else tensor.to(getattr(part, name))
             self.place(self.flat, self.grad)
         for buffer in self._buffers:
             if buffer.has_changed():
                 if not self._is_earlier:
-                    raise changing_buffer(name, buffer.key)
+                    raise TypeError(
+                        f"{name}: training changes the buffer {buffer.key}, which a trial step did not change, so it is not aggregated; "
+                        "keep it constant, or change a buffer of its layer in every training step"
+                    )
                 self._warn(f"training changes the buffer {buffer.key} of {name}, which this run neither aggregates nor saves")
                 return
 
@@ -115,14 +122,6 @@ class Placement:
         self._has_warned = True
 
 
-def changing_buffer(name: str, key: str) -> TypeError:
-    """Return the error for a buffer that is not constant."""
-    return TypeError(
-        f"{name}: training changes the buffer {key}, but buffers are not aggregated; replace BatchNorm with GroupNorm, "
-        "or keep the layer in evaluation mode so that its buffers are constant"
-    )
-
-
 def are_equal(one: Optional[Tensor], other: Optional[Tensor]) -> bool:
     """Whether two buffers have the same values. NaN equals NaN."""
     if one is None or other is None or one.shape != other.shape or one.dtype != other.dtype or one.device != other.device:
@@ -134,3 +133,7 @@ def are_equal(one: Optional[Tensor], other: Optional[Tensor]) -> bool:
 
 def _copy(tensor: Optional[Tensor]) -> Optional[Tensor]:
     return tensor.detach().clone() if tensor is not None and tensor.numel() <= _COMPARED else None
+
+
+def _key(prefix: str, name: str) -> str:
+    return f"{prefix}.{name}".lstrip(".")

@@ -7,7 +7,8 @@ from contextlib import suppress
 from typing import Any, Dict, List, Tuple
 
 import torch
-from torch import Tensor, nn
+from torch import Tensor
+from torch.nn.modules.batchnorm import _BatchNorm
 
 from . import losses, seeds
 from .network import Network, Traits
@@ -22,7 +23,7 @@ class Probe:
 
     def __init__(self, network: Network, loss: str, outputs: int, is_corrected: bool) -> None:
         self._network, self._module, self._loss, self._outputs = network, network.module, loss, outputs
-        self._name, self._is_corrected = type(network.module).__name__, is_corrected
+        self._name, self._is_corrected = type(network.module).__name__, is_corrected or bool(network.changing)
         self._random = torch.Generator().manual_seed(0)
         self.traits = Traits()
         self.needs_whole_batch = self.needs_whole_evaluation = False
@@ -30,6 +31,8 @@ class Probe:
         self.notes: List[str] = []
         self.unused: List[str] = []
         self.tied, self.buffers = self._state()
+        self._changing = network.buffers.describe()
+        self.has_batch_norm = any(isinstance(part, _BatchNorm) and part.training for part in network.buffers.train().modules())
         before = seeds.State()
         with warnings.catch_warnings(), torch.no_grad():
             warnings.simplefilter("ignore")
@@ -43,19 +46,23 @@ class Probe:
                 self._try_batches()
             with suppress(Exception):
                 self._try_step()
-        self.traits = self.traits._replace(draws_torch=before.torch_has_drawn(), draws_python=before.python_has_drawn())
+        # Each piece of a batch would move the buffers.
+        self.needs_whole_batch |= network.buffers.dim > 0 and not network.buffers.are_frozen
+        self.traits = self.traits._replace(
+            draws_torch=before.torch_has_drawn(), draws_python=before.python_has_drawn(), buffers=network.changing)
 
     def report(self) -> Dict[str, Any]:
         """Return the findings for the engine."""
         return dict(
             layout=self._network.layout, width=self._network.width, traits=self.traits._asdict(), tied=self.tied, unused=self.unused,
             whole_batch=self.needs_whole_batch, whole_evaluation=self.needs_whole_evaluation, corrections=self.corrections,
-            notes=self.notes,
+            notes=self.notes, changing=self._changing, batch_norm=self.has_batch_norm,
         )
 
-    # The entries of the state dict that `named_parameters` lacks: further names of parameters, and buffers.
+    # The entries of the state dict that `named_parameters` lacks: further names of parameters and of changing buffers, and all buffers.
     def _state(self) -> Tuple[Dict[str, str], Dict[str, Tensor]]:
         names = {id(p): name for name, p in self._module.named_parameters()}
+        changing = {id(tensor): name for name, tensor in self._network.buffers.tensors.items()}
         tied, buffers = {}, {}
         for key, value in self._module.state_dict(keep_vars=True).items():
             if id(value) in names:
@@ -63,6 +70,8 @@ class Probe:
                     tied[key] = names[id(value)]
             elif isinstance(value, Tensor) and value.layout == torch.strided and not value.is_quantized:
                 buffers[key] = value.detach().clone()
+                if changing.get(id(value), key) != key:
+                    tied[key] = changing[id(value)]
             else:
                 self.notes.append(f"{self._name}: {key} is not a dense tensor, so the saved model lacks it; load that with strict=False.")
         return tied, buffers
@@ -108,8 +117,11 @@ class Probe:
             self.needs_whole_evaluation |= in_evaluation
 
     def _mixes_samples(self, training: bool) -> bool:
-        self._module.train(training)
-        norms = [part for part in self._module.modules() if isinstance(part, nn.modules.batchnorm._BatchNorm)]
+        if training:
+            self._network.buffers.train()
+        else:
+            self._module.eval()
+        norms = [part for part in self._module.modules() if isinstance(part, _BatchNorm)]
         if any(norm.training or norm.running_mean is None for norm in norms):
             return True
         a, b = self._samples(2)[0]
@@ -128,7 +140,7 @@ class Probe:
     def _try_step(self) -> None:
         inputs, labels = self._samples(2)
         before = {name: p.detach().clone() for name, p in self._module.named_parameters()}
-        self._module.train()
+        self._network.buffers.train()
         with torch.enable_grad():
             z, representation = self._network.forward(inputs)
             loss = self._network.loss(z, losses.LABELS[self.traits.labels](labels))

@@ -42,11 +42,14 @@ class Client(Local):
     def __init__(self, worker: Worker, call: Dict[str, Any]) -> None:
         self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
         self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
+        # Only the first gradient of the call and of each step moves the buffers.
+        self._moves_buffers = True
 
     def batches(self) -> Iterator[Batch]:
         for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
             for batch in batches:
                 self.steps += 1
+                self._moves_buffers = True
                 yield batch
 
     # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers, and between two steps its code is in no cache.
@@ -62,16 +65,20 @@ class Client(Local):
             at += len(rows)
 
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
+        moves, self._moves_buffers = self._moves_buffers, False
         if batch.inputs is None or batch.labels is None:
-            return self._worker.request(y, "gradient", batch.number)
+            return self._worker.request(y, "gradient", batch.number, moves)
         network = self._worker.own
         network.memory.load(y)
+        before = None if moves else network.buffers.read()
         network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
+        if before is not None:
+            network.buffers.write(before)
         return network.memory.grad.clone()
 
     def model(self, x: Tensor) -> nn.Module:
         self._worker.own.memory.load(x, lend=True)
-        return self._worker.own.module.train()
+        return self._worker.own.buffers.train()
 
     def vector(self) -> Tensor:
         return self._worker.own.memory.vector()
@@ -89,7 +96,7 @@ class Worker:
         self._algorithm: Optional[Algorithm] = None
         self._memory: Optional[mmap.mmap] = None
         self._file: Optional[SharedFile] = None
-        self._dim, self._vectors = 0, 2
+        self._dim, self._vectors, self._has_given_buffers = 0, 2, False
 
     @property
     def own(self) -> Network:
@@ -123,12 +130,14 @@ class Worker:
         if model["is_earlier"]:
             traits = {**traits, "draws_torch": False, "draws_python": False}
         self._network = self._made(model, 0, Traits(**traits), buffers)
-        self._dim = self._network.dim
+        self._dim, self._has_given_buffers = self._network.dim, buffers is not None
         self._place()
 
     def start(self, model: Dict[str, Any], seed: int) -> None:
-        """Writes the module's initial parameters for a seed to shared memory. Buffers are the same for every seed."""
-        self._vector(0).copy_(self._made(model, seed).start)
+        """Writes the module's initial parameters and changing buffers for a seed to shared memory. Constant buffers ignore the seed."""
+        seeded = self._made(model, seed, Traits(buffers=self.own.changing))
+        self._vector(0).copy_(seeded.start)
+        self._buffers().copy_((self.own if self._has_given_buffers else seeded).buffers.first)
 
     def use(self, kind: str, options: Dict[str, Any], dim: int, is_earlier: bool) -> None:
         if not is_earlier:
@@ -165,7 +174,7 @@ class Worker:
             self._file.close()
         self._file = None
 
-    # The layout of shared memory: the model's parameters, its gradient, other vectors, then samples.
+    # The layout of shared memory: the model's parameters, its gradient, other vectors, its changing buffers, then samples.
 
     def arena(self, numbers: int, count: int) -> str:
         """Allocates shared memory and returns its path. The engine maps it and then calls `close`."""
@@ -181,7 +190,7 @@ class Worker:
 
     # Work.
 
-    def gradient(self, rows: int, scale: float, of_representation: Optional[bool] = None) -> bool:
+    def gradient(self, rows: int, scale: float, are_frozen: bool, of_representation: Optional[bool] = None) -> bool:
         """Computes the gradient. If a layer is given, asks the engine for the derivatives of an extra loss term on that layer."""
         inputs, labels, end = self._samples(rows)
 
@@ -191,19 +200,30 @@ class Worker:
             self._ask("slopes")
             return values.dot(shared)
 
-        return math.isfinite(self.own.gradient(inputs, labels, scale, None if of_representation is None else term))
+        self._load_buffers(are_frozen)
+        loss = self.own.gradient(inputs, labels, scale, None if of_representation is None else term)
+        self._store_buffers()
+        return math.isfinite(loss)
+
+    def statistics(self, rows: int, is_first: bool) -> None:
+        self._load_buffers()
+        self.own.update_statistics(self._samples(rows)[0], is_first)
+        self._store_buffers()
 
     def layer(self, rows: int, of_representation: bool) -> None:
         inputs, _, end = self._samples(rows)
+        self._load_buffers()
         values = self.own.layers(inputs)[of_representation].reshape(-1)
         self._part(end, len(values)).copy_(values)
 
     def by_inputs(self, rows: int) -> bool:
         inputs, labels, end = self._samples(rows)
+        self._load_buffers()
         return math.isfinite(self.own.by_inputs(inputs, labels, self._part(end, inputs.numel())))
 
     def outputs(self, rows: int) -> List[int]:
         inputs, labels, end = self._samples(rows)
+        self._load_buffers()
         z, losses = self.own.evaluate(inputs, labels)
         self._part(end, len(z)).copy_(z)
         if len(losses):
@@ -215,8 +235,10 @@ class Worker:
         assert self._algorithm is not None
         taken = [self._vector(2 + i) for i in range(len(self._down) + len(self._own))]
         own = dict(zip(self._own, taken[len(self._down):]))
+        self._load_buffers(call["are_frozen"])
         try:
             self._give(self._algorithm.client(Client(self, call), *taken[:len(self._down)], **own), "client", self._up + self._own)
+            self._store_buffers()
         finally:
             if self._network is not None:
                 self._network.memory.take_back()
@@ -260,7 +282,23 @@ class Worker:
         module = self._program.module(model["kind"], model["options"], told)
         if buffers is not None:
             module.load_state_dict(tensors.read(Path(buffers)), strict=False)
-        return Network(module, model["loss"], told["image"] or [told["features"]], model["outputs"], traits, model["is_earlier"])
+        shape, mode = told["image"] or [told["features"]], model["buffers"]
+        network = Network(module, model["loss"], shape, model["outputs"], traits, model["is_earlier"], mode == "constant")
+        network.buffers.are_frozen = mode == "frozen"
+        return network
+
+    def _buffers(self) -> Tensor:
+        count = 0 if self._network is None else self._network.buffers.dim
+        return self._part(self._vectors * self._dim, count) if count else torch.empty(0)
+
+    def _load_buffers(self, are_frozen: bool = False) -> None:
+        if self._network is not None and self._network.buffers.dim:
+            self._network.buffers.are_frozen = are_frozen
+            self._network.buffers.write(self._buffers())
+
+    def _store_buffers(self) -> None:
+        if self._network is not None and self._network.buffers.dim:
+            self._buffers().copy_(self._network.buffers.read())
 
     def _give(self, result: Any, method: str, names: List[str]) -> None:
         place = f"{type(self._algorithm).__name__}.{method}"
@@ -283,7 +321,7 @@ class Worker:
         return torch.frombuffer(self._memory, dtype=dtype, count=count, offset=4 * at)
 
     def _samples(self, rows: int) -> Tuple[Tensor, Tensor, int]:
-        at, width = self._vectors * self._dim, rows
+        at, width = self._vectors * self._dim + self.own.buffers.dim, rows
         for size in self.own.shape:
             width *= size
         inputs, labels = self.own.batch(self._part(at, width).view(rows, *self.own.shape), self._part(at + width, rows))

@@ -103,5 +103,5 @@ def probe(program, folder, loss="cross_entropy", outputs=10, is_corrected=True, 
     from starling.worker import Worker
 
     told = {"features": 64, "classes": 10, "image": [1, 8, 8]}
-    model = {"kind": "Net", "options": options, "told": told, "loss": loss, "outputs": outputs, "is_earlier": False}
+    model = {"kind": "Net", "options": options, "told": told, "loss": loss, "outputs": outputs, "is_earlier": False, "buffers": "moving"}
     return Worker(program, None, None).probe(model, is_corrected, str(folder / "buffers.safetensors"))

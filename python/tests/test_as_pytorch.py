@@ -164,7 +164,8 @@ def test_buffers_keep_their_types_and_every_bit(home, runs):
 
 def test_only_runs_that_earlier_versions_got_wrong_are_marked(runs):
     marked = [name for name, run in runs.items() if "python_semantics: 2" in (run.path / "experiment.yaml").read_text()]
-    assert marked == ["mean", "weighted", "ignoring", "normed"]
+    assert marked == ["mean", "weighted", "ignoring"]
+    assert "python_semantics: 3" in (runs["normed"].path / "experiment.yaml").read_text()
 
 
 def test_random_numbers_of_a_dataset_and_a_server_repeat(runs):

@@ -185,7 +185,6 @@ def test_a_loss_of_its_own_trains_and_is_measured(runs):
     [
         (("nn.ReLU()", "nn.Relu()"), "net.py:9: AttributeError"),
         (("super()", "super("), "SyntaxError"),
-        (("nn.GroupNorm(4, width)", "nn.BatchNorm2d(width)"), "training changes the buffer 1.running_mean, but buffers are not aggregated"),
         (("classes))", "classes + 1))"), "returned shape (2, 11) for a batch of two samples; expected (2, 10)"),
         (("classes))", "classes).bfloat16())"), "6.weight is torch.bfloat16, but parameters must be float32; call .float() on the module, and"),
         (("classes))", "classes).requires_grad_(False))"), "freeze it with model.parts.frozen"),

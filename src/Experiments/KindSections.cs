@@ -65,6 +65,9 @@ public sealed record ModelSection(
     /// <summary>The <c>parts</c> section: shared, personal and frozen parameters, and LoRA adapters. Null shares everything.</summary>
     public OptionValues? Parts { get; init; }
 
+    /// <summary>The <c>buffers</c> section: what happens to buffers that training changes. Null averages them.</summary>
+    public OptionValues? Buffers { get; init; }
+
     /// <summary>Whether the labels are classes rather than regression targets.</summary>
     public bool HasClasses => Loss != "half_squared_error";
 }

@@ -7,35 +7,48 @@ namespace Starling.Python;
 /// <param name="layout">The module's parameters.</param>
 /// <param name="tied">The further names of tied parameters, each with the name that the layout uses.</param>
 /// <param name="buffers">The buffers as the constructor creates them.</param>
+/// <param name="changing">The buffers that training changes.</param>
 internal sealed class InitialState(
-    ParameterLayout layout, IReadOnlyList<(string Name, string Original)> tied, IReadOnlyList<SafeTensor> buffers)
+    ParameterLayout layout, IReadOnlyList<(string Name, string Original)> tied, IReadOnlyList<SafeTensor> buffers,
+    IReadOnlyList<ChangingBuffer> changing)
 {
     private readonly HashSet<string> _buffers = [.. buffers.Select(buffer => buffer.Name)];
 
     // A file may have the prefixes of DataParallel or torch.compile where the module has none, or the other way round.
     private readonly ILookup<string, string> _names = layout.Slots.Select(slot => slot.Name).Concat(tied.Select(tie => tie.Name))
-        .Concat(buffers.Select(buffer => buffer.Name)).ToLookup(StoredParameters.WithoutWrappers);
+        .Concat(buffers.Select(buffer => buffer.Name)).Distinct().ToLookup(StoredParameters.WithoutWrappers);
+
+    /// <summary>Whether a buffer is neither a changing one nor another name of one.</summary>
+    public bool IsConstant(SafeTensor buffer) => changing.All(one => one.Name != buffer.Name) && tied.All(tie => tie.Name != buffer.Name);
 
     /// <summary>Returns the buffers that the file provides, and a note if the module keeps its own.</summary>
+    /// <param name="context">The experiment.</param>
+    /// <param name="whole">The length d + b of a flat vector that includes the changing buffers.</param>
     /// <exception cref="InputException">Buffers are missing or have other shapes, or external clients would lack them.</exception>
-    public (IReadOnlyList<SafeTensor> Buffers, string? Note) BuffersOf(ModuleContext context)
+    public (IReadOnlyList<SafeTensor> Buffers, string? Note) BuffersOf(ModuleContext context, int whole)
     {
         if (context.InitialFile is not { } path || buffers.Count == 0)
             return ([], null);
         var tensors = Tensors(path);
         SafeTensor[] given = [.. tensors?.Where(tensor => tensor.Raw is not null) ?? []];
         var isOfRun = File.Exists(new RunFolder(Path.GetDirectoryName(path)!).Manifest);
-        if (tensors is null && isOfRun && Path.ChangeExtension(path, ".safetensors") is var whole && File.Exists(whole)
-            && Changed(Tensors(whole) ?? []) is { } lost)
+        if (tensors is null && isOfRun && Path.ChangeExtension(path, ".safetensors") is var full && File.Exists(full)
+            && Changed(Tensors(full) ?? []) is { } lost)
         {
             context.LaterRules.Reject(
                 $"model.init: {path} has no buffers, but that run trained with another '{lost}' than the module creates; "
-                + $"use init: {{ path: {whole} }}.");
+                + $"use init: {{ path: {full} }}.");
         }
 
-        // A flat vector never has buffers, and earlier versions saved none.
+        // A flat vector has no constant buffers, and earlier versions saved none.
         if (tensors is null || (given.Length == 0 && isOfRun))
-            return ([], $"model.init: {Path.GetFileName(path)} has no buffers, so the module keeps its own: {List(_buffers)}.");
+        {
+            var hasChanging = tensors is null && changing.Count > 0 && StoredParameters.FlatArray(path).Length == whole;
+            string[] kept = [.. buffers.Where(buffer => !hasChanging || IsConstant(buffer)).Select(buffer => buffer.Name)];
+            var lacks = $"model.init: {Path.GetFileName(path)} has no {(hasChanging ? "constant " : "")}buffers";
+            return ([], kept.Length == 0 ? null : $"{lacks}, so the module keeps its own: {List(kept)}.");
+        }
+
         Check(path, given, context);
         return (given, null);
     }
@@ -96,13 +109,13 @@ internal sealed class InitialState(
         if (context.HasExternalClients && Changed(given) is { } name)
         {
             throw new InputException(
-                $"model.init: {path} changes the buffer '{name}', but external clients receive only parameters; load the buffers in the "
+                $"model.init: {path} changes the constant buffer '{name}', which external clients do not receive; load it in the "
                 + "module's constructor.");
         }
     }
 
-    // The name of the first buffer that differs from the module's own.
-    private string? Changed(IEnumerable<SafeTensor> tensors) => tensors.FirstOrDefault(tensor => tensor.Raw is { } raw
+    // The name of the first constant buffer that differs from the module's own.
+    private string? Changed(IEnumerable<SafeTensor> tensors) => tensors.FirstOrDefault(tensor => tensor.Raw is { } raw && IsConstant(tensor)
         && !raw.Bytes.Value.AsSpan().SequenceEqual(buffers.First(buffer => buffer.Name == tensor.Name).Raw!.Bytes.Value))?.Name;
 
     // With the module's names, and with buffers as raw elements. Null for a flat vector.

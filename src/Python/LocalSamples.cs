@@ -74,6 +74,7 @@ internal sealed class LocalSamples
         client = ctx.Client,
         clients = ctx.Clients,
         rate = ctx.LearningRate,
+        are_frozen = ctx.Buffers?.AreFrozen == true,
         sizes = _batches.Select(batch => batch.Count),
         rows = Model is null ? 0 : _parts.Sum(part => part.Labels.Length),
         seed = (long)(ctx.Key.Stream(Purpose.Python).NextUInt64() >> 1),

@@ -26,7 +26,7 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
     public (Kept State, TUp Message) Local(Kept state, TDown message, IObjective f, LocalContext ctx)
     {
         var taken = down.Open(message);
-        var work = LocalSamples.From(f, ctx, program.ModelOf(ctx.Problem.Layout));
+        var work = LocalSamples.From(f, ctx, program.ModelOf(ctx.Problem));
         if (work.AreLengthsWanted)
             return (state, up.Make([.. names.Up.Skip(1).Select(_ => taken[0])], ctx.Pack(taken[0])));
         return program.With(work.Model, process =>
@@ -36,6 +36,10 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
             foreach (var (i, vector) in taken.Concat(state.Vectors).Index())
                 process.Write(First + i, vector);
             work.Send(process);
+
+            // A worker that has the module moves its buffers. Otherwise the gradients that it requests do.
+            var buffers = work.Model is null ? [] : ctx.Buffers?.Values ?? [];
+            process.Write<float>(process.Buffers, buffers);
             Packet? packed = null;
             using (ctx.Cancellation.Register(process.Kill))
             {
@@ -49,6 +53,8 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
                 }
             }
 
+            if (ctx.Buffers is { AreFrozen: false })
+                process.Read(process.Buffers, buffers);
             Vector[] given = [.. Enumerable.Range(process.Vectors - results, results).Select(i => process.Read(i, taken[0]))];
             var own = given[names.Up.Count..];
             return (new Kept(own), up.Make(given[1..names.Up.Count], packed ?? ctx.Pack(given[0])));
@@ -60,6 +66,7 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
                 if (request[0].GetString() == "gradient")
                 {
                     var g = v.Empty();
+                    ctx.Buffers?.MovesNext = request[2].GetBoolean();
                     f.Gradient(v, work.BatchOf(request[1].GetInt32()), g);
                     process.Write(1, g);
                     return;
@@ -83,7 +90,7 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
         var factor = 1 / weighting.Divisor(new(sum.Vectors[0], sum.Weight), ctx);
 
         // Not needed here, but the process keeps it for its next client.
-        var model = program.ModelOf(ctx.Problem.Layout);
+        var model = program.ModelOf(ctx.Problem);
         return program.With(model, process =>
         {
             process.Prepare(rule, model, server.Vectors[0].Length, First + names.Kept.Count + names.Up.Count + names.Kept.Count, others: 0);

@@ -31,6 +31,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         },
         outputs = task.Outputs,
         is_earlier = isEarlier,
+        buffers = task.Context.Buffers.ToString().ToLowerInvariant(),
     };
 
     /// <summary>A text that is equal for models that compute the same.</summary>
@@ -40,7 +41,10 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public JsonElement Traits { get; private init; }
 
     /// <summary>The buffers of <c>model.init</c>, which replace those of the constructor.</summary>
-    public IReadOnlyList<SafeTensor> Buffers { get; private init; } = [];
+    public IReadOnlyList<SafeTensor> GivenBuffers { get; private init; } = [];
+
+    /// <summary>The number of values b in the buffers that training changes.</summary>
+    public int BufferDim { get; private init; }
 
     /// <summary>The width of a sample's representation, or 0 if the module returns none.</summary>
     public int Width { get; private init; }
@@ -74,12 +78,13 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
 
     /// <summary>Returns the model with a worker's findings about it, and with the buffers of <c>model.init</c>.</summary>
-    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers) => new(kind, options, task, isEarlier)
+    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers, int bufferDim) => new(kind, options, task, isEarlier)
     {
         Text = Text + findings.GetProperty("traits").GetRawText()
             + string.Concat(buffers.Select(buffer => buffer.Name + Convert.ToHexString(SHA256.HashData(buffer.Raw!.Bytes.Value)))),
         Traits = findings.GetProperty("traits"),
-        Buffers = buffers,
+        GivenBuffers = buffers,
+        BufferDim = bufferDim,
         Width = findings.GetProperty("width").GetInt32(),
         NeedsWholeBatch = findings.GetProperty("whole_batch").GetBoolean(),
         NeedsWholeEvaluation = findings.GetProperty("whole_evaluation").GetBoolean(),

@@ -9,7 +9,8 @@ namespace Starling.Python;
 /// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
 internal sealed class PythonModule(PythonProgram program, PythonDefinition definition, bool isEarlier)
 {
-    private const int Corrected = 2;
+    // Version 2 keeps batches whole and follows a mean loss. Version 3 also leaves out a last batch of one sample under BatchNorm.
+    private const int Corrected = 2, ForBatchNorm = 3;
 
     // The experiments of a study ask for the same module many times.
     private readonly ConcurrentDictionary<(string Model, bool IsCorrected), Findings> _findings = [];
@@ -19,11 +20,11 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     /// experiments keep their hashes and their earlier clients. A stored experiment without it continues with the earlier arithmetic.
     /// </summary>
     public static Option Semantics { get; } = new(
-        "python_semantics", OptionKind.Integer, "Set by Starling for a module that needs whole batches or has a mean loss.")
+        "python_semantics", OptionKind.Integer, "Set by Starling for a module that has BatchNorm, needs whole batches or has a mean loss.")
     {
         IsLater = true,
         Min = Corrected,
-        Max = Corrected,
+        Max = ForBatchNorm,
     };
 
     /// <summary>The entry of the catalogue.</summary>
@@ -38,36 +39,48 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     private Architecture Create(OptionValues options, ModelTask task)
     {
         task.RequireBias(definition.Name);
-        var isCorrected = !task.Context.LaterRules.IsStored || options[Semantics.Name] is not null;
+        var version = options.IntegerOrNull(Semantics.Name) ?? (task.Context.LaterRules.IsStored ? 1 : ForBatchNorm);
         var plain = new PythonModel(definition.Name, definition.Arguments(options), task, isEarlier);
-        var (found, buffers) = _findings.GetOrAdd((plain.Text, isCorrected), _ => Probe(plain, isCorrected));
-        var layout = new ParameterLayout();
-        foreach (var parameter in found.GetProperty("layout").EnumerateArray())
-            layout.Add(parameter[0].GetString()!, [.. parameter[1].EnumerateArray().Select(size => size.GetInt32())]);
+        var (found, buffers) = _findings.GetOrAdd((plain.Text, version >= Corrected), key => Probe(plain, key.IsCorrected));
+        var parameters = LayoutOf(found.GetProperty("layout").EnumerateArray());
+        var layout = LayoutOf(found.GetProperty("layout").EnumerateArray().Concat(found.GetProperty("changing").EnumerateArray()));
+        ChangingBuffer[] changing = [.. found.GetProperty("changing").EnumerateArray().Select(ToBuffer)];
         (string, string)[] tied = [.. found.GetProperty("tied").EnumerateObject().Select(tie => (tie.Name, tie.Value.GetString()!))];
-        var state = new InitialState(layout, tied, buffers);
-        var (given, note) = state.BuffersOf(task.Context);
-        var model = plain.With(found, given);
+        var state = new InitialState(parameters, tied, buffers, changing);
+        var (given, note) = state.BuffersOf(task.Context, layout.Dim);
+        var model = plain.With(found, given, layout.Dim - parameters.Dim);
+
+        // Earlier versions rejected every module with changing buffers.
+        version = changing.Length > 0 ? ForBatchNorm : version;
+        var hasBatchNorm = version == ForBatchNorm && found.GetProperty("batch_norm").GetBoolean();
         var corrections = PythonDefinition.Texts(found.GetProperty("corrections"));
-        if (isCorrected && corrections.Length > 0)
-            options = options.With(Semantics.Name, Corrected);
+        if (hasBatchNorm || (version >= Corrected && corrections.Length > 0))
+            options = options.With(Semantics.Name, hasBatchNorm ? ForBatchNorm : Corrected);
         program.Register(layout, model);
-        return new(layout, Start(model, layout), "python", () => new PythonNetwork(program, model, layout.Dim))
+        return new(layout, Start(model, layout), "python", () => new PythonNetwork(program, model, parameters.Dim))
         {
             HasInputGradients = !model.IsText,
             Layers = model.Width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
             Dependencies = program.Signature,
-            Module = new(options, tied, [.. given.UnionBy(buffers, buffer => buffer.Name)], state.Read)
+            Buffers = changing,
+            HasBatchNorm = hasBatchNorm,
+            Module = new(options, tied, [.. given.UnionBy(buffers, buffer => buffer.Name).Where(state.IsConstant)], state.Read)
             {
                 Notes =
                 [
-                    .. corrections.Where(_ => !isCorrected).Select(Uncorrected), .. PythonDefinition.Texts(found.GetProperty("notes")),
-                    .. note is null ? [] : (string[])[note],
+                    .. corrections.Where(_ => version < Corrected).Select(Uncorrected),
+                    .. PythonDefinition.Texts(found.GetProperty("notes")), .. note is null ? [] : (string[])[note],
                 ],
                 Unused = PythonDefinition.Texts(found.GetProperty("unused")),
             },
         };
     }
+
+    private static ParameterLayout LayoutOf(IEnumerable<JsonElement> tensors) => tensors.Aggregate(
+        new ParameterLayout(),
+        (layout, tensor) => layout.Add(tensor[0].GetString()!, [.. tensor[1].EnumerateArray().Select(size => size.GetInt32())]));
+
+    private static ChangingBuffer ToBuffer(JsonElement found) => new(found[0].GetString()!, found[2].GetBoolean(), found[3].GetBoolean());
 
     private static string Uncorrected(string fault) =>
         $"An earlier version started this run, and it continues as it began: {fault}. A new run trains as PyTorch does.";
@@ -82,7 +95,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     // The module draws all of its parameters at once.
     private InitialValues[] Start(PythonModel model, ParameterLayout layout)
     {
-        var start = new float[layout.Dim];
+        var (start, dim) = (new float[layout.Dim], layout.Dim - model.BufferDim);
         return [.. layout.Slots.Select((slot, i) => (InitialValues)((random, tensor) =>
         {
             if (i == 0)
@@ -90,9 +103,10 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                 var seed = (long)(random.NextUInt64() >> 1);
                 program.Checked(process =>
                 {
-                    process.Prepare(model, layout.Dim, vectors: 2, others: 0);
+                    process.Prepare(model, dim, vectors: 2, others: 0);
                     process.Ask("start", model.Description, seed);
-                    process.Read(0, start);
+                    process.Read(0, start.AsSpan(0, dim));
+                    process.Read(process.Buffers, start.AsSpan(dim));
                     return true;
                 });
             }

@@ -6,7 +6,7 @@ namespace Starling.Python;
 /// <summary>A module of the user's file as one thread sees it, so that every algorithm can train it.</summary>
 /// <param name="program">Lends the processes.</param>
 /// <param name="model">The module.</param>
-/// <param name="dim">Number of parameters d.</param>
+/// <param name="dim">Number of parameters d. The module's changing buffers follow them in every vector.</param>
 internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim) : INetwork
 {
     private const int LargeModel = 1_000_000;
@@ -15,6 +15,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private const int EvaluatedNumbers = 1 << 21;
 
     private readonly LoadedSamples _samples = new(model.Features);
+    private bool _areBuffersFrozen;
 
     /// <inheritdoc/>
     public int Capacity => model.NeedsWholeEvaluation ? Math.Max(Piece, EvaluatedNumbers / (model.Features + model.Outputs)) : Piece;
@@ -36,13 +37,14 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         var values = term is null ? [] : RoomFor(term.Layer);
         var end = Send(process, x, _samples, values.Length);
         var answer = term is null
-            ? process.Ask("gradient", _samples.Count, scale)
-            : process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, term.Layer == Layer.Representation);
+            ? process.Ask("gradient", _samples.Count, scale, _areBuffersFrozen)
+            : process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, _areBuffersFrozen, term.Layer == Layer.Representation);
         if (!answer.GetBoolean())
             return false;
         using var scope = new VectorScope();
         var g = accumulate ? into.Empty() : into;
-        process.Read(dim, g.Writable);
+        process.Read(dim, g.Writable[..dim]);
+        process.Read(process.Buffers, g.Writable[dim..]);
         if (accumulate)
             into.Add(g);
         return true;
@@ -52,6 +54,18 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             process.Read(end, values);
             process.Write<float>(end, term!.Slopes(values, _samples.Batch.Labels));
         }
+    });
+
+    /// <inheritdoc/>
+    public void FreezeBuffers(bool areFrozen) => _areBuffersFrozen = areFrozen;
+
+    /// <inheritdoc/>
+    public void UpdateStatistics(Vector x, bool isFirst) => program.With(model, process =>
+    {
+        Send(process, x, _samples, outputs: 0);
+        process.Ask("statistics", _samples.Count, isFirst);
+        process.Read(process.Buffers, x.Writable[dim..]);
+        return true;
     });
 
     /// <inheritdoc/>
@@ -119,7 +133,8 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private long Send(PythonProcess process, Vector x, LoadedSamples samples, int outputs)
     {
         process.Prepare(model, dim, vectors: 2, (samples.Count * (model.Features + 1L)) + outputs);
-        process.Write(0, x.Values);
+        process.Write(0, x.Values[..dim]);
+        process.Write(process.Buffers, x.Values[dim..]);
         process.Write(process.Samples, samples.Inputs);
         process.Write(process.Samples + samples.Inputs.Length, samples.Batch.Targets);
         return process.Samples + samples.Inputs.Length + samples.Count;

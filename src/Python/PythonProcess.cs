@@ -7,7 +7,7 @@ namespace Starling.Python;
 
 /// <summary>
 /// One process of Python, used by one thread at a time: calls are lines of JSON through its pipes, numbers lie in memory that both share.
-/// First there come vectors of the model's length, the first two being its parameters and its gradient, then samples.
+/// First there come vectors of the model's length, the first two being its parameters and its gradient, then buffers and samples.
 /// </summary>
 internal sealed class PythonProcess : IDisposable
 {
@@ -63,8 +63,11 @@ internal sealed class PythonProcess : IDisposable
     /// <summary>Number of vectors that there is room for.</summary>
     public int Vectors { get; private set; }
 
-    /// <summary>The first place behind the vectors.</summary>
-    public long Samples => (long)Vectors * _dim;
+    /// <summary>The first place behind the vectors, where the model's changing buffers are.</summary>
+    public long Buffers => (long)Vectors * _dim;
+
+    /// <summary>The first place behind the buffers.</summary>
+    public long Samples => Buffers + (Model?.BufferDim ?? 0);
 
     /// <summary>Calls a function over there.</summary>
     /// <param name="name">Its name.</param>
@@ -130,7 +133,7 @@ internal sealed class PythonProcess : IDisposable
         if (vectors <= Vectors && dim == _dim && Samples + others <= _size)
             return;
         vectors = dim == _dim ? Math.Max(vectors, Vectors) : vectors;
-        var size = Math.Max(_size, ((long)vectors * dim) + others);
+        var size = Math.Max(_size, ((long)vectors * dim) + (Model?.BufferDim ?? 0) + others);
         var path = Ask("arena", size, vectors).GetString()!;
         Release();
         try
@@ -195,9 +198,9 @@ internal sealed class PythonProcess : IDisposable
     // Gives it a model in place of the one that it has.
     private void Make(PythonModel model)
     {
-        using var file = model.Buffers.Count > 0 ? new ExchangeFile() : null;
+        using var file = model.GivenBuffers.Count > 0 ? new ExchangeFile() : null;
         if (file is not null)
-            SafeTensorsWriter.Write(file.Path, model.Buffers);
+            SafeTensorsWriter.Write(file.Path, model.GivenBuffers);
         (Model, _algorithm) = (null, null);
         Ask("model", model.Description, model.Traits, file?.Path);
         Model = model;

@@ -53,8 +53,9 @@ internal sealed class PythonProgram : IDisposable
     /// <summary>Records that a layout is that of one of the file's modules.</summary>
     public void Register(ParameterLayout layout, PythonModel model) => _models.Add(layout, model);
 
-    /// <summary>The file's module with these parameters; null where the model is one of the engine's.</summary>
-    public PythonModel? ModelOf(ParameterLayout layout) => _models.TryGetValue(layout, out var model) ? model : null;
+    /// <summary>The file's module that a problem trains; null where the model is one of the engine's.</summary>
+    public PythonModel? ModelOf(Problem problem) =>
+        _models.TryGetValue(problem.Parts?.Layout.Model ?? problem.Layout, out var model) ? model : null;
 
     /// <summary>Does something with a process that nobody else uses meanwhile.</summary>
     /// <param name="model">The model that it is about: a process that has it is taken before others.</param>

@@ -17,6 +17,9 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
     /// <inheritdoc/>
     public Vector Model => runtime.Model(_state);
 
+    /// <summary>The module's averaged buffers; empty if there are none.</summary>
+    public float[] Buffers => runtime.AveragedBuffers(_state);
+
     /// <inheritdoc/>
     public string? Remark => runtime.Remark(_state);
 

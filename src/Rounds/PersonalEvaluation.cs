@@ -24,7 +24,7 @@ internal sealed class PersonalEvaluation
         ? [.. ModelEvaluation.ClientsOf(setup).Where(client => tests.Partition.Count(client) > 0)]
         : [];
 
-    public PersonalResults At(IModels models)
+    public PersonalResults At(IModels models, int round)
     {
         var (tests, common) = (_setup.Data.ClientTests!, models.Model);
         var results = new PersonalResults(Room(), Room());
@@ -36,8 +36,8 @@ internal sealed class PersonalEvaluation
             var f = _setup.ObjectiveOf(objective, client);
             var own = models switch
             {
-                CompleteModels parted when _setup.Experiment.Evaluation.FineTune is not null => parted.FineTuned(client, f, Adapted),
-                CompleteModels parted when _adaptation.Steps > 0 => parted.Adapted(f, Adapted),
+                CompleteModels parted when _setup.Experiment.Evaluation.FineTune is not null => parted.FineTuned(client, round, f, Adapted),
+                CompleteModels parted when _adaptation.Steps > 0 => parted.Adapted(client, round, f, Adapted),
                 _ => models.PersonalModel(client) ?? Adapted(common, f),
             };
             Take(objective.Evaluate(own, tests.Samples, rows), results.Personal, place);

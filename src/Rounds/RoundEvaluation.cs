@@ -48,7 +48,7 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
     private (RoundRecord Record, double[]? Details) Evaluated(RoundRecord record, IModels models)
     {
         var start = Stopwatch.GetTimestamp();
-        var results = ResultsAt(models) ?? throw Diverged("test loss");
+        var results = ResultsAt(models, record.Round) ?? throw Diverged("test loss");
         var (trainLoss, testLoss) = (results.TrainLoss, results.TestLoss);
         if ((trainLoss ?? testLoss) is { } loss && !double.IsFinite(loss))
             throw Diverged(trainLoss is null ? "test loss" : "training loss");
@@ -71,11 +71,11 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
     }
 
     // Null where inputs cannot be moved, because a loss is not finite.
-    private ModelResults? ResultsAt(IModels models)
+    private ModelResults? ResultsAt(IModels models, int round)
     {
         try
         {
-            return _models.At(models);
+            return _models.At(models, round);
         }
         catch (NotFiniteNumberException)
         {
@@ -149,14 +149,14 @@ internal sealed class ModelEvaluation
     }
 
     /// <summary>Evaluates the model, and on its own data each node's.</summary>
-    public ModelResults At(IModels models)
+    public ModelResults At(IModels models, int round)
     {
         var x = models.Model;
         var train = _clients.Length == 0 ? null : TrainResults(x);
         var test = _testRows.Length == 0 ? null : _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, _test);
         var metrics = _requested.AreOfTest ? new TestResults(_setup.Data.Test!, test!) : null;
         var clients = _setup.Experiment.Evaluation.PerClient ? OfClients(x, models.NodeModels, train!) : null;
-        var personal = _personal?.At(models);
+        var personal = _personal?.At(models, round);
         var robust = _setup.TestPerturbation is { } how ? _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, how, _robust!) : null;
         return new(
             train is null ? null : TrainLoss(train) + Regulariser(x),

@@ -16,6 +16,9 @@ public sealed class Codec<T>
 
     internal Codec(FieldCodec root) => _root = root;
 
+    /// <summary>If the value is a message followed by averaged buffers, their length in bytes. Packets end before them.</summary>
+    internal int BufferBytes { get; init; }
+
     /// <summary>Encoded length in bytes.</summary>
     /// <exception cref="StarlingException">It has 2 GiB or more.</exception>
     public int Size(T value)
@@ -38,7 +41,12 @@ public sealed class Codec<T>
 
     /// <summary>The fields of the record; none where it is one of several.</summary>
     /// <param name="dim">Number of parameters d.</param>
-    internal IReadOnlyList<MessageField> Fields(int dim) => _root is RecordCodec record ? record.Fields(dim) : [];
+    internal IReadOnlyList<MessageField> Fields(int dim) => _root switch
+    {
+        RecordCodec record when BufferBytes == 0 => record.Fields(dim),
+        RecordCodec { First: RecordCodec message } => [.. message.Fields(dim), new("Buffers", BufferBytes, IsPacket: false)],
+        _ => [],
+    };
 
     /// <summary>Encodes the value.</summary>
     public WireBuffer Encode(T value)
@@ -71,7 +79,7 @@ public sealed class Codec<T>
     /// <exception cref="CodecException">The bytes are too few, too many, or no such value.</exception>
     public T Decode(WireBuffer buffer, Vector like)
     {
-        var reader = new WireReader(buffer, like);
+        var reader = new WireReader(buffer, like, BufferBytes);
         var value = (T)_root.Read(ref reader);
         return reader.Left == 0
             ? value

@@ -27,6 +27,9 @@ internal sealed class RecordCodec : FieldCodec
             throw new NotSupportedException($"In {type.Name}, Packet fields must come after all other fields.");
     }
 
+    /// <summary>The codec of the first field.</summary>
+    public FieldCodec First => _fields[0];
+
     /// <summary>The fields in their order.</summary>
     /// <param name="dim">Number of parameters d.</param>
     public IReadOnlyList<MessageField> Fields(int dim) =>

@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Codec;
 
 /// <summary>Reads little-endian values from untrusted bytes; every length is checked before it is used.</summary>
-internal ref struct WireReader(WireBuffer buffer, Vector like)
+internal ref struct WireReader(WireBuffer buffer, Vector like, int trailer = 0)
 {
     private int _position;
 
@@ -18,11 +18,11 @@ internal ref struct WireReader(WireBuffer buffer, Vector like)
     /// <summary>Reads d float32 numbers: a view of the buffer where that is possible, a copy elsewhere.</summary>
     public Vector ReadVector() => buffer.VectorAt(Advance(checked(4 * like.Length)), like);
 
-    /// <summary>An equal part of what is left, as a packet to be opened.</summary>
+    /// <summary>An equal part of what is left before the trailer, as a packet to be opened.</summary>
     /// <param name="packets">How many packets are left.</param>
     public Packet ReadPacket(int packets)
     {
-        var length = Left / packets;
+        var length = Math.Max(0, Left - trailer) / packets;
         return new Packet(buffer, Advance(length), length);
     }
 

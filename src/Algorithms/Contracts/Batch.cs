@@ -28,12 +28,15 @@ public readonly struct Batch
     /// <summary>The random numbers for data augmentation, or null if the samples are not augmented.</summary>
     internal SampleDraws? Draws { get; init; }
 
+    /// <summary>Whether the layers that own the module's changing buffers compute in evaluation mode.</summary>
+    internal bool FreezesBuffers { get; init; }
+
     /// <summary>Creates a batch of all <paramref name="samples"/> samples in file order, without augmentation.</summary>
     public static Batch Full(int samples) => new(samples);
 
     /// <summary>Returns a batch with other samples but the same augmentation draws at each position.</summary>
     /// <param name="rows">Sample indices, one per position.</param>
-    internal Batch With(int[] rows) => new(rows, 0, rows.Length) { Draws = Draws };
+    internal Batch With(int[] rows) => new(rows, 0, rows.Length) { Draws = Draws, FreezesBuffers = FreezesBuffers };
 
     /// <summary>Returns the sample at one position as a batch of its own. Not valid for a full batch.</summary>
     internal Batch At(int place) =>

@@ -120,6 +120,10 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
     /// <summary>The personal part of the model, which is notified when a step begins or ends, or null if there is none.</summary>
     internal PersonalPart? Personal { get; set; }
 
+    /// <summary>The module's changing buffers during this call, or null if it has none.</summary>
+    internal LocalBuffers? Buffers { get; init; } =
+        problem.Parts is { Layout.Buffers: { } buffers } parts ? new(buffers, parts.Start, round) : null;
+
     /// <summary>Whether the batches train only the personal part and are sampled separately from the algorithm's batches.</summary>
     internal bool IsOfPersonalSteps { get; init; }
 

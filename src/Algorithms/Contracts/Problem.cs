@@ -23,6 +23,12 @@ public sealed record Problem(Vector X0, ParameterLayout Layout, int Clients, Sur
 
     /// <summary>The parts of the full model if x is only its shared part, or null if x is the whole model.</summary>
     internal ModelParts? Parts { get; init; }
+
+    /// <summary>The module's buffers that every message ends with, or null if there are none.</summary>
+    internal BufferGroup? AveragedBuffers => Parts?.Layout.Buffers?.Averaged is { Dim: > 0 } group ? group : null;
+
+    /// <summary>The bytes that they add to a message.</summary>
+    internal int BufferBytes => AveragedBuffers?.MessageBytes ?? 0;
 }
 
 /// <summary>Statistics of the data of all clients, computed once on first use.</summary>

@@ -33,6 +33,7 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
         cancellation.ThrowIfCancellationRequested();
         ctx.Steps++;
         ctx.Personal?.BeginStep();
+        ctx.Buffers?.MovesNext = true;
         Current = Another();
         return true;
     }
@@ -65,7 +66,7 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
 
     private Batch Next(int size)
     {
-        if (_order.Length == 0 || _position == samples)
+        if (_order.Length == 0 || _position == ctx.Options.EpochLength(samples))
             StartOrder();
         // Drawn batch by batch: of many samples and in few steps, only those that are seen ask for random numbers.
         var batch = new Batch(_order, _position, Math.Min(size, samples - _position));

@@ -48,6 +48,9 @@ public sealed record LocalOptions
     /// <summary>Where the noise of <see cref="Privacy"/> comes from.</summary>
     internal PrivacyNoise Noise { get; init; } = PrivacyNoise.Drawn;
 
+    /// <summary>Whether an epoch's last batch is left out if it has one sample, of which BatchNorm cannot compute statistics.</summary>
+    internal bool DropsSingleSample { get; init; }
+
     /// <summary>Whether clients keep what their solver has gathered between their rounds.</summary>
     internal bool KeepsState => Optimizer?["keep_state"] is true || Privacy?["error_clip"] is not null;
 
@@ -98,6 +101,7 @@ public sealed record LocalOptions
     /// <param name="moreSteps">Steps that follow the local ones.</param>
     public long SamplesFor(int samples, int moreSteps = 0)
     {
+        samples = EpochLength(samples);
         var perEpoch = BatchSize is { } size ? Math.Max(1, (samples + size - 1) / size) : 1;
         var (whole, rest) = Math.DivRem(StepsFor(samples) + moreSteps, perEpoch);
         return ((long)whole * samples) + Math.Min(samples, (long)rest * (BatchSize ?? samples));
@@ -107,9 +111,12 @@ public sealed record LocalOptions
     /// <param name="samples">Number of local samples n_i.</param>
     public int StepsFor(int samples)
     {
-        var perEpoch = BatchSize is { } size ? (samples + size - 1) / size : 1;
+        var perEpoch = BatchSize is { } size ? (EpochLength(samples) + size - 1) / size : 1;
         return Steps ?? (Epochs!.Value * perEpoch);
     }
+
+    /// <summary>The number of samples that one epoch uses of a client's n_i.</summary>
+    internal int EpochLength(int samples) => DropsSingleSample && samples > BatchSize && samples % BatchSize == 1 ? samples - 1 : samples;
 
     /// <summary>
     /// ‖a‖₁: what K steps with rate 1 add up to while the gradient stays 1. Without momentum that is K; a momentum ρ, which starts at zero

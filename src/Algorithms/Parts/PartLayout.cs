@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Parts;
 
 /// <summary>Which tensors are shared, personal and frozen. "All" tensors are the model's, then A and B of each adapter.</summary>
-/// <param name="Model">The model's own tensors, d numbers.</param>
+/// <param name="Model">The model's own tensors: d parameters, then its changing buffers.</param>
 /// <param name="Adapters">In the order of their weights.</param>
 /// <param name="Shared">x, what algorithms see and messages hold: d_s numbers.</param>
 /// <param name="Personal">v, what is trained and stays with its client: p numbers.</param>
@@ -49,25 +49,38 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
         ]),
     };
 
+    /// <summary>The model's changing buffers, which are in none of the three parts, or null if it has none.</summary>
+    public ModelBuffers? Buffers { get; init; }
+
     /// <summary>Numbers of all tensors.</summary>
-    public int Dim => Shared.Dim + Personal.Dim + Frozen.Dim;
+    public int Dim => Shared.Dim + Personal.Dim + Frozen.Dim + (Buffers?.Dim ?? 0);
 
     /// <summary>A and B of each adapter.</summary>
     public IEnumerable<TensorSlot> Factors => Adapters.SelectMany(adapter => new[] { adapter.A, adapter.B });
 
-    /// <summary>The same tensors, of which the factors of all adapters are shared and the others frozen.</summary>
-    public PartLayout AdaptersAlone() => new(Model, Adapters, new(Factors), new([]), new(Model.Slots));
+    /// <summary>Returns the parts for fine-tuning, which trains all adapters if there are any, and otherwise all parameters.</summary>
+    public PartLayout ForFineTuning()
+    {
+        var (parameters, none) = (new Part(Model.Slots.SkipLast(Buffers?.Count ?? 0)), new Part([]));
+        return Adapters.Count > 0
+            ? this with { Shared = new(Factors), Personal = none, Frozen = parameters }
+            : this with { Shared = parameters, Personal = none, Frozen = none };
+    }
 
     /// <summary>Follows a section <c>parts</c>.</summary>
+    /// <param name="section">The section, or null to share all parameters.</param>
+    /// <param name="model">The model's parameters.</param>
+    /// <param name="whole">The model's parameters, followed by its changing buffers.</param>
     /// <exception cref="InputException">A pattern has no match, a tensor is named twice, or nothing is left to train.</exception>
-    public static PartLayout Create(OptionValues section, ParameterLayout model)
+    public static PartLayout Create(OptionValues? section, ParameterLayout model, ParameterLayout whole)
     {
-        var all = new Part(model.Slots).Layout;
-        var adapters = section.Section("adapters") is { } asked ? AdaptersOf(asked, model, all) : [];
+        var all = new Part(whole.Slots).Layout;
+        var adapters = section?.Section("adapters") is { } asked ? AdaptersOf(asked, model, all) : [];
+        TensorSlot[] tensors = [.. all.Slots.Take(model.Slots.Count), .. all.Slots.Skip(whole.Slots.Count)];
         var named = new Dictionary<TensorSlot, string>();
         foreach (var role in (string[])["shared", "personal", "frozen"])
         {
-            var chosen = TensorChoice.Select(role, section[role], model, all.Slots);
+            var chosen = TensorChoice.Select(role, section?[role], model, tensors);
             if (chosen.Where(named.ContainsKey).ToArray() is [var first, ..] twice)
             {
                 throw new InputException(
@@ -78,12 +91,12 @@ internal sealed record PartLayout(ParameterLayout Model, IReadOnlyList<Adapter> 
             Array.ForEach(chosen, tensor => named.Add(tensor, role));
         }
 
-        var rest = adapters.Length > 0 ? "frozen" : section["shared"] is null ? "shared" : "personal";
-        var roles = all.Slots.ToLookup(tensor => named.GetValueOrDefault(tensor, tensor.Offset < model.Dim ? rest : "shared"));
+        var rest = adapters.Length > 0 ? "frozen" : section?["shared"] is null ? "shared" : "personal";
+        var roles = tensors.ToLookup(tensor => named.GetValueOrDefault(tensor, tensor.Offset < model.Dim ? rest : "shared"));
         return roles.Contains("shared") || roles.Contains("personal")
-            ? new(model, adapters, new(roles["shared"]), new(roles["personal"]), new(roles["frozen"]))
+            ? new(whole, adapters, new(roles["shared"]), new(roles["personal"]), new(roles["frozen"]))
             : throw new InputException(
-                $"model.parts.frozen: none of the tensors {TensorChoice.Names(all.Slots)} is left to train; freeze fewer tensors.");
+                $"model.parts.frozen: none of the tensors {TensorChoice.Names(tensors)} is left to train; freeze fewer tensors.");
     }
 
     /// <summary>The tensors that can have an adapter: those with at least two axes.</summary>

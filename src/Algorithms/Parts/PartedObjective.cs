@@ -9,6 +9,7 @@ internal sealed class PartedObjective : IObjective, ILayers
     private readonly ModelParts _parts;
     private readonly IObjective _f;
     private readonly PersonalPart? _personal;
+    private readonly LocalBuffers? _buffers;
     private readonly Vector _all, _whole, _gradient, _wholeGradient;
     private int _stepsAlone;
     private bool _hasFrozen;
@@ -17,9 +18,10 @@ internal sealed class PartedObjective : IObjective, ILayers
     /// <param name="parts">The model.</param>
     /// <param name="f">The problem of the whole model.</param>
     /// <param name="personal">v_i; null where nothing is personal.</param>
-    public PartedObjective(ModelParts parts, IObjective f, PersonalPart? personal = null)
+    /// <param name="buffers">The client's buffers; null if the model has none that change.</param>
+    public PartedObjective(ModelParts parts, IObjective f, PersonalPart? personal, LocalBuffers? buffers)
     {
-        (_parts, _f, _personal) = (parts, f, personal);
+        (_parts, _f, _personal, _buffers) = (parts, f, personal, buffers);
         (_all, _gradient) = (parts.Start.Empty(), parts.Start.Empty());
         (_whole, _wholeGradient) = parts.HasAdapters ? (parts.Room(f.Dim), _gradient.Slice(0, f.Dim)) : (_all, _gradient);
         _stepsAlone = parts.PersonalSteps;
@@ -43,7 +45,7 @@ internal sealed class PartedObjective : IObjective, ILayers
     {
         if (ctx.Problem.Parts is not { } parts)
             return f;
-        var parted = new PartedObjective(parts, f, ctx.Personal);
+        var parted = new PartedObjective(parts, f, ctx.Personal, ctx.Buffers);
         if (received is not null)
             parted.StepAloneAt(received);
         return parted;
@@ -52,24 +54,25 @@ internal sealed class PartedObjective : IObjective, ILayers
     public void Gradient(Vector x, Batch batch, Vector into)
     {
         StepAloneAt(x);
-        _f.Gradient(Whole(x), batch, _wholeGradient);
+        _f.Gradient(Whole(x), ForGradient(batch), _wholeGradient);
         Layout.Shared.Take(Pulled(), into);
     }
 
     public void Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
     {
         StepAloneAt(x);
-        ILayers.From(_f).Gradient(Whole(x), batch, term, _wholeGradient);
+        ILayers.From(_f).Gradient(Whole(x), ForGradient(batch), term, _wholeGradient);
         Layout.Shared.Take(Pulled(), into);
     }
 
-    // Models that are read do not move in a round, and so neither does their personal part.
-    public float[][] Read(Vector x, Batch batch, Layer layer) => ILayers.From(_f).Read(Whole(x, _personal?.First), batch, layer);
+    // Models that are read do not move in a round, and so neither do their personal part and their buffers.
+    public float[][] Read(Vector x, Batch batch, Layer layer) =>
+        ILayers.From(_f).Read(Whole(x, _personal?.First, _buffers?.First), batch, layer);
 
     public void Descend(Vector y, Batch batch, in Step step)
     {
         StepAloneAt(y);
-        if (_parts.HasAdapters || step is not { Anchor: null, Drift: null } || _personal?.AgreesWith(step) == false)
+        if (_parts.HasAdapters || _buffers is not null || step is not { Anchor: null, Drift: null } || _personal?.AgreesWith(step) == false)
         {
             using var scope = new VectorScope();
             var g = y.Empty();
@@ -87,20 +90,35 @@ internal sealed class PartedObjective : IObjective, ILayers
 
     public double Loss(Vector x, Batch batch) => _f.Loss(Whole(x), batch);
 
+    // If only buffers are set apart, a Python algorithm can still compute its gradients from the samples.
+    SampleArrays? IObjective.SamplesOf(Batch batch) => Layout.Dim == Dim + Layout.Buffers?.Dim ? _f.SamplesOf(batch) : null;
+
+    // Clients with one sample are rejected earlier. The stand-in that measures messages has one, and computes nothing.
+    private Batch ForGradient(Batch batch) => _buffers switch
+    {
+        { AreFrozen: true } => batch with { FreezesBuffers = true },
+        { Layout.HasBatchNorm: true } when batch.Count == 1 && SampleCount > 1 => throw new InputException(
+            "algorithm.name: the algorithm takes a gradient of one sample, but BatchNorm needs at least two for its statistics; give "
+            + "each client more samples, or set model.buffers: { kind: frozen }."),
+        _ => batch,
+    };
+
     private void StepAloneAt(Vector x)
     {
         if (_stepsAlone == 0)
             return;
+        var movesNext = _buffers?.MovesNext == true;
         _personal!.StepAlone(this, _stepsAlone, batch =>
         {
-            _f.Gradient(Whole(x), batch, _wholeGradient);
+            _f.Gradient(Whole(x), ForGradient(batch), _wholeGradient);
             Pulled();
         });
+        _buffers?.MovesNext = movesNext;
         _stepsAlone = 0;
     }
 
     // Valid until it is asked for again.
-    private Vector Whole(Vector x, Vector? v = null)
+    private Vector Whole(Vector x, Vector? v = null, float[]? s = null)
     {
         if (!_hasFrozen)
             Layout.Frozen.Restore(_parts.Start, _all);
@@ -108,6 +126,8 @@ internal sealed class PartedObjective : IObjective, ILayers
         Layout.Shared.Put(x, _all);
         if (_personal is not null)
             Layout.Personal.Put(v ?? _personal.V, _all);
+        if (_buffers is not null)
+            (s ?? _buffers.Values).CopyTo(_buffers.Layout.In(_all));
         if (_parts.HasAdapters)
             _parts.Merge(_all, _whole);
         return _whole;
@@ -119,6 +139,7 @@ internal sealed class PartedObjective : IObjective, ILayers
         if (_parts.HasAdapters)
             _parts.Pull(_all, _gradient);
         _personal?.KeepGradient(_gradient);
+        _buffers?.Follow(_gradient);
         return _gradient;
     }
 }

@@ -49,6 +49,7 @@ internal sealed class PersonalPart
         var own = new LocalContext(_ctx.Round, _ctx.Problem, _ctx.Key, _ctx.Options with { Steps = steps }, _ctx.Cancellation)
         {
             Personal = this,
+            Buffers = _ctx.Buffers,
             IsOfPersonalSteps = true,
         };
         foreach (var batch in own.Batches(f))

@@ -5,9 +5,9 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
     where TDown : class
 {
     // An external client receives a message that the server has already selected.
-    private readonly IPerClientBroadcast<TDown>? _perClient = settings.IsExternal ? null : options.Algorithm as IPerClientBroadcast<TDown>;
+    private readonly IPerClientBroadcast<TDown>? _perClient = settings.IsExternal ? null : options.PerClient as IPerClientBroadcast<TDown>;
 
-    public Codec<TDown> Messages { get; } = new();
+    public Codec<TDown> Messages { get; } = new() { BufferBytes = settings.Problem.BufferBytes };
 
     /// <summary>Encodes a message. Its values are checked once here, so that no client has to check them.</summary>
     public WireBuffer Encode(TDown down)

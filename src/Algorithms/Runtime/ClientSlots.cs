@@ -35,13 +35,18 @@ internal sealed class ClientSlots
 
     /// <param name="settings">The experiment.</param>
     /// <param name="keepsOptimizer">Whether the runtime keeps the state of the local solver.</param>
-    public ClientSlots(RuntimeSettings settings, bool keepsOptimizer)
+    /// <param name="isNode">Whether the state is that of a node, which also keeps the averaged buffers.</param>
+    public ClientSlots(RuntimeSettings settings, bool keepsOptimizer, bool isNode)
     {
+        var (parts, buffers) = (settings.Problem.Parts, settings.Problem.Parts?.Layout.Buffers);
+
         // The order is part of the stored format: append new slots.
         ClientSlot?[] slots =
         [
             keepsOptimizer ? new OptimizerSlot() : null,
-            settings.Problem.Parts is { HasPersonal: true } parts ? new PersonalSlot(parts) : null,
+            parts is { HasPersonal: true } ? new PersonalSlot(parts) : null,
+            buffers?.Personal.Dim > 0 ? new BufferSlot("PersonalBuffers", buffers.Personal, parts!) : null,
+            isNode && buffers?.Averaged.Dim > 0 ? new BufferSlot("AveragedBuffers", buffers.Averaged, parts!) : null,
         ];
         _slots = [.. slots.OfType<ClientSlot>()];
         Initial = Array.ConvertAll(_slots, slot => slot.Initial);
@@ -59,13 +64,17 @@ internal sealed class ClientSlots
     /// <summary>Returns the layout of the algorithm's state together with the slots.</summary>
     public string Extend(string layout) => _slots.Aggregate(layout, (inner, slot) => slot.Extend(inner));
 
-    /// <summary>Returns the value of one slot, or null if the experiment does not use that slot.</summary>
-    public object? Get<TSlot>(object?[] values) => Array.FindIndex(_slots, slot => slot is TSlot) is >= 0 and var i ? values[i] : null;
+    /// <summary>Returns what the slots hold of the model: personal parameters, personal buffers, and a node's averaged buffers.</summary>
+    public float[] ModelValues(object?[] values) =>
+        [.. values.Where((_, i) => _slots[i] is PersonalSlot or BufferSlot).SelectMany(value => (float[])value!)];
 
-    public void Load(object?[] values, LocalContext ctx)
+    /// <summary>Makes the values, and the buffers that the server has sent if there are any, available to a call.</summary>
+    public void Load(object?[] values, LocalContext ctx, IHasBuffers? received = null)
     {
         for (var i = 0; i < _slots.Length; i++)
             _slots[i].Load(values[i], ctx);
+        if (received is not null)
+            ctx.Buffers!.Receive(received.Buffers);
     }
 
     public object?[] Save(object?[] values, LocalContext ctx)
@@ -76,7 +85,9 @@ internal sealed class ClientSlots
         return next;
     }
 
-    public IEnumerable<StateValue> Report(object?[] values) => _slots.SelectMany((slot, i) => slot.Report(values[i]));
+    /// <summary>Returns the entries for state.npz. Entries with the same name are joined.</summary>
+    public IEnumerable<StateValue> Report(object?[] values) => _slots.SelectMany((slot, i) => slot.Report(values[i]))
+        .GroupBy(value => value.Name, (_, same) => same.First() with { Numbers = [.. same.SelectMany(value => value.Numbers)] });
 }
 
 /// <summary>The state of the local solver: the optimiser's with <c>local.optimizer.keep_state</c>, or DiceSGD's error feedback.</summary>
@@ -93,6 +104,17 @@ internal sealed class PersonalSlot(ModelParts parts) : ClientSlot("Personal", ty
     public override void Load(object? value, LocalContext ctx) => ctx.Personal = new(parts, (float[])value!, ctx);
 
     public override object? Save(object? value, LocalContext ctx) => ctx.Personal!.Result();
+
+    public override IEnumerable<StateValue> Report(object? value) => [StateValue.Of("personal", Vector.Of((float[])value!))];
+}
+
+/// <summary>A group of the module's buffers.</summary>
+internal sealed class BufferSlot(string name, BufferGroup group, ModelParts parts)
+    : ClientSlot(name, typeof(float[]), group.Extract(parts.Layout.Buffers!.In(parts.Start)))
+{
+    public override void Load(object? value, LocalContext ctx) => group.Put((float[])value!, ctx.Buffers!.Values);
+
+    public override object? Save(object? value, LocalContext ctx) => ctx.Buffers!.Result(group, ctx);
 
     public override IEnumerable<StateValue> Report(object? value) => [StateValue.Of("personal", Vector.Of((float[])value!))];
 }

@@ -25,7 +25,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         SecureSum? secure = null)
         : base(settings)
     {
-        (_algorithm, _options, _slots) = (algorithm, options, new(settings, settings.Local.KeepsState));
+        (_algorithm, _options, _slots) = (algorithm, options, new(settings, settings.Local.KeepsState, isNode: false));
         (_servers, _clients) = (new(X0), new(X0, _slots));
         (_down, _up) = (new(settings, options), new(algorithm.Contribute, settings, options));
         (SecureSum, _sum) = (secure, (IUploadSum?)secure ?? _up);
@@ -53,7 +53,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
 
     internal override SecureSum? SecureSum { get; }
 
-    internal override bool HasPerClientBroadcast => _options.Algorithm is IPerClientBroadcast<TDown>;
+    internal override bool HasPerClientBroadcast => _options.PerClient is IPerClientBroadcast<TDown>;
 
     internal override int KeptVectors => (_options.Algorithm as IKeepsUploads)?.VectorsOfUpload ?? 0;
 
@@ -109,7 +109,9 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     public override Vector? PersonalModel(object? row, int client) =>
         (_options.Algorithm as IPersonalised<TClient>)?.PersonalModel(RowOf(row, client).State);
 
-    internal override float[]? PersonalPart(object row) => (float[]?)_slots.Get<PersonalSlot>(((ClientRow<TClient>)row).Slots);
+    internal override float[] PersonalPart(object row) => _slots.ModelValues(((ClientRow<TClient>)row).Slots);
+
+    internal override float[] AveragedBuffers(object server) => (StateOf(server) as IHasBuffers)?.Buffers ?? [];
 
     public override IReadOnlyList<StateValue> Report(object server, int round)
     {
@@ -125,7 +127,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         if (_algorithm is not IStateReport<TServer, TClient> reports)
             return [.. _slots.Report(state.Slots)];
         var ctx = new LocalContext(round, Settings.Problem, Settings.KeyOf(round, client), Settings.Local);
-        _slots.Load(state.Slots, ctx);
+        _slots.Load(state.Slots, ctx, StateOf(server) as IHasBuffers);
         return [.. _slots.Report(state.Slots), .. reports.Report(StateOf(server), state.State, PartedObjective.Wrap(f, ctx), ctx)];
     }
 
@@ -255,7 +257,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     {
         using var scope = new VectorScope();
         var (down, model) = _down.Decode(received, ctx.InStep ? before.Held : null, ctx.Round);
-        _slots.Load(before.Slots, ctx);
+        _slots.Load(before.Slots, ctx, down as IHasBuffers);
         var (state, up) = _algorithm.Local(before.State, down, LocalProblem.Create(f, model, ctx), ctx);
         var slots = _slots.Save(before.Slots, ctx);
         _up.Messages.Replace(up, leaf => (leaf as Vector ?? ((Packet)leaf).Value).IsFinite()

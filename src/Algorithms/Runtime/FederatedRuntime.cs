@@ -52,9 +52,8 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         var seesOthers = settings.Attack?.Rule.Together is not null;
         return (settings.Aggregation ?? (seesOthers ? new(new Mean(), 1) : null)) is { } aggregation
             && algorithm is IFederatedAlgorithm<TServer, TClient, TDown, DeltaMessage, TPart> plain
-            ? new FederatedRuntime<GatheringServer<TServer>, TClient, TDown, DeltaMessage, Gathered>(
-                new Gathering<TServer, TClient, TDown, TPart>(plain, aggregation, settings.Attack), settings, options)
-            : new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, settings, options);
+            ? Create(new Gathering<TServer, TClient, TDown, TPart>(plain, aggregation, settings.Attack), settings, options)
+            : Create(algorithm, settings, options);
     }
 
     /// <summary>Returns the same algorithm with uploads that are quantized for secure aggregation.</summary>
@@ -74,8 +73,11 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="client">Client, 0-based.</param>
     public abstract Vector? PersonalModel(object? row, int client);
 
-    /// <summary>Returns the personal part of the model in a client state, shape (p), or null if there is none.</summary>
-    internal abstract float[]? PersonalPart(object row);
+    /// <summary>Returns the personal parameters in a client state, followed by its personal buffers.</summary>
+    internal abstract float[] PersonalPart(object row);
+
+    /// <summary>Returns the averaged buffers in a server state. The array is empty if there are none.</summary>
+    internal abstract float[] AveragedBuffers(object server);
 
     /// <summary>Returns a warning if the parameters are finite but unreliable; otherwise null.</summary>
     public abstract string? Remark(object server);
@@ -169,14 +171,30 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="server">The server state, which is not modified.</param>
     /// <param name="round">Round, 1-based.</param>
     public abstract object FinishEmpty(object server, int round);
+
+    private static FederatedRuntime Create<TServer, TClient, TDown, TUp, TPart>(
+        IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart> algorithm, RuntimeSettings settings, RuntimeOptions options)
+        where TServer : class
+        where TClient : class
+        where TDown : class
+        where TUp : class
+        where TPart : class => settings.Problem.AveragedBuffers is null
+        ? new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(algorithm, settings, options)
+        : new FederatedRuntime<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>(
+            new AveragingBuffers<TServer, TClient, TDown, TUp, TPart>(algorithm, settings.Problem.Parts!.Layout.Buffers!), settings,
+            options with { PerClient = options.PerClient is IPerClientBroadcast<TDown> own ? new PerClientWithBuffers<TDown>(own) : null });
 }
 
 /// <summary>What a federated runtime knows about its algorithm beyond the seven functions.</summary>
-/// <param name="Algorithm">The algorithm before robust aggregation wraps it. The runtime looks for optional interfaces here.</param>
+/// <param name="Algorithm">The algorithm before anything wraps it. The runtime looks for optional interfaces here.</param>
 /// <param name="ReportsState">Whether the algorithm implements <see cref="IStateReport{TServer,TClient}"/>.</param>
 /// <param name="OpensOwnPackets">Whether the algorithm has its own compressor and decodes its packets itself.</param>
 /// <param name="DampsItself">Whether the algorithm applies the damping of stale uploads itself.</param>
-internal sealed record RuntimeOptions(object Algorithm, bool ReportsState, bool OpensOwnPackets, bool DampsItself);
+internal sealed record RuntimeOptions(object Algorithm, bool ReportsState, bool OpensOwnPackets, bool DampsItself)
+{
+    /// <summary>Where the runtime looks for <see cref="IPerClientBroadcast{TDown}"/>, whose type depends on the message.</summary>
+    public object? PerClient { get; init; } = Algorithm;
+}
 
 /// <summary>The result of a participant's local training.</summary>
 /// <param name="Row">The client's next state, to be committed with the round, or null for stateless clients.</param>

@@ -7,21 +7,20 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
 {
     private readonly IGossipAlgorithm<TNode, TMessage> _algorithm;
     private readonly ICompressor? _compressor;
-    private readonly ClientSlots _slots;
+    private readonly bool _keepsOptimizer;
     private readonly StateCodec<NodeRow<TNode>> _nodes;
-    private readonly Codec<TMessage> _messages = new();
+    private readonly Codec<TMessage> _messages;
 
-    public GossipRuntime(IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor)
-        : base(settings)
+    public GossipRuntime(IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor, bool keepsOptimizer)
+        : base(settings, new(settings, settings.Local.Optimizer?["keep_state"] is true && !keepsOptimizer, isNode: true))
     {
-        (_algorithm, _compressor) = (algorithm, compressor);
-        _slots = new(settings, settings.Local.Optimizer?["keep_state"] is true && algorithm is not IKeepsOptimizer);
-        _nodes = new(X0, _slots);
+        (_algorithm, _compressor, _keepsOptimizer) = (algorithm, compressor, keepsOptimizer);
+        (_nodes, _messages) = (new(X0, Slots), new() { BufferBytes = settings.Problem.BufferBytes });
     }
 
     public override StateCodec Rows => _nodes;
 
-    public override string Layout => _slots.Extend(StateLayout.Describe(typeof(TNode)));
+    public override string Layout => Slots.Extend(StateLayout.Describe(typeof(TNode)));
 
     internal override (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields =>
         (_messages.Fields(X0.Length), _messages.Fields(X0.Length));
@@ -33,12 +32,13 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
 
     private Vector X0 => Settings.Problem.X0;
 
-    public override AlgorithmRuntime With(RuntimeSettings other) => new GossipRuntime<TNode, TMessage>(_algorithm, other, _compressor);
+    public override AlgorithmRuntime With(RuntimeSettings other) =>
+        new GossipRuntime<TNode, TMessage>(_algorithm, other, _compressor, _keepsOptimizer);
 
     public override Vector Model(object row)
     {
         var node = (NodeRow<TNode>)row;
-        return Joined(_algorithm.Model(node.State), (float[]?)_slots.Get<PersonalSlot>(node.Slots));
+        return Joined(_algorithm.Model(node.State), Slots.ModelValues(node.Slots));
     }
 
     public override object InitRow(int owner)
@@ -46,7 +46,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         using var scope = new VectorScope();
 
         // A row may hold x₀ itself, and is recycled when it is replaced.
-        return _nodes.Keep(new(_algorithm.Init(Settings.Problem with { X0 = X0.Clone() }, owner), _slots.Initial), scope);
+        return _nodes.Keep(new(_algorithm.Init(Settings.Problem with { X0 = X0.Clone() }, owner), Slots.Initial), scope);
     }
 
     public override SendReply Send(object? row, IObjective f, NodeTask task)
@@ -54,9 +54,9 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         var before = (NodeRow<TNode>)(row ?? InitRow(task.Node));
         return Guard(task, (ctx, scope) =>
         {
-            _slots.Load(before.Slots, ctx);
+            Slots.Load(before.Slots, ctx);
             var (state, message) = _algorithm.Send(before.State, PartedObjective.Wrap(f, ctx), ctx);
-            var slots = _slots.Save(before.Slots, ctx);
+            var slots = Slots.Save(before.Slots, ctx);
             _messages.Replace(message, leaf => RequireFinite(leaf, "message", ctx));
             var next = _nodes.Keep(new(state, slots), scope);
             return new SendReply(next, _messages.Encode(message, scope), ctx.Steps);
@@ -67,7 +67,9 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     {
         using var scope = new VectorScope();
         var vectors = new VectorInspection();
-        _messages.Replace(_messages.Decode(message, X0), leaf =>
+        var decoded = _messages.Decode(message, X0);
+        Settings.Problem.AveragedBuffers?.Check(((IHasBuffers)decoded).Buffers);
+        _messages.Replace(decoded, leaf =>
         {
             vectors.Take(leaf as Vector ?? _compressor!.Open((Packet)leaf, X0, KeyOf(task)));
             return leaf;
@@ -82,9 +84,9 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         for (var i = 0; i < decoded.Length; i++)
             decoded[i] = new(inbox[i].From, inbox[i].Weight, _messages.Decode(inbox[i].Message, X0));
         var before = (NodeRow<TNode>)row;
-        _slots.Load(before.Slots, ctx);
+        Slots.Load(before.Slots, ctx);
         var state = _algorithm.Mix(before.State, decoded, PartedObjective.Wrap(f, ctx), ctx);
-        var slots = _slots.Save(before.Slots, ctx);
+        var slots = Slots.Save(before.Slots, ctx);
         if (ctx.Steps > 0)
             RequireFinite(_algorithm.Model(state), "model", ctx);
         var next = _nodes.Keep(new(state, slots), scope);

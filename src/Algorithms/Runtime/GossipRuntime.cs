@@ -6,13 +6,15 @@ namespace Starling.Algorithms.Runtime;
 /// </summary>
 public abstract class GossipRuntime : AlgorithmRuntime
 {
-    private protected GossipRuntime(RuntimeSettings settings)
-        : base(settings) => FirstModel = Joined(settings.Problem.X0, settings.Problem.Parts?.FirstPersonal);
+    private protected GossipRuntime(RuntimeSettings settings, ClientSlots slots)
+        : base(settings) => (Slots, FirstModel) = (slots, Joined(settings.Problem.X0, slots.ModelValues(slots.Initial)));
 
     /// <summary>The value of <see cref="Model"/> before round 1. Do not modify it.</summary>
     public Vector FirstModel { get; }
 
     internal override GossipRuntime Gossip => this;
+
+    private protected ClientSlots Slots { get; }
 
     /// <summary>Creates the runtime of an algorithm. Call this from the factory of the algorithm's catalogue entry.</summary>
     /// <param name="algorithm">The algorithm.</param>
@@ -22,8 +24,8 @@ public abstract class GossipRuntime : AlgorithmRuntime
         IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor = null)
         where TNode : class
         where TMessage : class => settings is { Aggregation: null, Attack: null }
-        ? new GossipRuntime<TNode, TMessage>(algorithm, settings, compressor)
-        : new GossipRuntime<NodeState, NodeMessage>(
+        ? Create(algorithm, settings, compressor)
+        : Create(
             new RobustMixing((IGossipAlgorithm<NodeState, NodeMessage>)algorithm, settings.Aggregation, settings.Attack), settings,
             compressor);
 
@@ -32,7 +34,7 @@ public abstract class GossipRuntime : AlgorithmRuntime
 
     /// <summary>
     /// Returns the parameters x_i of a node state, shape (d). With <c>model.parts</c>, the shared parameters are followed by the personal
-    /// ones.
+    /// ones. A module's personal and then its averaged buffers come last.
     /// </summary>
     public abstract Vector Model(object row);
 
@@ -60,9 +62,16 @@ public abstract class GossipRuntime : AlgorithmRuntime
     /// <exception cref="DivergedException">A loss, or the result of local steps after mixing, is not finite.</exception>
     public abstract MixReply Mix(object row, IReadOnlyList<Inbound<WireBuffer>> inbox, IObjective f, NodeTask task);
 
-    /// <summary>Returns x, followed by the personal part if there is one.</summary>
-    private protected Vector Joined(Vector x, float[]? personal) =>
-        personal is null or [] ? x : Settings.Problem.Parts!.Placed([.. x.ToArray(), .. personal]);
+    /// <summary>Returns x, followed by what the node's slots hold of the model.</summary>
+    private protected Vector Joined(Vector x, float[] own) => own is [] ? x : Settings.Problem.Parts!.Placed([.. x.ToArray(), .. own]);
+
+    private static GossipRuntime Create<TNode, TMessage>(
+        IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor)
+        where TNode : class
+        where TMessage : class => settings.Problem.AveragedBuffers is { } averaged
+        ? new GossipRuntime<TNode, WithBuffers<TMessage>>(
+            new MixingBuffers<TNode, TMessage>(algorithm, averaged), settings, compressor, algorithm is IKeepsOptimizer)
+        : new GossipRuntime<TNode, TMessage>(algorithm, settings, compressor, algorithm is IKeepsOptimizer);
 }
 
 /// <summary>Round, phase and node of one call.</summary>

@@ -15,7 +15,9 @@ internal static class LocalProblem
         if (ctx.Options.Lessons is { } curriculum)
         {
             var x = received ?? throw new UnreachableException("The message to clients has no model.");
-            f = curriculum.Select(f, parts?.Whole(x, ctx.Personal?.V.ToArray()) ?? x, ctx);
+            var whole = parts?.Whole(x, ctx.Personal?.V.ToArray()) ?? x;
+            ctx.Buffers?.Values.CopyTo(ctx.Buffers.Layout.In(whole));
+            f = curriculum.Select(f, whole, ctx);
         }
 
         if (ctx.Options.Perturbation is { } how)

@@ -32,7 +32,7 @@ internal static class PlanCommand
         setup.Experiment.Name,
         Algorithm = setup.Experiment.Algorithm.Name,
         setup.Clients,
-        Parameters = setup.Architecture.Layout.Dim,
+        Parameters = setup.Architecture.Parameters.Dim,
         setup.Experiment.Rounds,
         plan.Participants,
         plan.LocalSteps,

@@ -43,7 +43,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
         (_setup, _directory) = (setup, directory);
         var experiment = setup.Experiment;
         var plan = new PlanView(
-            experiment.Name, experiment.Algorithm.Name, setup.Clients, setup.Architecture.Layout.Dim, experiment.Rounds,
+            experiment.Name, experiment.Algorithm.Name, setup.Clients, setup.Architecture.Parameters.Dim, experiment.Rounds,
             roundsDone, setup.Notes)
         {
             IsDecentralised = experiment.IsDecentralised,

@@ -25,7 +25,8 @@ internal static class ModelSchema
             "regulariser", "A penalty on the parameters that is added to the training loss.",
             ExperimentSchema.Kinds(catalogue.Regularisers),
             v => v.Declare(v.Get<string>("model.regulariser.kind") == "none" ? [] : [Trait.Regularisation.Needed])),
-        PartLayout.Key);
+        PartLayout.Key,
+        ModelBuffers.Key);
 
     public static void Validate(Validation v)
     {
@@ -38,6 +39,11 @@ internal static class ModelSchema
         const string remedy = "use cpu or auto, or export it for model.kind: torchscript";
         if (kind.IsInPython && v.Get<string>("device") is not (null or "auto" or "cpu"))
             v.RejectIfNew("device", $"{name} is a Python model, which runs on the CPU only; {remedy}");
+        if (!kind.IsInPython && kind != ExternalModel.Kind)
+            v.Forbid($"this section is for Python models, not for {name}; remove it (torchscript has frozen_buffers)", "model.buffers");
+        if (v.Get<string>("model.buffers.kind") == "frozen")
+            v.Forbid("frozen buffers never change; remove this key", "model.buffers.freeze_after");
+
         string[] ofLabels = ["evaluation.metrics", "evaluation.stop_at_accuracy"];
         if (kind.HasOwnLoss)
             v.Forbid($"a {name} model does not predict labels, so this cannot be measured; remove this key", ofLabels);

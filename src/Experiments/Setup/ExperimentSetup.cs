@@ -53,14 +53,15 @@ public static class ExperimentSetup
         AlgorithmSetup.CheckSharedData(experiment, data);
         var model = ModelOf(experiment, InputShape.Of(data.Train), target);
         experiment = PartsSetup.Resolved(PlugInSetup.Resolved(experiment, model), model);
-        var parts = PartsSetup.LayoutOf(experiment, model);
+        var clients = data.Partition.Clients + experiment.Data.ExternalClients;
+        var parts = PartsSetup.LayoutOf(experiment, model, clients);
+        BufferSetup.CheckSamples(experiment, parts?.Buffers, data.Partition.Clients, i => ($"client {i}", data.Partition.Count(i)));
         var architecture = BilevelSetup.Extended(experiment, model, data.Partition.Clients);
         SamplePreparation.Check(data, architecture);
         Dataset?[] all = [data.Train, data.Test, data.ClientTests?.Samples, data.Upper?.Samples];
         foreach (var samples in all.OfType<Dataset>().Distinct())
             architecture.Check(samples);
         SizeLimit.Check(experiment, architecture);
-        var clients = data.Partition.Clients + experiment.Data.ExternalClients;
         var description = ModelDescription.From(experiment, data, model);
         var check = stored is null ? null : new StoredModelCheck(stored, description, experiment);
         check?.CheckData();
@@ -107,46 +108,10 @@ public static class ExperimentSetup
             Kernels = KernelSignature.From(architecture, target),
         };
         ProbabilityCheck.Check(setup);
-        CheckVersions(setup);
-        CheckUpdates(setup);
+        MemoryCheck.Check(setup);
         if (setup is { Time: { } time, Mixing: { } mixing })
             time.CheckEdges(mixing);
         return GraphSetup.WithExchanges(setup);
-    }
-
-    // Of every version of the model on which somebody works, the server keeps the message.
-    private static void CheckVersions(RunSetup setup)
-    {
-        if (setup.Time is null or { TakesAll: true } || setup.Experiment.Schedule is not { } schedule || schedule.Kind == "trace"
-            || schedule.Options["late"] is "discard")
-            return;
-        var (versions, bytes) = (schedule.Options.IntegerOrNull("concurrency") ?? setup.Clients, 4L * setup.Problem.Layout.Dim);
-        if (versions * bytes > setup.MaxMemory)
-        {
-            throw new InputException(
-                $"schedule: up to {versions} model versions of {bytes / 1e6:0.#} MB each can be in use at once, but max_memory is "
-                + $"{setup.MaxMemory / 1e6:0.#} MB; lower schedule.concurrency or raise max_memory.");
-        }
-    }
-
-    // Aggregators and codes see all updates of a round at once.
-    private static void CheckUpdates(RunSetup setup)
-    {
-        // Where a client's probability is unknown, it may always be there.
-        var updates = Enumerable.Range(0, setup.Clients).Select(setup.Participation.Probability).Sum(p => double.IsNaN(p) ? 1 : p);
-        var (key, vectors, most) = setup.Runtime.Federated switch
-        {
-            { Settings.Aggregation: not null } => ("aggregation", 1, setup.MaxMemory),
-            { } runtime => ("algorithm.name", runtime.KeptVectors, Math.Max(setup.MaxMemory, 1_000_000)),
-            _ => ("", 0, long.MaxValue),
-        };
-        var bytes = 4.0 * vectors * setup.Problem.Layout.Dim * Math.Ceiling(updates);
-        if (bytes > most)
-        {
-            throw new InputException(
-                $"{key}: the updates of a round need {bytes / 1e6:0.#} MB in total, but max_memory is {setup.MaxMemory / 1e6:0.#} MB; "
-                + "sample fewer clients, or raise max_memory.");
-        }
     }
 
     /// <summary>Returns the SHA-256 of the training and test samples, in lower-case hexadecimal.</summary>
@@ -175,10 +140,11 @@ public static class ExperimentSetup
         var architecture = new ModelTask(input, loss, target, model.Bias) { Context = PlugInSetup.ContextOf(experiment) }
             .Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
         LayerCheck.Check(experiment, architecture);
-        return model.Regulariser is not { } section ? architecture : architecture with
-        {
-            Regulariser = experiment.Catalogue.Regularisers.Named(section.Kind).Create(section.Options, architecture.Layout),
-        };
+        if (model.Regulariser is not { } section)
+            return architecture;
+        var parameters = architecture.Parameters;
+        var term = experiment.Catalogue.Regularisers.Named(section.Kind).Create(section.Options, parameters);
+        return architecture with { Regulariser = architecture.Buffers.Count == 0 ? term : term?.OfParameters(parameters.Dim) };
     }
 
     private static double? RateOf(string kind, IParticipation participation, int clients) => kind switch

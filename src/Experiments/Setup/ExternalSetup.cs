@@ -44,7 +44,9 @@ public sealed record ExternalSetup(
         // The server has decided how the model is trained, also if an earlier version started the experiment.
         var architecture = ExperimentSetup.ModelOf(experiment with { LaterRules = LaterRules.OfStored() }, input, target);
         architecture.Check(samples);
-        var parts = PartsSetup.LayoutOf(experiment, architecture);
+        experiment = BufferSetup.Resolved(experiment, architecture);
+        var parts = PartsSetup.LayoutOf(experiment, architecture, experiment.Data.ExternalClients);
+        BufferSetup.CheckSamples(experiment, parts?.Buffers, count: 1, _ => ("this client", samples.Count));
         RequireParameters(x0, parts?.Dim ?? architecture.Layout.Dim);
         var problem = new Problem(target.Place(x0), architecture.Layout, experiment.Data.ExternalClients, Survey.None)
         {

@@ -3,17 +3,21 @@ namespace Starling.Experiments.Setup;
 /// <summary>Key <c>model.init</c>.</summary>
 internal static class InitialParameters
 {
-    /// <summary>x₀, shape (d), and behind it A and B of each adapter.</summary>
+    /// <summary>x₀, shape (d), and behind it the module's changing buffers and A and B of each adapter.</summary>
     /// <exception cref="InputException">The file does not fit the model, or an adapter could never learn.</exception>
     public static float[] Create(Experiment experiment, Architecture architecture, PartLayout? parts)
     {
         var model = architecture.Levels?.Model ?? architecture;
         var own = experiment.Model.Init switch
         {
-            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model),
-            { Word: "zeros" } => new float[model.Layout.Dim],
+            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, model with { Layout = model.Parameters, Buffers = [] }),
+            { Word: "zeros" } => new float[model.Parameters.Dim],
             _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
         };
+
+        // Buffers that are not given start as the module creates them, or as it has loaded them from the state dict.
+        if (own.Length < model.Layout.Dim)
+            own = [.. own, .. Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed))[own.Length..]];
         var stored = experiment.Model.Init.Path is { } file ? StoredParameters.Adapters(file, parts?.Dim - own.Length ?? 0) : null;
         if (parts is { Adapters.Count: > 0 })
             return Learning([.. own, .. stored ?? Drawn(model, parts, new(experiment.Seed))], parts);

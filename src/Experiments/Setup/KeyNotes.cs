@@ -49,14 +49,15 @@ internal static class KeyNotes
                 + "fragment are lost";
         }
 
+        var personal = setup.Problem.Parts is { HasPersonal: true } ? "model.parts" : "model.buffers";
         if (setup.HasPersonalPart && !experiment.Evaluation.Personalised)
         {
-            yield return "model.parts: train_loss and the test columns use a model whose personal part is untrained; "
+            yield return $"{personal}: train_loss and the test columns use a model whose personal part is untrained; "
                 + "set evaluation.personalised: true to evaluate the clients' models";
         }
 
         if (setup is { HasPersonalPart: true, IsGossip: true, HasExternalClients: true })
-            yield return "model.parts: a node's personal part is not sent to its neighbours, but it is sent to the server for evaluation";
+            yield return $"{personal}: a node's personal part is not sent to its neighbours, but it is sent to the server for evaluation";
         if (setup is { NeedsProbabilities: true, HasExternalClients: true })
             yield return "algorithm.weighting: inverse_probability assumes that every external client replies before the deadline";
         foreach (var note in OfSteps(experiment, AlgorithmSetup.EntryOf(experiment), setup.Clients).Concat(OfSecureSums(setup)))

@@ -16,7 +16,7 @@ internal sealed record ModelDescription
     private const int MostColumns = 100_000;
 
     // These model keys either change a shape, or do not change the function that the parameters define.
-    private static readonly string[] _ignored = ["init", "path", "bias", "frozen_buffers", "python_semantics"];
+    private static readonly string[] _ignored = ["init", "path", "bias", "buffers", "frozen_buffers", "python_semantics"];
     private static readonly string[] _dataKeys = ["source", "split", "label", "tokens"];
 
     /// <summary>The version of the description.</summary>

@@ -36,7 +36,7 @@ internal static class ModelForServer
             [
                 (ExternalModel.Section, ExternalConfiguration.ModelOf(setup)),
                 .. setup.Kernels.Torch is { } kernels ? [(ExternalModel.Kernels, kernels)] : Array.Empty<(string, string)>(),
-                .. ModuleMetadata.Collect(setup.Architecture.Module),
+                .. ModuleMetadata.Collect(setup.Architecture),
             ]);
         return experiment with
         {
@@ -47,6 +47,7 @@ internal static class ModelForServer
                     ? new(null, WithAdapters(folder, start, setup.Architecture.Layout.Dim))
                     : new(ModelSection.Stored, null),
                 Parts = setup.Experiment.Model.Parts,
+                Buffers = setup.Experiment.Model.Buffers,
                 Options = ExternalModel.Kind.Values(("path", path)),
             },
         };

@@ -3,7 +3,7 @@ namespace Starling.Experiments.Setup;
 /// <summary>Section <c>model.parts</c>. What is personal follows from the model's tensors, so that the file alone cannot tell.</summary>
 internal static class PartsSetup
 {
-    /// <summary>The experiment with the tensors that the model itself marks among the frozen ones.</summary>
+    /// <summary>The experiment with the tensors that the model itself marks among the frozen ones, and with its buffers.</summary>
     /// <exception cref="InputException">The experiment cannot have parts, or lacks those that it needs.</exception>
     public static Experiment Resolved(Experiment experiment, Architecture model)
     {
@@ -14,16 +14,17 @@ internal static class PartsSetup
             throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs LoRA adapters, such as {{ rank: 4 }}.");
         if (experiment.Model.Parts is { } section)
             Reject(FaultsOfAny(experiment, algorithm, section));
-        return AdapterSetup.Resolved(experiment, model.Layout);
+        return BufferSetup.Resolved(AdapterSetup.Resolved(experiment, model.Parameters), model);
     }
 
-    /// <summary>Which tensors are what; null where the model has no parts.</summary>
+    /// <summary>Which tensors are what; null where the model has neither parts nor changing buffers.</summary>
     /// <exception cref="InputException">The parts do not fit the model, or the rest of the experiment.</exception>
-    public static PartLayout? LayoutOf(Experiment experiment, Architecture model)
+    public static PartLayout? LayoutOf(Experiment experiment, Architecture model, int clients)
     {
-        if (experiment.Model.Parts is not { } section)
+        if (experiment.Model.Parts is null && model.Buffers.Count == 0)
             return null;
-        var layout = PartLayout.Create(section, model.Layout);
+        var layout = PartLayout.Create(experiment.Model.Parts, model.Parameters, model.Layout);
+        layout = layout with { Buffers = BufferSetup.Create(experiment, model, layout.Personal, clients) };
         if (4L * layout.Dim > WireBuffer.MostBytes && layout.Adapters.Count > 0)
             throw new InputException($"model.parts.adapters.rank: {layout.Dim} parameters are too many to store; lower the rank.");
         var algorithm = AlgorithmSetup.EntryOf(experiment);
@@ -51,7 +52,7 @@ internal static class PartsSetup
 
     private static OptionValues WithMarks(OptionValues? section, Architecture model)
     {
-        var frozen = new ValueList<string>(TensorChoice.Patterns("frozen", section?["frozen"], model.Layout).Union(model.Frozen));
+        var frozen = new ValueList<string>(TensorChoice.Patterns("frozen", section?["frozen"], model.Parameters).Union(model.Frozen));
         return new(PartLayout.Key.Section!.Keys.Select(key => (key.Name, key.Name == "frozen" ? frozen : section?[key.Name])));
     }
 

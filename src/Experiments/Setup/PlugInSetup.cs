@@ -8,7 +8,13 @@ internal static class PlugInSetup
 
     /// <summary>What the experiment's model needs to know about it.</summary>
     public static ModuleContext ContextOf(Experiment experiment) =>
-        new(experiment.LaterRules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0);
+        new(experiment.LaterRules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0)
+        {
+            // A bilevel problem appends its own variables to the parameters.
+            Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving
+                : experiment.Bilevel is null ? BufferMode.Frozen
+                : BufferMode.Constant,
+        };
 
     /// <summary>The experiment with the options that its module has resolved.</summary>
     public static Experiment Resolved(Experiment experiment, Architecture model) =>
@@ -32,6 +38,8 @@ internal static class PlugInSetup
             yield return $"{key}: this is the built-in {name}, not {name} of {experiment.Catalogue.Program!.Name}; rename yours to use it";
         foreach (var note in module?.Notes ?? [])
             yield return note;
+        if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
+            yield return "model.buffers: has no effect, because training changes no buffer of this module";
         var decays = experiment.Local.WeightDecay > 0 || experiment.Local.Optimizer?.NumberOrNull("weight_decay") > 0;
         var unused = module?.Unused.Where(name => setup.Problem.Layout.Slots.Any(slot => slot.Name == name)).ToArray() ?? [];
         if (decays && unused.Length > 0)

@@ -24,8 +24,8 @@ public sealed record RunSetup
     /// </summary>
     public Vector Start => Problem.Parts?.Start ?? Problem.X0;
 
-    /// <summary>Whether clients keep a personal part of the model (<c>model.parts</c>).</summary>
-    public bool HasPersonalPart => Problem.Parts is { HasPersonal: true };
+    /// <summary>Whether clients keep a personal part of the model (<c>model.parts</c> or <c>model.buffers</c>).</summary>
+    public bool HasPersonalPart => Problem.Parts is { HasPersonal: true } or { Layout.Buffers.Personal.Dim: > 0 };
 
     /// <summary>The algorithm.</summary>
     public required AlgorithmRuntime Runtime { get; init; }

@@ -97,11 +97,18 @@ internal static class StoredParameters
                   select new SafeTensor(name, [.. array.Shape], array.Data)];
     }
 
-    private static float[] ReadArray(string path, int dim, int model)
+    /// <summary>Reads the parameters of an NPZ archive that has them all in one array.</summary>
+    internal static float[] FlatArray(string path)
     {
         using var npz = NpzReader.OpenOnly(path, FileFormat.Parameters);
+
         // A decentralised run leaves the parameters of every node, and their mean.
-        var values = npz.ReadAsSingle(npz.Contains("mean_params") ? "mean_params" : "params").Data;
+        return npz.ReadAsSingle(npz.Contains("mean_params") ? "mean_params" : "params").Data;
+    }
+
+    private static float[] ReadArray(string path, int dim, int model)
+    {
+        var values = FlatArray(path);
         return values.Length == dim || values.Length == model
             ? values
             : throw new InputException(

@@ -11,7 +11,7 @@ internal static class PlanRows
     public static IEnumerable<(string Name, string Text)> Create(RunSetup setup, RunPlan plan)
     {
         var (experiment, samples, memory) = (setup.Experiment, plan.Samples, plan.Memory);
-        var dim = setup.Architecture.Layout.Dim;
+        var dim = setup.Architecture.Parameters.Dim;
         yield return ("experiment", $"{experiment.Name}: {experiment.Algorithm.Name}, {experiment.Rounds} rounds");
         var external = setup.HasExternalClients ? $" ({experiment.Data.ExternalClients} external)" : "";
         var inRound = $"{Number(plan.Participants)} per round"
@@ -25,12 +25,14 @@ internal static class PlanRows
             yield return ("note", note);
         var backend = BackendOf(setup.Architecture.Path);
         yield return ("parameters", $"{dim:N0} ({NumberFormat.Bytes(4L * dim)}), {backend}");
-        if (setup.Problem.Parts?.Layout is { } parts)
+        if (experiment.Model.Parts is not null && setup.Problem.Parts?.Layout is { } parts)
         {
-            var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - dim:N0} of these are in adapters";
+            var more = parts.Adapters.Count == 0 ? "" : $"; {parts.Dim - parts.Model.Dim:N0} of these are in adapters";
             yield return ("parts", $"{parts.Shared.Dim:N0} shared, {parts.Personal.Dim:N0} personal, {parts.Frozen.Dim:N0} frozen{more}");
         }
 
+        if (setup.Problem.Parts?.Layout.Buffers is { Averaged.Dim: var averaged, Personal.Dim: var personal } buffers)
+            yield return ("buffers", $"{averaged:N0} averaged, {personal:N0} personal, {buffers.Dim - averaged - personal:N0} frozen");
         foreach (var traffic in plan.Traffic)
             yield return (traffic.FromRound == 1 ? "bytes" : $"from round {traffic.FromRound}", Bytes(traffic, setup, plan));
         if (plan.Late is { } late)

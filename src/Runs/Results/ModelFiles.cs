@@ -47,8 +47,7 @@ public static class ModelFiles
 
         (string, string)[] metadata = setup.Data.ClassNames is { } names ? [("classes", JsonSerializer.Serialize(names, Unescaped))] : [];
         metadata = [.. metadata, .. setup.Description?.ToMetadata() ?? []];
-        PlugInModule.Write(setup.Architecture.Module, folder.In("model.safetensors"), [.. setup.Architecture.Layout.Slots.Select(slot =>
-            new SafeTensor(slot.Name, [.. slot.Shape.Select(size => (long)size)], mean.AsMemory(slot.Offset, slot.Length)))], metadata);
+        PlugInModule.Write(setup.Architecture, folder.In("model.safetensors"), mean, metadata);
         setup.Architecture.WriteModule?.Invoke(folder.In("model.pt"), mean);
     }
 

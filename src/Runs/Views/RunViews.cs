@@ -28,7 +28,7 @@ public sealed record RunViews
     {
         IsDecentralised = run.Setup.Experiment.IsDecentralised,
         Clients = run.Setup.Clients,
-        Parameters = run.Setup.Architecture.Layout.Dim,
+        Parameters = run.Setup.Architecture.Parameters.Dim,
         ObjectivePath = run.Setup.Architecture.Path,
         Remark = run.Models.Remark,
         Guarantee = PrivacyRows.Guarantee(run.Setup.Privacy?.Manifest(run.Records.Count)),

@@ -108,7 +108,7 @@ internal sealed class Submissions(
             Program = options.Catalogue.Program?.Sha256,
             Clients = setup.Clients,
             ExternalClients = experiment.Data.ExternalClients,
-            Parameters = setup.Architecture.Layout.Dim,
+            Parameters = setup.Architecture.Parameters.Dim,
             Notes = WithoutFolder(setup.Notes, files.Folder),
         };
     }

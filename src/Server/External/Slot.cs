@@ -4,8 +4,8 @@ namespace Starling.Server.External;
 /// <param name="Client">Client or node, 0-based; an external one.</param>
 internal sealed record Slot(LoadedExperiment Experiment, int Client)
 {
-    /// <summary>Number of parameters d that messages have.</summary>
-    public int Dim => Setup.Problem.Layout.Dim;
+    /// <summary>Number of parameters and buffer values that messages have.</summary>
+    public int Dim => Setup.Problem.Layout.Dim + (Setup.Problem.AveragedBuffers?.Dim ?? 0);
 
     /// <summary>The server's kernel signature.</summary>
     public string Kernels => Setup.Kernels.ToString();

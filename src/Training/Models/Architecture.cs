@@ -16,7 +16,9 @@ public sealed record InputShape(int Features, int Classes, ImageShape? Image)
 }
 
 /// <summary>A model built for a given input shape: its parameter layout, its initial values and a factory for its networks.</summary>
-/// <param name="Layout">Names and shapes of the parameters, in PyTorch's order.</param>
+/// <param name="Layout">
+/// Names and shapes of the parameters, in PyTorch's order. For a Python module, the buffers that training changes follow them.
+/// </param>
 /// <param name="Initial">The initialiser of each tensor in the layout.</param>
 /// <param name="Path">
 /// How gradients are computed: "closed form" (native kernels) or "autograd" (torch). Each model type has a fixed rule for this.
@@ -52,6 +54,15 @@ public sealed record Architecture(
 
     /// <summary>What a module from a Python plug-in has beyond its parameters. Null for other models.</summary>
     internal PlugInModule? Module { get; init; }
+
+    /// <summary>The buffers that training changes. They are the last tensors of <see cref="Layout"/>.</summary>
+    internal IReadOnlyList<ChangingBuffer> Buffers { get; init; } = [];
+
+    /// <summary><see cref="Layout"/> without the buffers.</summary>
+    internal ParameterLayout Parameters => Buffers.Count == 0 ? Layout : new Part(Layout.Slots.SkipLast(Buffers.Count)).Layout;
+
+    /// <summary>Whether a BatchNorm layer normalises with the statistics of each training batch.</summary>
+    internal bool HasBatchNorm { get; init; }
 
     /// <summary>A regularisation term added to the training loss, or null for none.</summary>
     public Regulariser? Regulariser { get; init; }

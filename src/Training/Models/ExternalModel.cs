@@ -40,12 +40,12 @@ internal static partial class ExternalModel
                 $"{path}: the metadata entry '{Section}' is not a valid section of an experiment file; submit the experiment again.");
         }
 
-        return new(layout, [.. tensors.Select(StartOf)], "external", () => new ExternalNetwork())
+        var model = new Architecture(layout, [.. tensors.Select(StartOf)], "external", () => new ExternalNetwork())
         {
             Dependencies = TextOf(path, Kernels),
             ClientSection = section,
-            Module = ModuleMetadata.Read(path, layout, options),
         };
+        return ModuleMetadata.AddTo(model, path, options);
     }
 
     private static InitialValues StartOf(SafeTensor tensor) => (_, values) => tensor.Data.Span.CopyTo(values);

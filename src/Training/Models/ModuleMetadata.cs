@@ -19,29 +19,38 @@ internal static class ModuleMetadata
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>The metadata entry, or none if the module has only parameters. Buffers of more than 8 MiB in all are left out.</summary>
-    public static IEnumerable<(string Key, string Text)> Collect(PlugInModule? module)
+    /// <summary>The metadata entry, or none if the module has only parameters. Constants of more than 8 MiB in all are left out.</summary>
+    public static IEnumerable<(string Key, string Text)> Collect(Architecture model)
     {
-        if (module is null || module.Tied.Count + module.Buffers.Count == 0)
+        if (model.Module is not { } module || (module.Tied.Count + module.Constants.Count + model.Buffers.Count == 0 && !model.HasBatchNorm))
             return [];
-        Constant[] buffers = [.. module.Buffers.Select(b => new Constant(b.Name, b.Raw!.Type, b.Shape, b.Raw.Bytes.Value))];
-        var content = new Content(module.Tied.ToDictionary(), buffers.Sum(buffer => (long)buffer.Bytes.Length) > MaxBytes ? [] : buffers);
+        Constant[] buffers = [.. module.Constants.Select(b => new Constant(b.Name, b.Raw!.Type, b.Shape, b.Raw.Bytes.Value))];
+        var content = new Content(module.Tied.ToDictionary(), buffers.Sum(buffer => (long)buffer.Bytes.Length) > MaxBytes ? [] : buffers)
+        {
+            Changing = [.. model.Buffers],
+            HasBatchNorm = model.HasBatchNorm,
+        };
         return [(Key, JsonSerializer.Serialize(content, _strict))];
     }
 
-    /// <summary>Reads the entry of a model's file. Returns null if there is none.</summary>
+    /// <summary>Returns the model with what the entry of its file says, if there is one.</summary>
     /// <exception cref="InputException">The entry does not fit the layout, or is damaged.</exception>
-    public static PlugInModule? Read(string path, ParameterLayout layout, OptionValues options)
+    public static Architecture AddTo(Architecture model, string path, OptionValues options)
     {
         if (SafeTensorsReader.ReadMetadata(path, Key) is not { } text)
-            return null;
-        if (Parse(text) is not { } content || !content.Fits([.. layout.Slots.Select(slot => slot.Name)]))
+            return model;
+        if (Parse(text) is not { } content || !content.Fits([.. model.Layout.Slots.Select(slot => slot.Name)]))
             throw new InputException($"{path}: the metadata entry '{Key}' does not describe this model; submit the experiment again.");
-        return new(
-            options,
-            [.. content.Tied.OrderBy(tie => tie.Key, StringComparer.Ordinal).Select(tie => (tie.Key, tie.Value))],
-            [.. content.Buffers.Select(b => new SafeTensor(b.Name, b.Shape, default) { Raw = new(b.Type, new(b.Bytes)) })],
-            _ => null);
+        return model with
+        {
+            Buffers = content.Changing,
+            HasBatchNorm = content.HasBatchNorm,
+            Module = new(
+                options,
+                [.. content.Tied.OrderBy(tie => tie.Key, StringComparer.Ordinal).Select(tie => (tie.Key, tie.Value))],
+                [.. content.Buffers.Select(b => new SafeTensor(b.Name, b.Shape, default) { Raw = new(b.Type, new(b.Bytes)) })],
+                _ => null),
+        };
     }
 
     private static Content? Parse(string text)
@@ -58,8 +67,13 @@ internal static class ModuleMetadata
 
     private sealed record Content(Dictionary<string, string> Tied, Constant[] Buffers)
     {
+        public ChangingBuffer[] Changing { get; init; } = [];
+
+        public bool HasBatchNorm { get; init; }
+
         public bool Fits(string[] parameters) =>
-            Tied.Values.All(parameters.Contains) && Array.TrueForAll(Buffers, b => b?.IsWhole() == true)
+            Changing.Length < parameters.Length && Changing.Select(b => b?.Name).SequenceEqual(parameters[^Changing.Length..])
+            && Tied.Values.All(parameters.Contains) && Array.TrueForAll(Buffers, b => b?.IsWhole() == true)
             && parameters.Concat(Tied.Keys).Concat(Buffers.Select(b => b.Name)).CountBy(name => name).All(name => name.Value == 1);
     }
 

@@ -5,14 +5,14 @@ namespace Starling.Training.Models;
 /// <summary>What a PyTorch module from a plug-in has beyond its parameters, and what was found out about it when it was created.</summary>
 /// <param name="Options">Its options as the resolved experiment file must record them.</param>
 /// <param name="Tied">The further names of tied parameters, each with the name that the layout uses.</param>
-/// <param name="Buffers">The constant buffers of its state dict.</param>
+/// <param name="Constants">The constant buffers of its state dict.</param>
 /// <param name="ReadParameters">
 /// Reads the file of <c>model.init</c> without buffers and tied names. Returns null if the file needs no such treatment.
 /// </param>
 internal sealed record PlugInModule(
     OptionValues Options,
     IReadOnlyList<(string Name, string Original)> Tied,
-    IReadOnlyList<SafeTensor> Buffers,
+    IReadOnlyList<SafeTensor> Constants,
     Func<string, IReadOnlyList<SafeTensor>?> ReadParameters)
 {
     // The metadata entry of model.safetensors that lists the tensors that are not among the d parameters.
@@ -25,16 +25,26 @@ internal sealed record PlugInModule(
     public IReadOnlyList<string> Unused { get; init; } = [];
 
     /// <summary>Writes a model as a safetensors file with every entry of its state dict.</summary>
-    /// <param name="module">The module, or null for a model that consists of its parameters.</param>
+    /// <param name="model">The model.</param>
     /// <param name="path">The file.</param>
-    /// <param name="parameters">The tensors of the layout.</param>
+    /// <param name="values">The values of all tensors of its layout.</param>
     /// <param name="metadata">The entries for the file's metadata.</param>
-    public static void Write(PlugInModule? module, string path, IReadOnlyList<SafeTensor> parameters, (string, string)[] metadata)
+    public static void Write(Architecture model, string path, float[] values, (string, string)[] metadata)
     {
+        SafeTensor[] tensors =
+        [
+            .. model.Layout.Slots.Select(slot => new SafeTensor(
+                slot.Name, [.. slot.Shape.Select(size => (long)size)], values.AsMemory(slot.Offset, slot.Length))),
+        ];
+        var parameters = tensors[..^model.Buffers.Count];
+        SafeTensor[] buffers = [.. model.Buffers.Zip(tensors[parameters.Length..]).Where(b => b.First.IsSaved).Select(b => b.First.Saved(b.Second))];
         SafeTensor[] others =
         [
-            .. from tie in module?.Tied ?? [] select parameters.First(tensor => tensor.Name == tie.Original) with { Name = tie.Name },
-            .. module?.Buffers ?? [],
+            .. buffers,
+            .. from tie in model.Module?.Tied ?? []
+               from tensor in parameters.Concat(buffers).Where(tensor => tensor.Name == tie.Original)
+               select tensor with { Name = tie.Name },
+            .. model.Module?.Constants ?? [],
         ];
         if (others.Length > 0)
             metadata = [.. metadata, (Others, JsonSerializer.Serialize(others.Select(tensor => tensor.Name)))];
@@ -61,4 +71,21 @@ internal sealed record PlugInModule(
 /// <param name="LaterRules">Whether the experiment is new or stored.</param>
 /// <param name="InitialFile">The file of <c>model.init</c>, or null.</param>
 /// <param name="HasExternalClients">Whether other machines create the module, too.</param>
-internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile, bool HasExternalClients);
+internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile, bool HasExternalClients)
+{
+    /// <summary>How the module treats the buffers that training would change.</summary>
+    public BufferMode Buffers { get; init; }
+}
+
+/// <summary>How a module treats the buffers that training would change.</summary>
+internal enum BufferMode
+{
+    /// <summary>They follow the parameters, and each gradient says whether they are frozen.</summary>
+    Moving,
+
+    /// <summary>They follow the parameters, and are always frozen.</summary>
+    Frozen,
+
+    /// <summary>They are always frozen, and are treated like all other constant buffers.</summary>
+    Constant,
+}

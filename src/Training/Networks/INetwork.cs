@@ -32,6 +32,16 @@ public interface INetwork
     /// </summary>
     internal ReadOnlySpan<float> Read(Vector x, Layer layer) => throw new NotSupportedException("This network does not expose its layers.");
 
+    /// <summary>Sets whether the following gradients use the model's changing buffers in evaluation mode.</summary>
+    internal void FreezeBuffers(bool areFrozen)
+    {
+    }
+
+    /// <summary>Adds the loaded samples, as one batch, to the cumulative BatchNorm statistics in x, shape (d + b).</summary>
+    /// <param name="x">The whole model, whose buffers are changed in place.</param>
+    /// <param name="isFirst">Whether to reset the statistics first.</param>
+    internal void UpdateStatistics(Vector x, bool isFirst) => throw new NotSupportedException("This network has no buffers.");
+
     /// <summary>Adds clipped per-sample gradients: into ← into + Σ_loaded g·min(1, c/‖g‖), where g = ∇loss(x) of one sample.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="c">The clipping norm, a number &gt; 0.</param>

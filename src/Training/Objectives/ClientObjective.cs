@@ -136,6 +136,17 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     /// <param name="rows">Their indices; at least one.</param>
     public SampleResults Evaluate(Vector x, Dataset samples, ReadOnlySpan<int> rows) => new MeanLoss(network, samples, rows).Results(x);
 
+    /// <summary>Replaces the BatchNorm statistics in x, shape (d + b), with those of the client's samples, in file order.</summary>
+    internal void RefreshStatistics(Vector x, LocalOptions local)
+    {
+        var (count, size) = (local.EpochLength(SampleCount), local.BatchSize ?? SampleCount);
+        for (var start = 0; start < count; start += size)
+        {
+            network.Load(Data, _samples.Span[start..Math.Min(count, start + size)]);
+            network.UpdateStatistics(x, isFirst: start == 0);
+        }
+    }
+
     private void Gradient(Vector x, in MeanLoss batch, Vector into)
     {
         if (_levels is { } levels)
@@ -163,6 +174,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     // The data set in which the batch's samples are, and at which rows. Augmented, they are a data set of their own.
     private Dataset SamplesOf(Batch batch, out ReadOnlySpan<int> rows)
     {
+        network.FreezeBuffers(batch.FreezesBuffers);
         rows = RowsOf(batch);
         if (batch.Draws is not { } draws || data.Augmentation is null)
             return Data;

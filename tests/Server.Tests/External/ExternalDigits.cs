@@ -23,7 +23,8 @@ internal static class ExternalDigits
     /// <summary>Reads what was written.</summary>
     public static Dataset Read(string path) => DataLoader.LoadOwn(NpzSource.Kind, ("path", path));
 
-    private static string Export(RunSetup setup, int client, string folder)
+    /// <summary>Writes the samples of one client.</summary>
+    public static string Export(RunSetup setup, int client, string folder)
     {
         var path = Path.Combine(folder, $"client-{client}.npz");
         SampleFiles.WriteOwn(setup, client, path);

@@ -121,7 +121,7 @@ public sealed class PartsRunTests : IDisposable
     {
         var setup = ExperimentSetup.Load(Of("fedavg", parts, Personalised, "evaluation.fine_tune={ steps: 1, learning_rate: 0.1 }"));
         var models = (CompleteModels)Run(setup.Experiment);
-        var tuned = models.FineTuned(0, ObjectiveOf(setup, 0), (x, f) =>
+        var tuned = models.FineTuned(0, round: 1, ObjectiveOf(setup, 0), (x, f) =>
         {
             f.Descend(x, Batch.Full(f.SampleCount), new(0.1f));
             return x;
