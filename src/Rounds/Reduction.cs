@@ -10,7 +10,7 @@ internal sealed class Reduction
     private readonly UploadWeighting _weigh;
     private readonly int _round;
     private readonly int[] _clients;
-    private readonly (bool HasArrived, Upload<WireBuffer>? Upload)[] _waiting;
+    private readonly Upload<WireBuffer>?[] _waiting;
     private readonly Blocks _blocks;
     private readonly Block?[] _open;
     private readonly SumTree _sums;
@@ -20,13 +20,13 @@ internal sealed class Reduction
     {
         (_runtime, _weigh, _blocks) = (setup.Federated, task.Weigh ?? setup.UploadOf, new Blocks(setup.Clients));
         (_round, _clients) = (task.Round, task.Clients);
-        (_waiting, _open) = (new (bool, Upload<WireBuffer>?)[_clients.Length], new Block?[_blocks.Count]);
+        (_waiting, _open) = (new Upload<WireBuffer>?[_clients.Length], new Block?[_blocks.Count]);
         for (var i = 0; i < _clients.Length; i++)
             (_open[_blocks.Of(_clients[i])] ??= new Block { Next = i }).End = i + 1;
         _sums = new(_blocks.Count, Enumerable.Range(0, _blocks.Count).Where(block => _open[block] is not null), _runtime.Merge);
     }
 
-    /// <summary>The sum once every client has been added or skipped. Null if there is no upload.</summary>
+    /// <summary>The sum once every client has been added. Null if there is none.</summary>
     public object? Total => _sums.Total;
 
     /// <inheritdoc cref="SumTree.SumOf"/>
@@ -34,27 +34,19 @@ internal sealed class Reduction
 
     /// <summary>Adds a client's upload, and recycles its buffer.</summary>
     /// <param name="samples">The client's number of samples n_i.</param>
-    public void Add(int client, int samples, WireBuffer message) => Arrive(client, _weigh(client, samples, _round, message));
-
-    /// <summary>Leaves out a client whose upload will not arrive.</summary>
-    public void Skip(int client) => Arrive(client, null);
-
-    // If another thread is already adding to the block, that thread adds this upload too.
-    private void Arrive(int client, Upload<WireBuffer>? upload)
+    public void Add(int client, int samples, WireBuffer message)
     {
+        // If another thread is already adding to the block, that thread adds this upload too.
+        var upload = _weigh(client, samples, _round, message);
         var number = _blocks.Of(client);
         var block = _open[number]!;
         lock (block)
-            _waiting[Array.BinarySearch(_clients, client)] = (true, upload);
+            _waiting[Array.BinarySearch(_clients, client)] = upload;
 
-        while (TryTakeNext(block, out var next))
+        while (TakeNext(block) is { } next)
         {
-            if (next is { } ready)
-            {
-                block.Sum = _runtime.Add(block.Sum, ready, _round);
-                ready.Message.Recycle();
-            }
-
+            block.Sum = _runtime.Add(block.Sum, next, _round);
+            next.Message.Recycle();
             if (block.Next == block.End)
                 _sums.Bring(number, block.Sum!);
             lock (block)
@@ -62,17 +54,14 @@ internal sealed class Reduction
         }
     }
 
-    private bool TryTakeNext(Block block, out Upload<WireBuffer>? upload)
+    private Upload<WireBuffer>? TakeNext(Block block)
     {
         lock (block)
         {
-            upload = null;
-            if (block.InUse || block.Next == block.End || !_waiting[block.Next].HasArrived)
-                return false;
-            upload = _waiting[block.Next].Upload;
-            _waiting[block.Next++] = default;
-            block.InUse = true;
-            return true;
+            if (block.InUse || block.Next == block.End || _waiting[block.Next] is not { } upload)
+                return null;
+            (_waiting[block.Next++], block.InUse) = (null, true);
+            return upload;
         }
     }
 

@@ -48,34 +48,15 @@ internal sealed class BlockSums(LoadedExperiment experiment, SiloResources silo,
         // Under secure aggregation, external clients have sent only keys so far.
         var uploads = Array.FindAll(block.Results, result => result.Secure is null);
         var reduction = new Reduction(experiment.Setup, new(block.At.Round, Array.ConvertAll(uploads, result => result.Client)));
-        var lost = new List<ClientResult>();
         foreach (var result in uploads)
         {
-            if (await Read(result, lost) is { } upload)
-                reduction.Add(result.Client, result.Samples, upload);
-            else
-                reduction.Skip(result.Client);
+            var upload = result.Stored is { } stored ? await stored.ReadOrRepeat(grains, silo.Transfers) : result.Message!;
+            reduction.Add(result.Client, result.Samples, upload.Buffer);
         }
 
         var sum = reduction.Total is { } total ? new PartialSum(experiment.Setup.Federated.Sums, total) : null;
         if (experiment.IsLarge && Array.Exists(uploads, result => result.Stored is not null))
             sum?.MoveTo(silo.ReplyFiles.NewSum(block.At, $"{block.Block}"));
-        var summed = block.Results.ExceptBy(lost.Select(result => result.Client), result => result.Client);
-        return new(block.At, block.Block, sum, [.. summed.Select(result => result with { Message = null })], [.. block.Failures, .. lost]);
-    }
-
-    private async Task<WireBuffer?> Read(ClientResult result, List<ClientResult> lost)
-    {
-        if (result.Stored is not { } stored)
-            return result.Message!.Buffer;
-        try
-        {
-            return (await stored.Read(grains, silo.Transfers)).Buffer;
-        }
-        catch (Exception e)
-        {
-            lost.Add(result with { Failure = new(FailureKind.Dropped, $"The server lost its reply: {e.Message}") });
-            return null;
-        }
+        return new(block.At, block.Block, sum, [.. block.Results.Select(result => result with { Message = null })], block.Failures);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ExternalNode(
 
     public async Task<Payload?> Send(Wave wave) =>
         await Do(RemoteWork.Send, wave.TaskOf(order.Who.Client).Phase, [], false) is { Message: { } message }
-            ? await message.Read(grains, transfers)
+            ? await message.ReadOrRepeat(grains, transfers)
             : null;
 
     public async Task<bool> Mix(Wave wave, InboxMessage[] inbox)
@@ -21,7 +21,7 @@ internal sealed class ExternalNode(
         var isLast = phase == experiment.Setup.Gossip.Phases - 1;
         if (await Do(RemoteWork.Mix, phase, inbox, isLast && IsModelWanted) is not { } reply)
             return false;
-        var model = reply.Message is null ? null : await reply.Message.Read(grains, transfers);
+        var model = reply.Message is null ? null : await reply.Message.ReadOrRepeat(grains, transfers);
         if (model is not null)
             await Task.Run(() => store.SetClient(experiment.Id, order.Who.Client, order.At.Round, model.Buffer));
         _result = new(

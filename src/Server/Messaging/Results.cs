@@ -137,6 +137,20 @@ internal sealed record StoredReply([property: Id(0)] string Silo, [property: Id(
         await transfers.Open(content);
         return content;
     }
+
+    /// <summary>Reads the message for a synchronous round. If the server has lost it, the round restarts and the client is asked again.</summary>
+    /// <exception cref="OrleansException">The file or its silo no longer exists.</exception>
+    public async Task<Payload> ReadOrRepeat(IGrainFactory grains, Transfers transfers)
+    {
+        try
+        {
+            return await Read(grains, transfers);
+        }
+        catch (Exception e) when (e is CodecException or TimeoutException)
+        {
+            throw new OrleansException($"The reply of client {Key.Client} was lost on its silo; the round will restart.", e);
+        }
+    }
 }
 
 /// <summary>The address of a reply's file.</summary>

@@ -31,6 +31,34 @@ public sealed class DroppedClientTests : IDisposable
         Assert.Equal([1, 1, 1, 1, 1, 0], Participation(host, id).Take(6));
     }
 
+    // Clients 62 and 63 share a block, which reads their replies only when it has both.
+    [Fact(Timeout = 120_000)]
+    public async Task AReplyThatTheServerLoses_IsAskedForAgain_AndItsClientIsNotDropped()
+    {
+        await using var host = await FederationHost.Start(Folder("server"));
+        var data = ExternalDigits.Export(Digits.Of("fedavg"), Folder("data"));
+        var id = host.Submit(
+            """
+            rounds: 1
+            data: { source: digits, clients: 62, external_clients: 2 }
+            model: { kind: linear }
+            local: { steps: 1, batch_size: 8, learning_rate: 0.1 }
+            algorithm: { name: fedavg }
+            """);
+        var first = host.Service<IGrainFactory>().Participant(id, 62, isNode: false);
+        while (await first.Awaited() is null)
+            await Task.Delay(50);
+        var joined = Join(host, 62, data[0]);
+        while (await first.Awaited() is not null)
+            await Task.Delay(50);
+
+        host.Resources.ReplyFiles.Remove(new(id, 62, 1, RemoteWork.Local, 0));
+        await Task.WhenAll(joined, Join(host, 63, data[1]));
+
+        Assert.Equal(Enumerable.Range(0, 64), host.Store.Commit(id, 1)!.Participants);
+        Assert.Empty(host.Store.Commit(id, 1)!.Dropped);
+    }
+
     // Row by row, a round each.
     private byte[] Participation(FederationHost host, string id)
     {
