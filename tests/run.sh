@@ -190,6 +190,8 @@ mkdir -p "$logs"
 export STARLING_PYTHON=/usr/bin/python3
 # Both cores are busy, so threads of BLAS only spin, and profiling the SDK's short-lived processes only costs time.
 export OMP_NUM_THREADS=1 OPENBLAS_NUM_THREADS=1 DOTNET_TieredPGO=0
+# Write protection of compiled code takes about a seventh of the CPU time of a short .NET process, and the tests start hundreds.
+export DOTNET_EnableWriteXorExecute=0
 
 if [[ $install == true ]]; then
   begin=$SECONDS
