@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Dict, Iterator, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, Dict, Iterator, NamedTuple, Optional
 
 if TYPE_CHECKING:
     from torch import Tensor
@@ -10,9 +10,12 @@ if TYPE_CHECKING:
 
 
 class Batch(NamedTuple):
-    """The mini-batch of one local step. With a built-in model, the samples stay in the engine, and `inputs` and `labels` are None."""
+    """
+    The mini-batch of one local step. For a task, `inputs` is the collated batch. With a built-in model, the samples stay in the engine, and
+    `inputs` and `labels` are None.
+    """
 
-    inputs: Optional[Tensor]
+    inputs: Any
     labels: Optional[Tensor]
     number: int
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, List, Sequence, Tuple
+from contextlib import contextmanager
+from typing import Any, Dict, Iterator, List, Sequence, Tuple
 
 import torch
 from torch import Tensor, nn
@@ -39,10 +40,19 @@ class Buffers:
         """The buffers by name."""
         return {key: getattr(owner, name) for key, (owner, name) in self._places.items()}
 
-    @property
-    def norms(self) -> List[_BatchNorm]:
-        """The BatchNorm layers among the owners."""
-        return [owner for owner in self._owners if isinstance(owner, _BatchNorm)]
+    @contextmanager
+    def cumulative(self, is_first: bool) -> Iterator[None]:
+        """Make the BatchNorm statistics plain means over the batches, as `torch.optim.swa_utils.update_bn` does, from scratch if `is_first`."""
+        momenta = {norm: norm.momentum for norm in self._owners if isinstance(norm, _BatchNorm)}
+        try:
+            for norm in momenta:
+                setattr(norm, "momentum", None)
+                if is_first:
+                    norm.reset_running_stats()
+            yield
+        finally:
+            for norm, momentum in momenta.items():
+                norm.momentum = momentum
 
     def describe(self) -> List[Tuple[str, List[int], bool, bool]]:
         """Return each buffer's name, its shape, whether it holds integers, and whether it is in the state dict."""
@@ -66,7 +76,7 @@ class Buffers:
 
     def write(self, s: Tensor) -> None:
         """Set the buffers to s."""
-        for (owner, name), values, shape in zip(self._places.values(), s.split(self._sizes) if self._sizes else (), self._shapes):
+        for (owner, name), values, shape in zip(self._places.values(), s.split_with_sizes(self._sizes), self._shapes):
             tensor = getattr(owner, name)
             # A module that assigns to a buffer may have attached it to a graph.
             if tensor.requires_grad:

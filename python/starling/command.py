@@ -16,6 +16,7 @@ from . import engine
 
 # The seconds between two lines of progress in a terminal or notebook, and in a log.
 _WATCHED, _LOGGED = 0.2, 10.0
+_BAR = 20       # characters
 
 
 def call(arguments: List[str], on_line: Callable[[str], None]) -> None:
@@ -71,6 +72,8 @@ class Progress:
 
     def _write(self, done: int, end: str) -> None:
         text = f"{self._plan['name']}: round {done}/{self._plan['rounds']}{self._accuracy}"
+        if self._is_watched:
+            text = f"[{'#' * (_BAR * done // self._plan['rounds']):<{_BAR}}] {text}"
         print(f"\r{text}" if self._is_watched else text, end=end, file=sys.stderr, flush=True)
         self._shown = time.monotonic()
 

@@ -14,6 +14,8 @@ from .buffers import Buffers, restore_changed
 from .losses import Loss
 from .placement import Placement
 
+_TASK = ". For other outputs, define the loss in a starling.Task"
+
 
 class Traits(NamedTuple):
     """What `probe.py` has found out about a module. The defaults are those of a module with a built-in loss."""
@@ -79,20 +81,11 @@ class Network:
         return float(loss.item())
 
     def update_statistics(self, inputs: Tensor, is_first: bool) -> None:
-        """Add a batch to the statistics of all BatchNorm layers, as `torch.optim.swa_utils.update_bn` does."""
+        """Add a batch to the statistics of all BatchNorm layers."""
         self.buffers.train()
         self._seed(inputs)
-        momenta = {norm: norm.momentum for norm in self.buffers.norms}
-        try:
-            for norm in momenta:
-                setattr(norm, "momentum", None)
-                if is_first:
-                    norm.reset_running_stats()
-            with torch.no_grad():
-                self.forward(inputs)
-        finally:
-            for norm, momentum in momenta.items():
-                norm.momentum = momentum
+        with self.buffers.cumulative(is_first), torch.no_grad():
+            self.forward(inputs)
         self.memory.settle()
 
     def by_inputs(self, inputs: Tensor, labels: Tensor, into: Tensor) -> float:
@@ -150,12 +143,12 @@ class Network:
             if p.dtype != torch.float32:
                 raise TypeError(
                     f"{name}: parameter {key} is {p.dtype}, but parameters must be float32; call .float() on the module, "
-                    'and use torch.autocast("cpu", torch.bfloat16) in forward to compute with lower precision'
+                    'and use torch.autocast("cpu", torch.bfloat16) in forward to compute with lower precision, or use a starling.Task'
                 )
             if not p.requires_grad:
                 raise TypeError(
                     f"{name}: parameter {key} does not require a gradient; leave requires_grad=True and freeze it with "
-                    "model.parts.frozen in the experiment file, or register it as a buffer"
+                    "model.parts.frozen in the experiment file, or wrap the model in a starling.Task, which leaves it frozen"
                 )
 
     # Returns the names of the buffers that change in training.
@@ -172,7 +165,8 @@ class Network:
         if isinstance(z, tuple) and len(z) == 2 and isinstance(z[1], Tensor) and z[1].shape[:-1] == (2,):
             z, self.width = z[0], z[1].shape[1]
         if not isinstance(z, Tensor):
-            raise TypeError(f"{name}: forward returned a {type(z).__name__} for a batch of two samples; expected one tensor of shape {wanted}")
+            raise TypeError(
+                f"{name}: forward returned a {type(z).__name__} for a batch of two samples; expected one tensor of shape {wanted}{_TASK}")
         if z.numel() != math.prod(wanted) or (self.is_text and tuple(z.shape) != wanted):
-            raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}")
+            raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}{_TASK}")
         return changing

@@ -1,4 +1,4 @@
-"""Turns the arguments of a constructor or function, and the attributes of an algorithm, into options of the experiment file."""
+"""Turns the arguments of a constructor or function, and the attributes of an algorithm or task, into options of the experiment file."""
 
 from __future__ import annotations
 
@@ -51,11 +51,19 @@ def of_callable(name: str, target: Any, filled: Iterable[str]) -> List[Option]:
     return [option for option in found if option]
 
 
-def of_algorithm(name: str, kind: type) -> List[Option]:
-    """Return the annotated class attributes of an algorithm as options. Raises TypeError if one could never be given."""
-    hints = {key: resolve(base, hint) for base in reversed(kind.__mro__) for key, hint in _annotations(base).items()}
-    found = (_option(name, key, hint, getattr(kind, key, EMPTY)) for key, hint in hints.items())
+def of_attributes(name: str, kind: type) -> List[Option]:
+    """Return the annotated class attributes of an algorithm or task as options. Raises TypeError if one could never be given."""
+    found = (_option(name, key, hint, getattr(kind, key, EMPTY)) for key, hint in _hints(kind).items())
     return [option for option in found if option]
+
+
+def with_attributes(kind: Any, values: Dict[str, Any]) -> Any:
+    """Create an object of a class, and set the options that are given, converted to the declared types."""
+    made, hints = kind(), _hints(kind)
+    for name, value in values.items():
+        if value is not None:
+            setattr(made, name, _declared(value, hints[name], getattr(kind, name, EMPTY)))
+    return made
 
 
 def as_declared(target: Any, values: Dict[str, Any]) -> Dict[str, Any]:
@@ -84,6 +92,10 @@ def resolve(owner: Any, hint: Any) -> Any:
         kinds = {_kind_of_type(part) for part in parts}
         return float if kinds == {"Integer", "Number"} else str if kinds == {"Text"} else object
     return EMPTY if hint is Any else hint
+
+
+def _hints(kind: type) -> Dict[str, Any]:
+    return {key: resolve(base, hint) for base in reversed(kind.__mro__) for key, hint in _annotations(base).items()}
 
 
 def _annotations(kind: type) -> Dict[str, Any]:

@@ -27,6 +27,31 @@ class _Buffer(NamedTuple):
         return not are_equal(now, self.tensor if self.copy is None else self.copy)
 
 
+class Constants:
+    """The buffers in a module's state dict that are not among the `changing` ones."""
+
+    def __init__(self, module: nn.Module, changing: Container[str]) -> None:
+        self._name = type(module).__name__
+        self._buffers = [
+            _Buffer(_key(prefix, name), part, name, tensor, 0 if tensor is None else tensor._version, _copy(tensor))
+            for prefix, part in module.named_modules()
+            for name, tensor in part._buffers.items()
+            if name not in part._non_persistent_buffers_set and _key(prefix, name) not in changing
+        ]
+
+    def changed(self) -> Optional[str]:
+        """Return the name of one that has changed, if any."""
+        return next((buffer.key for buffer in self._buffers if buffer.has_changed()), None)
+
+    def check(self) -> None:
+        """Raise TypeError if one has changed."""
+        if key := self.changed():
+            raise TypeError(
+                f"{self._name}: training changes the buffer {key}, which a trial step did not change, so it is not aggregated; "
+                "keep it constant, or change a buffer of its layer in every training step"
+            )
+
+
 class Placement:
     """
     Makes the parameters and their gradients views into two flat vectors, so that neither needs to be copied.
@@ -41,12 +66,7 @@ class Placement:
         tables: List[Any] = [table for part in module.modules() for table in (part._parameters, part._buffers, part._modules)]
         self._tables = [(table, dict(table)) for table in tables]
         self._changing = [(part, name) for prefix, part in module.named_modules() for name in part._buffers if _key(prefix, name) in changing]
-        self._buffers = [
-            _Buffer(_key(prefix, name), part, name, tensor, 0 if tensor is None else tensor._version, _copy(tensor))
-            for prefix, part in module.named_modules()
-            for name, tensor in part._buffers.items()
-            if name not in part._non_persistent_buffers_set and _key(prefix, name) not in changing
-        ]
+        self._constants = Constants(module, changing)
         self._parts: List[Tensor] = []
         self._addresses: List[int] = []
         self._is_lent = False
@@ -101,15 +121,10 @@ class Placement:
             for (part, name), tensor in zip(self._changing, moved):
                 part._buffers[name] = None if tensor is None else tensor.to(getattr(part, name))
             self.place(self.flat, self.grad)
-        for buffer in self._buffers:
-            if buffer.has_changed():
-                if not self._is_earlier:
-                    raise TypeError(
-                        f"{name}: training changes the buffer {buffer.key}, which a trial step did not change, so it is not aggregated; "
-                        "keep it constant, or change a buffer of its layer in every training step"
-                    )
-                self._warn(f"training changes the buffer {buffer.key} of {name}, which this run neither aggregates nor saves")
-                return
+        if not self._is_earlier:
+            self._constants.check()
+        elif key := self._constants.changed():
+            self._warn(f"training changes the buffer {key} of {name}, which this run neither aggregates nor saves")
 
     def _has_moved(self) -> bool:
         if [p.data_ptr() for p in self._parameters] != self._addresses:

@@ -18,12 +18,17 @@ from torch.utils.data import DataLoader, Dataset, IterableDataset
 
 from . import options, seeds
 from .algorithm import Algorithm
+from .task import Task
+from .task_data import has_client_datasets
 
 # Arguments of a module that follow from the data.
 TOLD = ("features", "classes", "image")
 
 # What a data set is asked twice with: True for training samples, False for test samples.
 SPLIT = "train"
+
+# A required argument of this name gives each client its own dataset.
+CLIENT = "client"
 
 # A function that is annotated to return one of these creates neither a model nor a dataset.
 _OTHER_RESULTS = (None, bool, int, float, str, dict, Tensor)
@@ -48,12 +53,18 @@ class Program:
         spec.loader.exec_module(self._module)
         self.random_state = seeds.State()
 
+    def definition(self, kind: str) -> Any:
+        """Return the class or function named `kind`."""
+        return getattr(self._module, kind)
+
     def module(self, kind: str, values: Dict[str, Any], told: Dict[str, Any]) -> nn.Module:
         """Create the model named `kind` from its options and what the data say."""
-        module = self._make(kind, values, {name: told[name] for name in _told(getattr(self._module, kind))})
-        if not isinstance(module, nn.Module):
-            raise TypeError(f"{kind} returned a {type(module).__name__}, but a model must be a torch.nn.Module")
-        return module
+        return create_module(self.definition(kind), kind, values, told)
+
+    def task(self, kind: str, values: Dict[str, Any]) -> Task:
+        """Create the task named `kind`, and set its options."""
+        task: Task = options.with_attributes(self.definition(kind), values)
+        return task
 
     def algorithm(self, kind: str, values: Dict[str, Any]) -> Algorithm:
         """Create the algorithm named `kind`, and set its options."""
@@ -65,28 +76,37 @@ class Program:
 
     def samples(self, kind: str, values: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
         """Return the training and test datasets, or the whole dataset and None if there is no test set."""
-        if SPLIT in options.signature(getattr(self._module, kind)).parameters:
-            return _dataset(kind, self._make(kind, values, {SPLIT: True})), _dataset(kind, self._make(kind, values, {SPLIT: False}))
-        data = self._make(kind, values, {})
+        target = self.definition(kind)
+        if SPLIT in options.signature(target).parameters:
+            return _dataset(kind, _make(target, values, {SPLIT: True})), _dataset(kind, _make(target, values, {SPLIT: False}))
+        data = _make(target, values, {})
         if isinstance(data, (tuple, list)) and len(data) == 2 and all(isinstance(part, (Dataset, DataLoader)) for part in data):
             return _dataset(kind, data[0]), _dataset(kind, data[1])
         return _dataset(kind, data), None
 
+    def is_per_client(self, kind: str, values: Dict[str, Any]) -> bool:
+        """Whether a dataset requires an argument `client` that the experiment leaves to Starling."""
+        argument = options.signature(self.definition(kind)).parameters.get(CLIENT)
+        return argument is not None and argument.default is options.EMPTY and values.get(CLIENT) is None
+
     def describe(self) -> Dict[str, Any]:
-        """Describe the plug-in's models, data sources, algorithms and local imports for the engine."""
+        """Describe the plug-in's models, data sources, algorithms, tasks and local imports for the engine."""
         return {
             "models": self._kinds(nn.Module, lambda name, kind: dict(options=options.of_callable(name, kind, _told(kind)))),
-            "sources": self._kinds(Dataset, lambda name, kind: dict(options=options.of_callable(name, kind, [SPLIT]))),
+            "sources": self._kinds(Dataset, lambda name, kind: dict(options=_source_options(name, kind))),
             "algorithms": self._kinds(
-                Algorithm, lambda name, kind: dict(options=options.of_algorithm(name, kind), vectors=vectors(kind), passes=int(kind.passes))
+                Algorithm, lambda name, kind: dict(options=options.of_attributes(name, kind), vectors=vectors(kind), passes=int(kind.passes))
             ),
+            "tasks": self._kinds(Task, lambda name, kind: dict(options=options.of_attributes(name, kind))),
             "imports": sorted(self._imports()),
         }
 
     def explain(self, failure: BaseException) -> str:
-        """Format an exception as `net.py:11: TypeError: …`, followed by the last line of the user's code in the traceback."""
+        """Format an exception as `net.py:11: TypeError: …`, followed by the lines of the user's code in the traceback, last first."""
         frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if self._is_own(Path(frame.filename))]
         what = f"{type(failure).__name__}: {failure}"
+        if isinstance(failure, MemoryError) or "out of memory" in what or "can't allocate memory" in what:
+            what += " The worker ran out of memory; lower local.batch_size or a task's model.micro_batch, or lower parallelism."
         if isinstance(failure, SystemExit):
             what = (
                 f"sys.exit({failure.code!r}) was called, but a plug-in must not exit; put code that runs the file as a script, "
@@ -94,30 +114,21 @@ class Program:
             )
         if isinstance(failure, SyntaxError) and failure.filename and self._is_own(Path(failure.filename)):
             return f"{self._name(failure.filename)}:{failure.lineno}: {type(failure).__name__}: {failure.msg}"
-        return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}" if frames else f"{self.path.name}: {what}"
-
-    def _make(self, kind: str, values: Dict[str, Any], filled: Dict[str, Any]) -> Any:
-        target = getattr(self._module, kind)
-        given = {name: value for name, value in values.items() if value is not None}
-        declared, state = options.as_declared(target, given), seeds.State()
-        try:
-            return target(**declared, **filled)
-        except (TypeError, AttributeError):
-            # Plug-ins for earlier versions may rely on lists for tuples, and on 1 for 1.0.
-            if repr(declared) != repr(given):
-                state.restore()
-                with suppress(TypeError, AttributeError):
-                    return target(**given, **filled)
-            raise
+        if not frames:
+            return f"{self.path.name}: {what}"
+        callers = "".join(f"\n  called from {self._name(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-2:-12:-1])
+        return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}"
 
     # What is wrong with a class or function matters only if an experiment names it.
     def _kinds(self, base: Type[Any], details: Callable[[str, Any], Dict[str, Any]]) -> List[Dict[str, Any]]:
         kinds = []
         for name, value in list(vars(self._module).items()):
-            if not _is_subclass(value, base) and (base is Algorithm or name.startswith("_") or not _may_create(value, base)):
+            if not _is_subclass(value, base) and (base in (Algorithm, Task) or name.startswith("_") or not _may_create(value, base)):
                 continue
             is_own = isinstance(value, type) and value.__module__ == self._module.__name__
-            kind = dict(name=name, summary=_summary(name, value), is_own_class=is_own, options=[], fault=None)
+            kind: Dict[str, Any] = dict(name=name, summary=_summary(name, value), is_own_class=is_own, options=[], fault=None)
+            if base is Task:
+                kind.update(has_client_datasets=has_client_datasets(value), has_groups=value.groups is not Task.groups)
             try:
                 kinds.append({**kind, **details(name, value)})
             except Exception as failure:
@@ -136,6 +147,32 @@ class Program:
 
     def _name(self, file: str) -> str:
         return Path(file).relative_to(self._home).as_posix()
+
+
+def create_module(target: Any, name: str, values: Dict[str, Any], told: Dict[str, Any]) -> nn.Module:
+    """Call a class or function with its options and what the data say."""
+    module = _make(target, values, {argument: told[argument] for argument in _told(target)})
+    if not isinstance(module, nn.Module):
+        raise TypeError(f"{name} returned a {type(module).__name__}, but a model must be a torch.nn.Module")
+    return module
+
+
+def _source_options(name: str, kind: Any) -> List[options.Option]:
+    return [option._replace(required=False) if option.name == CLIENT else option for option in options.of_callable(name, kind, [SPLIT])]
+
+
+def _make(target: Any, values: Dict[str, Any], filled: Dict[str, Any]) -> Any:
+    given = {name: value for name, value in values.items() if value is not None}
+    declared, state = options.as_declared(target, given), seeds.State()
+    try:
+        return target(**declared, **filled)
+    except (TypeError, AttributeError):
+        # Plug-ins for earlier versions may rely on lists for tuples, and on 1 for 1.0.
+        if repr(declared) != repr(given):
+            state.restore()
+            with suppress(TypeError, AttributeError):
+                return target(**given, **filled)
+        raise
 
 
 def vectors(kind: Type[Algorithm]) -> List[List[str]]:

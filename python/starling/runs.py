@@ -3,22 +3,22 @@
 from __future__ import annotations
 
 import csv
-import inspect
 import json
 import os
 import tempfile
 import warnings
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Mapping, Optional, Set, Union
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Mapping, Optional, Union
 
 import numpy as np
 import numpy.typing as npt
 
-from . import command, samples, tensors
+from . import command, display, samples, tensors
+from .plug_ins import Definitions
 
 if TYPE_CHECKING:
-    from torch import Tensor
+    from torch import Tensor, nn
     from torch.utils.data import Dataset
 
 AnyPath = Union[str, "os.PathLike[str]"]
@@ -29,6 +29,7 @@ class Run:
 
     def __init__(self, path: AnyPath) -> None:
         self.path = Path(path)
+        self._definitions: Mapping[str, Any] = {}
         self.manifest: Dict[str, Any] = json.loads((self.path / "manifest.json").read_text(encoding="utf-8"))
         with open(self.path / "metrics.csv", newline="", encoding="utf-8") as file:
             rows = list(csv.reader(file))
@@ -44,6 +45,12 @@ class Run:
 
     def __repr__(self) -> str:
         return f"<Run {self.path}: {self.manifest['status']}, {len(self['round'])} rounds>"
+
+    def _repr_html_(self) -> str:
+        last = {name: values[np.isfinite(values)][-1:] for name, values in self.metrics.items() if name.endswith("_loss") or "test_" in name}
+        rows = [("status", self.manifest["status"]), ("rounds", str(len(self["round"])))]
+        rows += [(name, f"{values[0]:.4g}") for name, values in last.items() if len(values)]
+        return display.table(str(self.path), rows) + display.figure(self.path / "curves.svg", "Learning curves")
 
     @property
     def hash(self) -> str:
@@ -66,8 +73,24 @@ class Run:
         return tensors.read_arrays(self.path / "model.safetensors")
 
     def state_dict(self) -> Dict[str, Tensor]:
-        """Return the trained model as tensors for `load_state_dict`, including buffers and every name of a tied weight."""
-        return tensors.read(self.path / "model.safetensors")
+        """
+        Return the trained model as tensors for `load_state_dict`, including buffers and every name of a tied weight. For a task, this
+        creates the model, to add its frozen tensors.
+        """
+        file = self.path / "model.safetensors"
+        return dict(self.model().state_dict()) if json.loads(tensors.metadata(file).get("python_model", "{}")).get("task") else tensors.read(file)
+
+    def model(self, kind: Optional[Callable[..., Any]] = None) -> nn.Module:
+        """
+        Return the trained module of a Python model or task, in evaluation mode.
+
+        `kind` is the class or function that `model.kind` names. By default, it is the one that was passed to `run`, or else it is imported
+        from the copy of the plug-in in the run directory, which executes that file. Raises ValueError if the run has no Python model, or
+        if a task's frozen tensors are not those of the run.
+        """
+        from . import trained
+
+        return trained.load(self.path, (self.manifest.get("program") or {}).get("name"), kind, self._definitions)
 
 
 def load(path: AnyPath) -> Run:
@@ -85,39 +108,39 @@ def run(experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyP
         experiment: The path of the experiment file, or its keys as a dict. Omit it if `keys` is the whole experiment.
         out: The directory under which the run directory is created.
         keys: Overrides for keys of the experiment file. You can pass one of your classes or functions in place of its name, and its file
-            is then loaded as the plug-in.
+            is then loaded as the plug-in. Those of a notebook need the package cloudpickle.
 
     Raises:
         RuntimeError: The run failed. The message contains the reason.
         TypeError: A value cannot be written to an experiment file, for example an instance of a module.
         ValueError: The classes are not all defined in one file.
     """
-    programs: Set[str] = set()
     if "seeds" in keys:
-        raise TypeError("seeds: starling.run makes one run; call it with each seed=…, or run a study with `starling run FILE --seeds N`")
+        raise TypeError("seeds: starling.run makes one run; call it with each seed=…, or use starling.study(arms, seeds=…)")
     if not isinstance(experiment, (str, os.PathLike)):
         experiment, keys = None, {"name": "experiment", **(experiment or {}), **keys}
-    sets = [f"--set={key}={json.dumps(_plain(key, value, programs))}" for key, value in keys.items()]
-    if len(programs) > 1:
-        raise ValueError(f"all classes of a run must be defined in one file, but these are in {', '.join(sorted(programs))}")
-    progress = command.Progress()
-    with _experiment_file(experiment) as path:
-        command.call(["run", *programs, path, "--out", os.fspath(out), *sets, "--json"], progress.show)
-    return Run(progress.directory)
+    definitions, progress = Definitions(), command.Progress()
+    sets = [f"--set={key}={json.dumps(definitions.plain(key, value))}" for key, value in keys.items()]
+    with definitions.plug_in() as program, _experiment_file(experiment) as path:
+        command.call(["run", *program, path, "--out", os.fspath(out), *sets, "--json"], progress.show)
+    result = Run(progress.directory)
+    result._definitions = definitions.by_name
+    return result
 
 
 def join(
-    server: str, kind: Optional[Callable[..., Any]] = None, *, client: int, data: Union[AnyPath, Dataset[Any]], state: AnyPath,
-    experiment: str = "", token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
+    server: str, kind: Optional[Callable[..., Any]] = None, *, client: int, state: AnyPath,
+    data: Union[AnyPath, Dataset[Any], None] = None, experiment: str = "", token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
 ) -> str:
     """
     Join a server's experiment as an external client, and train until it ends. The samples are never sent to the server.
 
     Args:
         server: The server's address, such as "http://127.0.0.1:5080".
-        kind: Your model or algorithm class. If the experiment uses both, define them in one file and pass either. Omit it if both are built in.
+        kind: Your model, task or algorithm class. If the experiment uses two, define them in one file and pass either. Omit it if it uses none.
         client: This client's ID, starting at 0.
         data: This client's samples: a PyTorch Dataset of pairs (x, y), an .npz file with arrays X and y, or a .csv file with a "label" column.
+            Omit it for a task, which trains on all of its `data(True)`.
         state: A directory for the client's state between rounds. If it is lost, the client cannot resume.
         experiment: The experiment's ID. By default, the client joins the only experiment that is waiting for clients.
         token_file: A file with this client's authentication token. By default, the token is read from $STARLING_TOKEN, if that is set.
@@ -136,9 +159,11 @@ def join(
         line += ["--token-file", os.fspath(token_file)]
     if secure is not None:
         line += ["--secure", str(secure)]
-    with _stored(data) as path:
+    definitions = Definitions()
+    definitions.plain("kind", kind)
+    with definitions.plug_in() as program, _stored(data) as samples_option:
         output: List[str] = []
-        command.call(["join", *([_file_of(kind)] if kind else []), "--data", path, *line], output.append)
+        command.call(["join", *program, *samples_option, *line], output.append)
     return "".join(output).split()[-1]
 
 
@@ -157,42 +182,13 @@ def _experiment_file(path: Optional[AnyPath]) -> Iterator[str]:
 
 
 @contextmanager
-def _stored(data: Union[AnyPath, Dataset[Any]]) -> Iterator[str]:
-    if isinstance(data, (str, os.PathLike)):
-        yield os.fspath(data)
+def _stored(data: Union[AnyPath, Dataset[Any], None]) -> Iterator[List[str]]:
+    if data is None or isinstance(data, (str, os.PathLike)):
+        yield [] if data is None else ["--data", os.fspath(data)]
         return
     with tempfile.TemporaryDirectory() as folder:
         with open(Path(folder, "samples.npz"), "wb") as file:
-            arrays = samples.write(file, data)
-        for note in samples.random_notes(type(data).__name__, arrays, data):
+            arrays = samples.write(file, {"": (data, None)})
+        for note in samples.random_notes(type(data).__name__, arrays, {"": (data, None)}):
             warnings.warn(note)
-        yield file.name
-
-
-def _plain(key: str, value: Any, programs: Set[str]) -> Any:
-    if isinstance(value, type) or inspect.isfunction(value):
-        programs.add(_file_of(value))
-        return value.__name__
-    if isinstance(value, Mapping):
-        return {name: _plain(f"{key}.{name}", item, programs) for name, item in value.items()}
-    if isinstance(value, (list, tuple, range)):
-        return [_plain(key, item, programs) for item in value]
-    if isinstance(value, os.PathLike):
-        return os.fspath(value)
-    if isinstance(value, (np.generic, np.ndarray)):
-        # As a Python float, np.float32(0.1) would be 0.10000000149.
-        return float(str(value)) if isinstance(value, np.floating) else value.tolist()
-    if value is None or isinstance(value, (bool, int, float, str)):
-        return value
-    raise TypeError(
-        f"{key}: an instance of {type(value).__name__} cannot be sent to the worker processes; give a class, or a function that creates it, "
-        'as in model={"kind": Net} or data={"source": load_data, "clients": 10}'
-    )
-
-
-def _file_of(kind: Callable[..., Any]) -> str:
-    with suppress(OSError, TypeError):
-        file = inspect.getfile(inspect.unwrap(kind))
-        if os.path.isfile(file):
-            return os.path.abspath(file)
-    raise ValueError(f"{kind.__name__} must be defined in a file so that worker processes can import it (in a notebook, use %%writefile net.py)")
+        yield ["--data", file.name]

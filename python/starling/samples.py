@@ -11,33 +11,39 @@ import numpy.typing as npt
 
 Array = npt.NDArray[Any]
 
+Datasets = Dict[str, Tuple[Any, Optional[Any]]]
+"""Training samples, and test samples or None, by the prefix of their arrays."""
+
 # So many samples are read a second time. A transform that changes one sample in ten is then missed once in a thousand times.
 _REREAD = 64
 
 
-def write(file: IO[bytes], data: Any, test: Optional[Any] = None) -> Dict[str, Array]:
+def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
     """
-    Write a dataset of pairs (x, y) as an .npz archive with the arrays X (float32, shape (samples, ...)) and y (shape (samples)).
+    Write datasets of pairs (x, y) as an .npz archive with the arrays X (float32, shape (samples, ...)) and y (shape (samples)).
 
-    If `test` is given, it is written as test_X and test_y. Raises TypeError if a dataset is empty, a sample is not such a pair, or shapes differ.
+    Test samples are written as test_X and test_y. Raises TypeError if a dataset is empty, a sample is not such a pair, or shapes differ.
     Returns the arrays by name.
     """
     arrays: Dict[str, Array] = {}
-    arrays["X"], arrays["y"] = _arrays(data)
-    if test is not None:
-        arrays["test_X"], arrays["test_y"] = _arrays(test)
+    for prefix, data in _splits(datasets).items():
+        arrays[f"{prefix}X"], arrays[f"{prefix}y"] = _arrays(data)
     np.savez(file, **arrays)
     return arrays
 
 
-def random_notes(name: str, arrays: Dict[str, Array], data: Any, test: Optional[Any] = None) -> List[str]:
+def random_notes(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
     """Read the first samples again, and return a note if they differ from the arrays that `write` returned."""
-    if not _differs(data, arrays["X"]) and (test is None or not _differs(test, arrays["test_X"])):
+    if not any(_differs(data, arrays[f"{prefix}X"]) for prefix, data in islice(_splits(datasets).items(), 2)):
         return []
     return [
         f"{name} returns different samples each time it is read, as with random transforms, but it is read only once, so every epoch "
-        "sees the same samples. To augment images in every step, remove the random transforms and use data.augment."
+        "sees the same samples. To augment images in every step, use a starling.Task, or data.augment without the transforms."
     ]
+
+
+def _splits(datasets: Datasets) -> Dict[str, Any]:
+    return {prefix + split: data for prefix, pair in datasets.items() for split, data in zip(("", "test_"), pair) if data is not None}
 
 
 def _differs(data: Any, inputs: Array) -> bool:
@@ -58,11 +64,17 @@ def _arrays(data: Any) -> Tuple[Array, Array]:
     labels: List[Any] = []
     for number, sample in enumerate(_each(data)):
         if not isinstance(sample, (tuple, list)) or len(sample) != 2 or np.asarray(sample[1]).size != 1:
-            raise TypeError(f"{name}: sample {number} must be a pair (x, y), where the label y is a single number or string")
+            raise TypeError(
+                f"{name}: sample {number} must be a pair (x, y), where the label y is a single number or string. For other samples, use a "
+                "starling.Task"
+            )
         inputs.append(np.asarray(sample[0], dtype=np.float32))
         labels.append(np.asarray(sample[1]).item())
         if inputs[-1].shape != inputs[0].shape:
-            raise TypeError(f"{name}: sample {number} has shape {inputs[-1].shape}, but sample 0 has {inputs[0].shape}; resize them to one shape")
+            raise TypeError(
+                f"{name}: sample {number} has shape {inputs[-1].shape}, but sample 0 has {inputs[0].shape}; resize them to one shape, or pad "
+                "them in the collate method of a starling.Task"
+            )
     if not inputs:
         raise TypeError(f"{name} has no samples")
     return np.stack([np.atleast_1d(x) for x in inputs]), np.array(labels)

@@ -17,6 +17,16 @@ def seed_all(seed: int) -> None:
     seed_python(seed)
 
 
+def seed_step(seed: int, stage: int) -> None:
+    """Seed all three generators for one of four stages of work on a sample or batch. It is faster than `seed_all`."""
+    seed = 4 * seed + stage
+    # PyTorch's CPU generator uses only the lower 32 bits.
+    torch.default_generator.manual_seed(seed ^ (seed >> 32))
+    if torch.cuda.is_initialized():
+        torch.cuda.manual_seed(seed)
+    seed_python(seed)
+
+
 def seed_python(seed: int) -> None:
     """Seed `random` and NumPy."""
     # All three are Mersenne Twisters, so equal seeds could give equal streams.

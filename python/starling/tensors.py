@@ -38,6 +38,12 @@ def read(path: Path) -> Dict[str, Tensor]:
     return {name: tensor(getattr(torch, dtype), data).reshape(shape) for name, dtype, shape, data in _entries(path)}
 
 
+def metadata(path: Path) -> Dict[str, str]:
+    """Return the file's metadata."""
+    with open(path, "rb") as file:
+        return dict(json.loads(file.read(int.from_bytes(file.read(8), "little"))).get("__metadata__", {}))
+
+
 def write(path: Path, tensors: Dict[str, Tensor]) -> None:
     """Write dense tensors. A type that the format lacks is stored as complex64, float32 or int64, which `load_state_dict` converts back."""
     import torch

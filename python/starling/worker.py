@@ -9,6 +9,7 @@ run must continue as it began.
 
 from __future__ import annotations
 
+import gc
 import json
 import math
 import mmap
@@ -17,74 +18,25 @@ import signal
 import sys
 from contextlib import suppress
 from pathlib import Path
-from typing import IO, Any, Dict, Iterator, List, Optional, TextIO, Tuple
+from typing import IO, Any, Dict, List, Optional, TextIO, Tuple, Union
 
 import torch
-from torch import Tensor, nn
+from torch import Tensor
 
 from . import engine, samples, seeds, tensors, terminal
-from .algorithm import Algorithm, Batch, Local, Round
+from .algorithm import Algorithm, Round
 from .network import Network, Traits
+from .objective import Objective
 from .probe import Probe
 from .program import Program, vectors
 from .shared_memory import SharedFile
-
-GATHERED = 1 << 16      # numbers
+from .task_data import TaskData
+from .task_network import TaskNetwork, TaskTraits
+from .task_probe import TaskProbe
 
 
 class _EngineGone(BaseException):
     """The engine has ended while this process was waiting for its reply."""
-
-
-class Client(Local):
-    """The client's objective f. It is computed by the user's module in this process, or by a built-in model in the engine."""
-
-    def __init__(self, worker: Worker, call: Dict[str, Any]) -> None:
-        self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
-        self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
-        # Only the first gradient of the call and of each step moves the buffers.
-        self._moves_buffers = True
-
-    def batches(self) -> Iterator[Batch]:
-        for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
-            for batch in batches:
-                self.steps += 1
-                self._moves_buffers = True
-                yield batch
-
-    # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers, and between two steps its code is in no cache.
-    def _gathered(self) -> Iterator[List[Batch]]:
-        inputs, labels, order = self._worker.client_samples(self._rows, sum(self._sizes))
-        at, together = 0, max(1, GATHERED // (inputs[0].numel() * max(self._sizes)))
-        for first in range(0, len(self._sizes), together):
-            sizes = self._sizes[first:first + together]
-            rows = order[at:at + sum(sizes)]
-            # Parts that autograd keeps apart, so that a step may change its own.
-            x, y = (whole.index_select(0, rows).unsafe_split_with_sizes(sizes) for whole in (inputs, labels))
-            yield list(map(Batch, x, y, range(first, first + len(sizes))))
-            at += len(rows)
-
-    def gradient(self, y: Tensor, batch: Batch) -> Tensor:
-        moves, self._moves_buffers = self._moves_buffers, False
-        if batch.inputs is None or batch.labels is None:
-            return self._worker.request(y, "gradient", batch.number, moves)
-        network = self._worker.own
-        network.memory.load(y)
-        before = None if moves else network.buffers.read()
-        network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
-        if before is not None:
-            network.buffers.write(before)
-        return network.memory.grad.clone()
-
-    def model(self, x: Tensor) -> nn.Module:
-        self._worker.own.memory.load(x, lend=True)
-        return self._worker.own.buffers.train()
-
-    def vector(self) -> Tensor:
-        return self._worker.own.memory.vector()
-
-    def pack(self, v: Tensor) -> Tensor:
-        return self._worker.request(v, "pack")
 
 
 class Worker:
@@ -92,14 +44,14 @@ class Worker:
 
     def __init__(self, program: Program, calls: TextIO, answers: TextIO) -> None:
         self._program, self._calls, self._answers = program, calls, answers
-        self._network: Optional[Network] = None
+        self._network: Union[Network, TaskNetwork, None] = None
         self._algorithm: Optional[Algorithm] = None
         self._memory: Optional[mmap.mmap] = None
         self._file: Optional[SharedFile] = None
         self._dim, self._vectors, self._has_given_buffers = 0, 2, False
 
     @property
-    def own(self) -> Network:
+    def own(self) -> Union[Network, TaskNetwork]:
         """The user's module."""
         if self._network is None:
             raise RuntimeError("this experiment's model is computed by the engine: use f.gradient, or select a module defined in this file")
@@ -126,16 +78,35 @@ class Worker:
 
     def model(self, model: Dict[str, Any], traits: Dict[str, Any], buffers: Optional[str]) -> None:
         """Creates the module that the following calls use. `buffers` is a file with those of `model.init`."""
-        self._network = None
+        self.without_model()
         if model["is_earlier"]:
             traits = {**traits, "draws_torch": False, "draws_python": False}
-        self._network = self._made(model, 0, Traits(**traits), buffers)
-        self._dim, self._has_given_buffers = self._network.dim, buffers is not None
-        self._place()
+        if model.get("task"):
+            task = TaskNetwork(self._program.task(model["kind"], model["options"]), model)
+            task.adopt(TaskTraits(**traits))
+            self._use(task)
+        else:
+            self._use(self._made(model, 0, Traits(**traits), buffers))
+        self._has_given_buffers = buffers is not None
+
+    def probe_task(self, model: Dict[str, Any]) -> Dict[str, Any]:
+        """Creates the task that the following calls use, and returns the findings about it."""
+        self.without_model()
+        task = TaskNetwork(self._program.task(model["kind"], model["options"]), model)
+        found = TaskProbe(task, model).report()
+        self._use(task)
+        return found
+
+    def task_samples(self, kind: str, options: Dict[str, Any], train: List[int], test: List[int]) -> Dict[str, Any]:
+        return TaskData(self._program.task(kind, options), {}).describe(train, test)
 
     def start(self, model: Dict[str, Any], seed: int) -> None:
         """Writes the module's initial parameters and changing buffers for a seed to shared memory. Constant buffers ignore the seed."""
-        seeded = self._made(model, seed, Traits(buffers=self.own.changing))
+        if isinstance(self.own, TaskNetwork) and self.own.seed != model["task"]["seed"]:
+            self.model(model, self.own.traits._asdict(), None)
+        seeded = self.own
+        if isinstance(seeded, Network):
+            seeded = self._made(model, seed, Traits(buffers=seeded.changing))
         self._vector(0).copy_(seeded.start)
         self._buffers().copy_((self.own if self._has_given_buffers else seeded).buffers.first)
 
@@ -146,27 +117,32 @@ class Worker:
         self._down, self._own, self._kept, self._up = vectors(type(self._algorithm))
 
     def without_model(self) -> None:
-        self._network = None
+        was_task, self._network = isinstance(self._network, TaskNetwork), None
+        if was_task:
+            gc.collect()        # before the next model takes its memory
 
-    def samples(self, kind: str, options: Dict[str, Any]) -> Tuple[str, int, List[str]]:
+    def samples(self, kind: str, options: Dict[str, Any], clients: int) -> Tuple[str, int, List[str], bool]:
         """
-        Writes a dataset to a file, and returns its path, its size and notes. The engine reads the file and then calls `close`.
+        Writes a dataset to a file, and returns its path, its size, notes, and whether each client has its own samples. The engine reads
+        the file and then calls `close`.
         The random seeds are fixed, so every call produces the same samples. A file that seeds `random` or NumPy itself keeps its seeds.
         """
         self._program.random_state.restore()
         torch.manual_seed(0)
-        data, test = self._program.samples(kind, options)
+        is_per_client = self._program.is_per_client(kind, options)
+        parts = {f"client{i}_": {**options, "client": i} for i in range(clients)} if is_per_client else {"": options}
+        datasets = {prefix: self._program.samples(kind, values) for prefix, values in parts.items()}
         notes: List[str] = []
 
         def write(file: IO[bytes]) -> None:
-            arrays = samples.write(file, data, test)
+            arrays = samples.write(file, datasets)
             with seeds.preserved():
-                notes.extend(samples.random_notes(kind, arrays, data, test))
+                notes.extend(samples.random_notes(kind, arrays, datasets))
 
         file = SharedFile()
         file.write(write)
         self._file = file
-        return file.path, os.path.getsize(file.path), notes
+        return file.path, os.path.getsize(file.path), notes, is_per_client
 
     def close(self) -> None:
         """Removes the file of the last `samples` or `arena` call."""
@@ -219,16 +195,25 @@ class Worker:
     def by_inputs(self, rows: int) -> bool:
         inputs, labels, end = self._samples(rows)
         self._load_buffers()
+        assert isinstance(self.own, Network)
         return math.isfinite(self.own.by_inputs(inputs, labels, self._part(end, inputs.numel())))
 
     def outputs(self, rows: int) -> List[int]:
         inputs, labels, end = self._samples(rows)
         self._load_buffers()
+        assert isinstance(self.own, Network)
         z, losses = self.own.evaluate(inputs, labels)
         self._part(end, len(z)).copy_(z)
         if len(losses):
             self._part(end + len(z), len(losses)).copy_(losses)
         return [len(z), len(losses)]
+
+    def results(self, rows: int, for_metrics: bool, with_own_metrics: bool) -> None:
+        inputs, labels, end = self._samples(rows)
+        self._load_buffers()
+        assert isinstance(self.own, TaskNetwork)
+        table = self.own.results(inputs, labels, for_metrics, with_own_metrics).reshape(-1)
+        self._part(end, len(table)).copy_(table)
 
     def client(self, call: Dict[str, Any]) -> None:
         _seed(call["seed"], self._is_earlier)
@@ -237,7 +222,7 @@ class Worker:
         own = dict(zip(self._own, taken[len(self._down):]))
         self._load_buffers(call["are_frozen"])
         try:
-            self._give(self._algorithm.client(Client(self, call), *taken[:len(self._down)], **own), "client", self._up + self._own)
+            self._give(self._algorithm.client(Objective(self, call), *taken[:len(self._down)], **own), "client", self._up + self._own)
             self._store_buffers()
         finally:
             if self._network is not None:
@@ -286,6 +271,10 @@ class Worker:
         network = Network(module, model["loss"], shape, model["outputs"], traits, model["is_earlier"], mode == "constant")
         network.buffers.are_frozen = mode == "frozen"
         return network
+
+    def _use(self, network: Union[Network, TaskNetwork]) -> None:
+        self._network, self._dim = network, network.dim
+        self._place()
 
     def _buffers(self) -> Tensor:
         count = 0 if self._network is None else self._network.buffers.dim

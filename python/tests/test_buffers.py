@@ -190,7 +190,8 @@ def test_what_cannot_be_computed_correctly_is_rejected_with_its_key(home):
         "local.batch_size: BatchNorm needs at least two": {"local": {**LOCAL, "batch_size": 1}},
         "data: client 1 has one training sample": {"data": {"source": "federated-npz", "path": "single.npz"}},
         "local.curriculum: client 0 starts with one sample": {"local": {**LOCAL, "curriculum": {"pacing": {"b": 0.001}}}},
-        "aggregation: the module's buffers are averaged": {"aggregation": {"kind": "median"}, "algorithm": {"name": "fedavg", "weighting": "uniform"}},
+        "aggregation: the module's buffers are averaged": {
+            "aggregation": {"kind": "median"}, "algorithm": {"name": "fedavg", "weighting": "uniform"}},
         "secure_aggregation: the module's averaged buffers": {"data": {"source": "federated-npz", "path": "two.npz"}, "secure_aggregation": {}},
         "lacks the buffers": {"model": {"kind": "Net", "init": {"path": "parameters.pt"}}},
     }

@@ -28,7 +28,7 @@ def data(folder):
 
 def test_a_data_set_is_what_its_file_would_be(data):
     with open("stripes.npz", "wb") as file:
-        samples.write(file, data.Split(True), data.Split(False))
+        samples.write(file, {"": (data.Split(True), data.Split(False))})
     others = {"clients": 8, "partition": {"kind": "dirichlet", "alpha": 0.5}}
     own, stored = (
         package.run("digits.yaml", rounds=2, model={"kind": "linear"}, data={**source, **others})
@@ -56,13 +56,13 @@ def test_options_of_a_data_set_are_keys_of_its_source(data, starling, count, cod
 )
 def test_samples_that_make_no_array_are_refused(pairs, message):
     with pytest.raises(TypeError, match=message):
-        samples.write(io.BytesIO(), pairs)
+        samples.write(io.BytesIO(), {"": (pairs, None)})
 
 
 def test_labels_may_be_text_and_numbers():
     for labels in ["a", "b"], [0.5, 1.5], [2, 7]:
         file = io.BytesIO()
-        samples.write(file, [(np.zeros(3), label) for label in labels])
+        samples.write(file, {"": ([(np.zeros(3), label) for label in labels], None)})
         file.seek(0)
         stored = np.load(file)
         assert stored["X"].shape == (2, 3) and stored["y"].tolist() == labels

@@ -1,4 +1,4 @@
-"""`starling.run` in a script or notebook. These tests need no PyTorch."""
+"""`starling.run` in a script or notebook."""
 
 import json
 import sys
@@ -29,7 +29,7 @@ def test_the_reason_is_in_the_exception(folder):
 
 @pytest.mark.parametrize(
     ("keys", "message"),
-    [({"data": {"source": object()}}, "data.source: an instance of object .* give a class, or a function"), ({"seeds": 3}, "--seeds N")],
+    [({"data": {"source": object()}}, "data.source: an instance of object .* give a class, or a function"), ({"seeds": 3}, "starling.study")],
 )
 def test_what_cannot_be_a_key_is_explained(keys, message):
     with pytest.raises(TypeError, match=message):
@@ -41,3 +41,33 @@ def test_a_log_gets_the_notes_and_no_line_for_a_short_run(capsys):
     for event in dict(event="started", name="a", rounds=1, notes=["A note."]), dict(event="round", round=1), dict(event="finished", directory="b"):
         progress.show(json.dumps(event))
     assert (progress.directory, capsys.readouterr().err) == ("b", "A note.\n")
+
+
+CELL = """
+class Cell(starling.Task):
+    def model(self):
+        return torch.nn.Linear(2, 2)
+
+    def data(self, train):
+        x = torch.randn(40, 2)
+        return torch.utils.data.TensorDataset(x, x.argmax(1))
+"""
+
+
+def test_a_class_from_a_cell_runs_in_a_study_and_results_display(folder):
+    pytest.importorskip("cloudpickle")
+    cell = {"__name__": "__notebook__", "starling": package, "torch": __import__("torch")}
+    exec(CELL, cell)
+    keys = {
+        "rounds": 4, "data": {"source": cell["Cell"], "clients": 2}, "model": {"kind": cell["Cell"]}, "algorithm": {"name": "fedavg"},
+        "local": {"steps": 2, "batch_size": 8, "learning_rate": 0.5},
+    }
+    study = package.study({"fast": {}, "slow": {"local": {**keys["local"], "learning_rate": 1e-4}}}, seeds=2, **keys)
+
+    assert [(row["arm"], row["seeds"]) for row in study.table] == [("fast", 2), ("slow", 2)]
+    assert study.table[0]["result"] == pytest.approx(np.mean([run["test_accuracy"][-1] for run in study.runs["fast"]]))
+    assert len({run.hash for runs in study.runs.values() for run in runs}) == 4
+    run = study.runs["fast"][1]
+    assert np.array_equal(run.model().weight.detach(), run.parameters["weight"])
+    assert "<td>complete</td>" in run._repr_html_() and "data:image/svg+xml" in run._repr_html_()
+    assert "baseline" in study._repr_html_() and "data:image/svg+xml" in study._repr_html_()

@@ -71,7 +71,10 @@ public sealed record Experiment(
     internal bool IsDecentralised => (Topology is not null && Participation.Kind != "walk") || Network?.AllReduce is not null;
 
     /// <summary>Whether accuracy is defined: the labels are classes and the model has no built-in loss.</summary>
-    internal bool HasAccuracy => Model.HasClasses && !Catalogue.Models.Named(Model.Kind).HasOwnLoss;
+    internal bool HasAccuracy => Task?.HasAccuracy ?? (Model.HasClasses && !Catalogue.Models.Named(Model.Kind).HasOwnLoss);
+
+    /// <summary>Once a Python task has been tried, what its evaluation gives; otherwise null.</summary>
+    internal TaskReport? Task { get; init; }
 
     /// <summary>The metrics listed in <c>evaluation.metrics</c>, in catalogue order.</summary>
     public IEnumerable<Metric> Metrics => Catalogue.Metrics.Where(metric => Evaluation.Metrics?.Contains(metric.Name) == true);

@@ -200,7 +200,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     {
         Ready = new()
         {
-            Samples = (uint)request.Samples.Count,
+            Samples = (uint)work.Samples,
             KernelSignature = work.Kernels,
             LaterKeys = { _welcome!.LaterKeys },
             LeastSum = (uint)(request.Secure ?? 0),

@@ -4,7 +4,7 @@ namespace Starling.Joining;
 /// <param name="Server">URL of the server.</param>
 /// <param name="Experiment">The experiment ID. If empty, the client joins the only experiment that is waiting for clients.</param>
 /// <param name="Client">The client ID, 0-based. The experiment determines which IDs belong to external clients.</param>
-/// <param name="Samples">The client's training samples. They are never sent to the server.</param>
+/// <param name="Samples">The client's training samples. They are never sent to the server. Empty if a Python task provides them.</param>
 /// <param name="StateFolder">
 /// The directory for the client state between rounds. It is created if it does not exist. A client that loses its state cannot resume.
 /// </param>

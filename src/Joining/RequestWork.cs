@@ -21,6 +21,9 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     /// <summary>Signature of the kernels that this client computes with; empty before <see cref="Prepare"/>.</summary>
     public string Kernels => _setup?.Kernels.ToString() ?? "";
 
+    /// <summary>The number of training samples; known after <see cref="Prepare"/>.</summary>
+    public int Samples => _setup?.Objective.SampleCount ?? 0;
+
     /// <summary>Whether updates leave this client with masks only; known after <see cref="Prepare"/>.</summary>
     public bool IsSecure => _secure is not null;
 
@@ -51,7 +54,7 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
         initial.Recycle();
         var catalogue = ClientCatalogue.Create(request.Catalogue, request.ModelFile);
-        _setup = ExternalSetup.Load(welcome.Configuration, x0, request.Samples, catalogue: catalogue);
+        _setup = ExternalSetup.ForClient(welcome.Configuration, x0, request.Samples, request.Client, target: null, catalogue);
         _secure = SecureWork.Create(_setup, request, Experiment, Folder);
         _algorithm = new ClientAlgorithm(_setup, request.Client);
     }

@@ -13,6 +13,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [PythonModule.Semantics]);
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
     private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [_weighting]);
+    private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), [TaskModel.BaseHash]);
 
     /// <summary>The functions and imported classes that cannot be selected, because built-in kinds have their names.</summary>
     public IReadOnlyList<(string Key, string Name)> Shadowed =>
@@ -28,9 +29,13 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     /// <summary>Adds them to what experiment files may name.</summary>
     public Catalogue AddTo(Catalogue catalogue) => catalogue with
     {
-        Models = Joined(catalogue.Models, _models, kind => new PythonModule(program, kind, isEarlier).Kind),
+        Models = Joined(
+            Joined(catalogue.Models, _tasks, kind => new TaskModel(program, kind).Kind), _models,
+            kind => new PythonModule(program, kind, isEarlier).Kind),
         Algorithms = Joined(catalogue.Algorithms, _algorithms, AlgorithmOf),
-        Sources = Joined(catalogue.Sources, _sources, kind => new PythonSource(program, kind).Kind),
+        Sources = Joined(
+            Joined(catalogue.Sources, _tasks, kind => new TaskSource(program, kind).Kind), _sources,
+            kind => new PythonSource(program, kind).Kind),
     };
 
     private static PythonDefinition[] Read(JsonElement content, string list, Type section, IReadOnlyList<Option> keys) =>

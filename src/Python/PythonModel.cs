@@ -11,31 +11,34 @@ namespace Starling.Python;
 internal sealed class PythonModel(string kind, Dictionary<string, object?> options, ModelTask task, bool isEarlier)
     : IEquatable<PythonModel>
 {
-    /// <summary>What a worker needs in order to create the module.</summary>
-    public object Description => new
-    {
-        kind,
-        options,
-        told = new
-        {
-            features = task.Input.Features,
-            classes = task.Input.Classes,
-            image = task.Input.Image is { } image ? new[] { image.Channels, image.Height, image.Width } : null,
-        },
-        loss = task.Loss switch
-        {
-            _ when task.Input.IsText => "next_token",
-            LossKind.Logistic => "logistic",
-            LossKind.HalfSquaredError => "half_squared_error",
-            _ => "cross_entropy",
-        },
-        outputs = task.Outputs,
-        is_earlier = isEarlier,
-        buffers = task.Context.Buffers.ToString().ToLowerInvariant(),
-    };
+    /// <summary>Whether it is a <c>starling.Task</c>.</summary>
+    public bool IsTask { get; init; }
 
-    /// <summary>A text that is equal for models that compute the same.</summary>
-    public string Text { get => field ??= JsonSerializer.Serialize(Description); private init; }
+    /// <summary>The most processes that may hold it, if it is a task.</summary>
+    public int Workers => task.Context.Workers;
+
+    /// <summary>What a worker needs in order to create the module.</summary>
+    public object Description => Describe(!IsTask ? null : new
+    {
+        seed = Seed,
+        fingerprints = task.Input.Task?.Fingerprints ?? new Dictionary<int, string>(),
+        trial = task.Input.Task?.Trial ?? 0,
+        has_label_indices = task.Input.Task?.HasLabelIndices == true,
+    });
+
+    /// <summary>As JSON, what creates the module again after the run.</summary>
+    public string Recipe => JsonSerializer.Serialize(Describe(!IsTask ? null : new
+    {
+        seed = Seed,
+        @base = Traits.GetProperty("base"),
+        changing = Traits.GetProperty("buffers"),
+    }));
+
+    /// <summary>
+    /// A text that is equal for models that compute the same. A task's seed is not in it, but the hash of its frozen tensors is, so that
+    /// the seeds of a study share one pretrained model.
+    /// </summary>
+    public string Text { get => field ??= JsonSerializer.Serialize(Describe(task.Input.Task?.Fingerprints)); private init; }
 
     /// <summary>What a worker must know about the module's loss and its use of random numbers.</summary>
     public JsonElement Traits { get; private init; }
@@ -56,16 +59,19 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public bool NeedsWholeEvaluation { get; private init; }
 
     /// <summary>Features of a sample.</summary>
-    public int Features => task.Input.Features;
+    public int Features => IsTask ? SampleReferences.Width : task.Input.Features;
 
     /// <summary>Outputs per sample.</summary>
-    public int Outputs => IsText ? Features * task.Outputs : task.Outputs;
+    public int Outputs => IsTask ? Traits.GetProperty("outputs").GetInt32() : IsText ? Features * task.Outputs : task.Outputs;
 
     /// <summary>Whether features are tokens, and the module scores the successor of each.</summary>
     public bool IsText => task.Input.IsText;
 
     /// <summary>The loss, where it has none of its own.</summary>
     public LossKind Loss => task.Loss;
+
+    // PyTorch takes seeds below 2⁶³.
+    private long Seed => (long)(task.Context.Seed & long.MaxValue);
 
     public static bool operator ==(PythonModel? one, PythonModel? other) => one?.Text == other?.Text;
 
@@ -78,15 +84,40 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
 
     /// <summary>Returns the model with a worker's findings about it, and with the buffers of <c>model.init</c>.</summary>
-    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers, int bufferDim) => new(kind, options, task, isEarlier)
+    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers) => new(kind, options, task, isEarlier)
     {
         Text = Text + findings.GetProperty("traits").GetRawText()
             + string.Concat(buffers.Select(buffer => buffer.Name + Convert.ToHexString(SHA256.HashData(buffer.Raw!.Bytes.Value)))),
         Traits = findings.GetProperty("traits"),
         GivenBuffers = buffers,
-        BufferDim = bufferDim,
+        IsTask = IsTask,
+        BufferDim = findings.GetProperty("changing").EnumerateArray()
+            .Sum(buffer => buffer[1].EnumerateArray().Aggregate(1, (length, size) => length * size.GetInt32())),
         Width = findings.GetProperty("width").GetInt32(),
         NeedsWholeBatch = findings.GetProperty("whole_batch").GetBoolean(),
         NeedsWholeEvaluation = findings.GetProperty("whole_evaluation").GetBoolean(),
+    };
+
+    private object Describe(object? ofTask) => new
+    {
+        kind,
+        options,
+        told = new
+        {
+            features = task.Input.Features,
+            classes = task.Input.Classes,
+            image = task.Input.Image is { } image ? new[] { image.Channels, image.Height, image.Width } : null,
+        },
+        loss = task.Loss switch
+        {
+            _ when task.Input.IsText => "next_token",
+            LossKind.Logistic => "logistic",
+            LossKind.HalfSquaredError => "half_squared_error",
+            _ => "cross_entropy",
+        },
+        outputs = task.Outputs,
+        is_earlier = isEarlier,
+        buffers = task.Context.Buffers.ToString().ToLowerInvariant(),
+        task = ofTask,
     };
 }

@@ -42,13 +42,11 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         var version = options.IntegerOrNull(Semantics.Name) ?? (task.Context.LaterRules.IsStored ? 1 : ForBatchNorm);
         var plain = new PythonModel(definition.Name, definition.Arguments(options), task, isEarlier);
         var (found, buffers) = _findings.GetOrAdd((plain.Text, version >= Corrected), key => Probe(plain, key.IsCorrected));
-        var parameters = LayoutOf(found.GetProperty("layout").EnumerateArray());
-        var layout = LayoutOf(found.GetProperty("layout").EnumerateArray().Concat(found.GetProperty("changing").EnumerateArray()));
-        ChangingBuffer[] changing = [.. found.GetProperty("changing").EnumerateArray().Select(ToBuffer)];
+        var (parameters, layout, changing) = TensorsOf(found);
         (string, string)[] tied = [.. found.GetProperty("tied").EnumerateObject().Select(tie => (tie.Name, tie.Value.GetString()!))];
         var state = new InitialState(parameters, tied, buffers, changing);
         var (given, note) = state.BuffersOf(task.Context, layout.Dim);
-        var model = plain.With(found, given, layout.Dim - parameters.Dim);
+        var model = plain.With(found, given);
 
         // Earlier versions rejected every module with changing buffers.
         version = changing.Length > 0 ? ForBatchNorm : version;
@@ -57,7 +55,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         if (hasBatchNorm || (version >= Corrected && corrections.Length > 0))
             options = options.With(Semantics.Name, hasBatchNorm ? ForBatchNorm : Corrected);
         program.Register(layout, model);
-        return new(layout, Start(model, layout), "python", () => new PythonNetwork(program, model, parameters.Dim))
+        return new(layout, Start(program, model, layout), "python", () => new PythonNetwork(program, model, parameters.Dim))
         {
             HasInputGradients = !model.IsText,
             Layers = model.Width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
@@ -72,8 +70,16 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                     .. PythonDefinition.Texts(found.GetProperty("notes")), .. note is null ? [] : (string[])[note],
                 ],
                 Unused = PythonDefinition.Texts(found.GetProperty("unused")),
+                Recipe = model.Recipe,
             },
         };
+    }
+
+    /// <summary>Reads a worker's findings: the parameters, the parameters followed by the changing buffers, and those buffers.</summary>
+    public static (ParameterLayout Parameters, ParameterLayout Whole, ChangingBuffer[] Buffers) TensorsOf(JsonElement found)
+    {
+        var (parameters, buffers) = (found.GetProperty("layout").EnumerateArray(), found.GetProperty("changing").EnumerateArray());
+        return (LayoutOf(parameters), LayoutOf(parameters.Concat(buffers)), [.. buffers.Select(ToBuffer)]);
     }
 
     private static ParameterLayout LayoutOf(IEnumerable<JsonElement> tensors) => tensors.Aggregate(
@@ -92,8 +98,8 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         return new(found, File.Exists(file.Path) ? SafeTensorsReader.Read(file.Path, _ => true) : []);
     }
 
-    // The module draws all of its parameters at once.
-    private InitialValues[] Start(PythonModel model, ParameterLayout layout)
+    /// <summary>Returns the initialisers of a module, which draws all of its tensors at once.</summary>
+    public static InitialValues[] Start(PythonProgram program, PythonModel model, ParameterLayout layout)
     {
         var (start, dim) = (new float[layout.Dim], layout.Dim - model.BufferDim);
         return [.. layout.Slots.Select((slot, i) => (InitialValues)((random, tensor) =>
@@ -108,7 +114,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                     process.Read(0, start.AsSpan(0, dim));
                     process.Read(process.Buffers, start.AsSpan(dim));
                     return true;
-                });
+                }, model.IsTask ? model : null);
             }
 
             start.AsSpan(slot.Offset, slot.Length).CopyTo(tensor);

@@ -7,7 +7,8 @@ namespace Starling.Python;
 /// <param name="program">Lends the processes.</param>
 /// <param name="model">The module.</param>
 /// <param name="dim">Number of parameters d. The module's changing buffers follow them in every vector.</param>
-internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim) : INetwork
+/// <param name="report">What the evaluation of a task gives; null for a plain module.</param>
+internal sealed class PythonNetwork(PythonProgram program, PythonModel model, int dim, TaskReport? report = null) : INetwork
 {
     private const int LargeModel = 1_000_000;
 
@@ -23,7 +24,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     /// <inheritdoc/>
     public int BatchCapacity => model.NeedsWholeBatch ? 1 << 30 : Piece;
 
-    private int Piece => model.IsText ? TokenLoss.CapacityFor(model.Features) : dim > LargeModel ? 64 : 256;
+    private int Piece => model.IsText ? TokenLoss.CapacityFor(model.Features) : dim > LargeModel && !model.IsTask ? 64 : 256;
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
@@ -104,6 +105,12 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     {
         var samples = new LoadedSamples(model.Features);
         samples.Load(data, rows);
+        if (report is not null)
+        {
+            EvaluateTask(x, samples, report, into, start);
+            return;
+        }
+
         var (z, losses) = program.With(model, process =>
         {
             var end = Send(process, x, samples, outputs: (model.Outputs + 1) * samples.Count);
@@ -119,6 +126,30 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             Loss.Evaluate(model.Loss, Array.ConvertAll(z, value => (double)value), model.Outputs, data, rows, into, start);
         for (var i = 0; i < losses.Length; i++)
             into.Losses[start + i] = losses[i];
+    }
+
+    // The columns are those of TaskNetwork.results in Python.
+    private void EvaluateTask(Vector x, LoadedSamples samples, TaskReport task, SampleResults into, int start)
+    {
+        const int loss = 0, weight = 1, accuracy = 2, predicted = 3, score = 4, metrics = 5;
+        var width = metrics + task.Metrics.Count;
+        var table = new float[samples.Count * width];
+        program.With(model, process =>
+        {
+            var end = Send(process, x, samples, table.Length);
+            process.Ask("results", samples.Count, into.ForMetrics && task.ScoresClasses, into.TaskMetrics.Length > 0);
+            process.Read(end, table);
+            return true;
+        });
+        into.WeighsShares = task.HasOwnAccuracy;
+        foreach (var (i, row) in table.Chunk(width).Index())
+        {
+            (into.Losses[start + i], into.Weights[start + i], into.Shares[start + i]) = (row[loss], row[weight], row[accuracy]);
+            if (into.ForMetrics)
+                (into.Predicted[start + i], into.Scores[start + i]) = ((int)row[predicted], row[score]);
+            foreach (var (metric, values) in into.TaskMetrics.Index())
+                values[start + i] = row[metrics + metric];
+        }
     }
 
     private float[] RoomFor(Layer layer) => new float[_samples.Count * (layer == Layer.Outputs ? model.Outputs : model.Width)];

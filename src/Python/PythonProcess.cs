@@ -18,6 +18,8 @@ internal sealed class PythonProcess : IDisposable
     private int _dim;
     private bool _hasAnswered;
     private PythonRule? _algorithm;
+    private (long Done, TimeSpan Duration) _creation;
+    private long _lastCall;
 
     /// <summary>Starts one. The first call tells what is wrong with the file.</summary>
     /// <param name="path">The user's file.</param>
@@ -60,6 +62,13 @@ internal sealed class PythonProcess : IDisposable
     /// <summary>The model that it has; null: none.</summary>
     public PythonModel? Model { get; private set; }
 
+    /// <summary>
+    /// Whether another model may replace its own: once that is no longer in use, or has had ten times as long as its creation took.
+    /// Otherwise two experiments that share a process would create their models anew for every call.
+    /// </summary>
+    public bool MayChangeModel => Model is null
+        || Stopwatch.GetElapsedTime(_lastCall) > _creation.Duration || Stopwatch.GetElapsedTime(_creation.Done) > 10 * _creation.Duration;
+
     /// <summary>Number of vectors that there is room for.</summary>
     public int Vectors { get; private set; }
 
@@ -86,7 +95,7 @@ internal sealed class PythonProcess : IDisposable
         {
             using var document = JsonDocument.Parse(ReadAnswer());
             var answer = document.RootElement;
-            _hasAnswered = true;
+            (_hasAnswered, _lastCall) = (true, Stopwatch.GetTimestamp());
             IsIdle = answer[0].GetString() is "ok" or "error";
             if (IsIdle)
                 return answer[0].GetString() == "ok" ? answer[1].Clone() : throw new StarlingException(answer[1].GetString()!);
@@ -157,6 +166,18 @@ internal sealed class PythonProcess : IDisposable
         (Vectors, _dim, _size) = (vectors, dim, size);
     }
 
+    /// <summary>Makes a call that replaces the process's model, and returns its answer.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="created">Returns the new model, given the answer.</param>
+    public JsonElement Create(Func<JsonElement> call, Func<JsonElement, PythonModel> created)
+    {
+        var start = Stopwatch.GetTimestamp();
+        (Model, _algorithm) = (null, null);
+        var answer = call();
+        (Model, _creation) = (created(answer), (Stopwatch.GetTimestamp(), Stopwatch.GetElapsedTime(start)));
+        return answer;
+    }
+
     /// <summary>Lets it end after this use, since it holds memory that nobody needs any more.</summary>
     public void Retire() => IsIdle = false;
 
@@ -201,9 +222,7 @@ internal sealed class PythonProcess : IDisposable
         using var file = model.GivenBuffers.Count > 0 ? new ExchangeFile() : null;
         if (file is not null)
             SafeTensorsWriter.Write(file.Path, model.GivenBuffers);
-        (Model, _algorithm) = (null, null);
-        Ask("model", model.Description, model.Traits, file?.Path);
-        Model = model;
+        Create(() => Ask("model", model.Description, model.Traits, file?.Path), _ => model);
     }
 
     // A wrapper script or the interpreter may print something before the worker takes over the standard output.
@@ -245,7 +264,8 @@ internal sealed class PythonProcess : IDisposable
         _process.WaitForExit();
         var hint = _process.ExitCode switch
         {
-            137 => "That usually means that it ran out of memory.",
+            137 =>
+                "That usually means that it ran out of memory. Lower local.batch_size, parallelism, or a task's model.micro_batch.",
             _ when _hasAnswered => "See its output above.",
             _ => $"See its output above, and check that '{_process.StartInfo.FileName}' has NumPy and PyTorch (pip install numpy torch), "
                 + "or set STARLING_PYTHON to a Python that does.",

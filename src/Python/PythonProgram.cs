@@ -16,13 +16,14 @@ internal sealed class PythonProgram : IDisposable
     private readonly List<PythonProcess> _idle = [];
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
     private readonly PythonKinds _kinds;
+    private readonly TaskWorkers _tasks;
 
     /// <summary>Starts a first process, which runs the file.</summary>
     /// <param name="path">Full path of the file.</param>
     /// <exception cref="InputException">There is no Python with PyTorch, or the file has a fault.</exception>
     public PythonProgram(string path)
     {
-        _path = path;
+        (_path, _tasks) = (path, new(() => Take(null)));
         (var content, Signature) = Checked(process => (process.Ask("describe"), process.Ask("signature").GetString()!));
         _kinds = new(this, content, isEarlier: false);
         var folder = Path.GetDirectoryName(path)!;
@@ -63,14 +64,18 @@ internal sealed class PythonProgram : IDisposable
     /// <exception cref="StarlingException">The user's code failed, or the process ended.</exception>
     public T With<T>(PythonModel? model, Func<PythonProcess, T> work)
     {
-        var process = Take(model);
+        var process = model is { IsTask: true } ? _tasks.Take(model) : Take(model);
         try
         {
             return work(process);
         }
         finally
         {
-            if (process.IsIdle)
+            if (model is { IsTask: true })
+            {
+                _tasks.Return(process);
+            }
+            else if (process.IsIdle)
             {
                 lock (_idle)
                     _idle.Add(process);
@@ -82,7 +87,11 @@ internal sealed class PythonProgram : IDisposable
         }
     }
 
-    public void Dispose() => _idle.ForEach(process => process.Dispose());
+    public void Dispose()
+    {
+        _idle.ForEach(process => process.Dispose());
+        _tasks.Dispose();
+    }
 
     private PythonProcess Take(PythonModel? model)
     {
@@ -103,12 +112,13 @@ internal sealed class PythonProgram : IDisposable
 
     /// <summary>The same before the first round, when what is wrong with the file is a fault of the input.</summary>
     /// <param name="work">What to do.</param>
+    /// <param name="model">The model that it is about, if any.</param>
     /// <exception cref="InputException">The user's code failed, or the process ended.</exception>
-    public T Checked<T>(Func<PythonProcess, T> work)
+    public T Checked<T>(Func<PythonProcess, T> work, PythonModel? model = null)
     {
         try
         {
-            return With(null, work);
+            return With(model, work);
         }
         catch (StarlingException e) when (e is not InputException)
         {

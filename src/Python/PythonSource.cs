@@ -19,29 +19,31 @@ internal sealed class PythonSource(PythonProgram program, PythonDefinition defin
     /// <summary>The data set as a source of section <c>data</c>.</summary>
     public Kind<SourceData, DataTask> Kind => new(
         definition.Name, definition.Summary, [.. definition.Options, .. CommonKeys],
-        (values, task) => Read(definition.Arguments(values), task));
+        (values, task) => Read(definition.Arguments(values), values.Integer("clients"), task));
 
     // Several experiments of a process read the same.
-    private SourceData Read(Dictionary<string, object?> options, DataTask task)
+    private SourceData Read(Dictionary<string, object?> options, int clients, DataTask task)
     {
-        var text = JsonSerializer.Serialize(new object[] { options, task.Labels, task.NeedsImages, task.LaterRules.IsStored });
+        clients = options.TryGetValue("client", out var given) && given is null ? clients : 0;
+        var text = JsonSerializer.Serialize(new object[] { options, clients, task.Labels, task.NeedsImages, task.LaterRules.IsStored });
         lock (_lock)
         {
             if (_last?.Text != text)
-                _last = (text, program.Checked(process => Read(process, options, task)));
+                _last = (text, program.Checked(process => Read(process, options, clients, task)));
             return _last.Value.Data;
         }
     }
 
-    private SourceData Read(PythonProcess process, Dictionary<string, object?> options, DataTask task)
+    private SourceData Read(PythonProcess process, Dictionary<string, object?> options, int clients, DataTask task)
     {
-        var file = process.Ask("samples", definition.Name, options);
+        var file = process.Ask("samples", definition.Name, options, clients);
         var path = file[0].GetString()!;
         var hidden = definition.Hidden.Select(key =>
             $"data.{key} is a built-in key, so the argument {key} of {definition.Name} keeps its default; rename the argument to set it.");
         try
         {
-            var data = NpzSource.Kind.Create(NpzSource.Kind.Values(("path", path)), task with { PartitionOptions = OptionValues.None });
+            var format = file[3].GetBoolean() ? FederatedNpzSource.Kind : NpzSource.Kind;
+            var data = format.Create(format.Values(("path", path)), task with { PartitionOptions = OptionValues.None });
             return data with { Notes = [.. data.Notes.Select(Named), .. PythonDefinition.Texts(file[2]), .. hidden] };
         }
         catch (InputException e)

@@ -130,8 +130,9 @@ internal sealed class ModelEvaluation
         _trainRows = SamplesOf(_clients);
         _testRows = [.. Enumerable.Range(0, setup.Data.Test?.Count ?? 0)];
         // Where clients share samples, each is evaluated once.
-        _distinctRows = _trainRows.Length > _samples.Count ? [.. Enumerable.Range(0, _samples.Count)] : _trainRows;
+        _distinctRows = _trainRows.Length > _samples.Count && _samples.Task is null ? [.. Enumerable.Range(0, _samples.Count)] : _trainRows;
         (_train, _test) = (SampleResults.For(_distinctRows.Length), SampleResults.For(_testRows.Length, _requested.AreOfTest));
+        _test = _test with { TaskMetrics = [.. setup.Experiment.Task?.Metrics.Select(_ => new double[_testRows.Length]) ?? []] };
         _robust = setup.TestPerturbation is null ? null : SampleResults.For(_testRows.Length);
     }
 
@@ -162,8 +163,8 @@ internal sealed class ModelEvaluation
             train is null ? null : TrainLoss(train) + Regulariser(x),
             test?.MeanLoss,
             CountsClasses ? test?.Accuracy : null,
-            _requested.Values(metrics, clients, personal, robust),
-            CountsClasses && !_samples.IsText ? metrics?.Confusion : null,
+            _requested.Values(test, metrics, clients, personal, robust),
+            CountsClasses && _samples is { IsText: false, Classes: > 0 } ? metrics?.Confusion : null,
             clients,
             personal);
     }
@@ -178,6 +179,9 @@ internal sealed class ModelEvaluation
 
     private SampleResults TrainResults(Vector x)
     {
+        // A task reports one mean for each batch.
+        if (_samples.Task is not null)
+            return _evaluator.EvaluateClients(x, _samples, _trainRows, Array.ConvertAll(_clients, _partition.Count), _train);
         var results = _evaluator.Evaluate(x, _samples, _distinctRows, _train);
         return _distinctRows == _trainRows ? results : results.Pick(_trainRows);
     }

@@ -77,5 +77,6 @@ public static class Configuration
 
     /// <summary>Whether a key makes no other experiment, but a repetition of the same one.</summary>
     internal static bool IsIdle(string key) =>
-        key is "seed" or "data.sha256" or "parallelism" or "max_memory" || key.StartsWith("output.", StringComparison.Ordinal);
+        key is "seed" or "data.sha256" or "model.base_sha256" or "parallelism" or "max_memory"
+        || key.StartsWith("output.", StringComparison.Ordinal);
 }

@@ -11,7 +11,8 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     private readonly StateCodec<NodeRow<TNode>> _nodes;
     private readonly Codec<TMessage> _messages;
 
-    public GossipRuntime(IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor, bool keepsOptimizer)
+    public GossipRuntime(
+        IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor, bool keepsOptimizer)
         : base(settings, new(settings, settings.Local.Optimizer?["keep_state"] is true && !keepsOptimizer, isNode: true))
     {
         (_algorithm, _compressor, _keepsOptimizer) = (algorithm, compressor, keepsOptimizer);

@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Runtime;
 
-/// <summary>A decentralised algorithm whose messages also carry the module's averaged buffers, which nodes mix before their models.</summary>
+/// <summary>A decentralised algorithm whose messages also carry the module's averaged buffers, which nodes mix first.</summary>
 internal sealed class MixingBuffers<TNode, TMessage>(IGossipAlgorithm<TNode, TMessage> inner, BufferGroup averaged)
     : IGossipAlgorithm<TNode, WithBuffers<TMessage>>
     where TMessage : class

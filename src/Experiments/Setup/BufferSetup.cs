@@ -8,7 +8,10 @@ internal static class BufferSetup
     /// </summary>
     public static Experiment Resolved(Experiment experiment, Architecture model) => experiment with
     {
-        Model = experiment.Model with { Buffers = experiment.Model.Buffers ?? (model.Buffers.Count > 0 ? ModelBuffers.DefaultSection : null) },
+        Model = experiment.Model with
+        {
+            Buffers = experiment.Model.Buffers ?? (model.Buffers.Count > 0 ? ModelBuffers.DefaultSection : null),
+        },
         Local = experiment.Local with { DropsSingleSample = model.HasBatchNorm && experiment.Local.Privacy is null },
     };
 
@@ -22,11 +25,11 @@ internal static class BufferSetup
     {
         if (model.Buffers.Count == 0)
             return null;
-        var schedule = experiment.Schedule?.Options;
+        var schedule = experiment.Schedule?.Options ?? OptionValues.None;
         var buffers = new ModelBuffers(model.Layout, model.Buffers, experiment.Model.Buffers!, personal)
         {
             WeighsBySamples = experiment.Algorithm.Options["weighting"] is "samples",
-            Concurrency = schedule?.Any(option => option.Name == "concurrency") == true ? schedule.IntegerOrNull("concurrency") ?? clients : 1,
+            Concurrency = schedule.Any(option => option.Name == "concurrency") ? schedule.IntegerOrNull("concurrency") ?? clients : 1,
             HasBatchNorm = model.HasBatchNorm,
         };
         string[] faults =
@@ -52,7 +55,7 @@ internal static class BufferSetup
         var chunks = AlgorithmSetup.EntryOf(experiment).NeedsSharedData ? Math.Max(count, experiment.Data.ExternalClients) : 0;
         foreach (var (client, samples) in Enumerable.Range(0, count).Select(describe).Where(client => client.Samples > 0))
         {
-            var fault = samples == 1 ? $"data: {client} has one training sample, {reason}; give it more, as with data.partition.min_samples: 2"
+            var fault = samples == 1 ? $"data: {client} has one training sample, {reason}; set data.partition.min_samples: 2"
                 : pacing?.Count(0, samples) == 1 ? $"local.curriculum: {client} starts with one sample, {reason}; raise pacing.b"
                 : samples < 2 * chunks ? $"data: {samples} samples in {chunks} chunks leave one in a chunk, {reason}; use fewer clients"
                 : null;

@@ -60,6 +60,7 @@ internal static class ExperimentData
             Normalises = section.Normalise is not null,
             LaterRules = laterRules,
             Recent = experiment.Recent,
+            Context = new(experiment.Model.Options, section.ExternalClients),
         };
         return DataLoader.Load(catalogue.Sources.Named(section.Source), section.Options, task);
     }

@@ -44,7 +44,10 @@ public static class ExperimentSetup
     private static RunSetup Make(Experiment experiment, ComputeTarget? target)
     {
         target = TargetOf(experiment, target);
-        experiment = experiment with { Device = target.Device, Parallelism = experiment.Parallelism ?? Environment.ProcessorCount };
+
+        // Each worker of a task holds a copy of its frozen tensors.
+        var threads = experiment.Parallelism ?? (TaskSetup.IsTask(experiment) ? 1 : Environment.ProcessorCount);
+        experiment = experiment with { Device = target.Device, Parallelism = threads };
         var stored = StoredModel.From(experiment);
         (experiment, var read) = InputAlignment.Align(experiment, stored);
         var data = Prepared(experiment, read);
@@ -53,6 +56,7 @@ public static class ExperimentSetup
         AlgorithmSetup.CheckSharedData(experiment, data);
         var model = ModelOf(experiment, InputShape.Of(data.Train), target);
         experiment = PartsSetup.Resolved(PlugInSetup.Resolved(experiment, model), model);
+        TaskSetup.CheckEvaluation(experiment, data);
         var clients = data.Partition.Clients + experiment.Data.ExternalClients;
         var parts = PartsSetup.LayoutOf(experiment, model, clients);
         BufferSetup.CheckSamples(experiment, parts?.Buffers, data.Partition.Clients, i => ($"client {i}", data.Partition.Count(i)));
@@ -250,7 +254,7 @@ public static class ExperimentSetup
             experiment.LaterRules.Reject($"{key}: {problem}.");
     }
 
-    private static Survey SurveyOf(Dataset train) => new(() =>
+    private static Survey SurveyOf(Dataset train) => train.Task is not null ? Survey.None : new(() =>
     {
         var zero = Enumerable.Repeat(true, train.Features).ToArray();
         var row = new float[train.Features];

@@ -30,12 +30,26 @@ public sealed record ExternalSetup(
     /// The configuration is not for external clients, or does not match the parameters or the samples.
     /// </exception>
     public static ExternalSetup Load(
-        string configuration, float[] x0, Dataset data, ComputeTarget? target = null, Catalogue? catalogue = null)
+        string configuration, float[] x0, Dataset data, ComputeTarget? target = null, Catalogue? catalogue = null) =>
+        ForClient(configuration, x0, data, client: null, target, catalogue);
+
+    /// <summary>Prepares a client. If <paramref name="data"/> is empty, the experiment's Python task provides its samples.</summary>
+    internal static ExternalSetup ForClient(
+        string configuration, float[] x0, Dataset data, int? client, ComputeTarget? target, Catalogue? catalogue)
     {
         var experiment = Read(configuration, ClientCatalogue.Create(catalogue ?? Catalogue.BuiltIn, file: null));
         target = ExperimentSetup.TargetOf(experiment, target);
         var input = ExternalSource.ShapeOf(experiment.Data.Options);
-        var samples = Fit(data, input, experiment.Model.HasClasses);
+        var samples = (TaskSetup.IsTask(experiment), data.Count) switch
+        {
+            (true, 0) when client is { } id => TaskSetup.OwnSamples(experiment, id, input.Classes),
+            (true, _) =>
+                throw new InputException($"--data: the task {experiment.Model.Kind} has its own samples; join without this option."),
+            (false, 0) when client is not null =>
+                throw new InputException("--data: missing; give this client's samples, as an .npz or .csv file."),
+            _ => Fit(data, input, experiment.Model.HasClasses),
+        };
+        input = samples.Task is null ? input : InputShape.Of(samples);
         if (experiment.Data.Normalise is { } numbers)
             samples = samples.Normalised(Normalisation.Given(numbers, input));
         if (experiment.Data.Augment is { } changes)

@@ -14,11 +14,16 @@ internal static class PlugInSetup
             Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving
                 : experiment.Bilevel is null ? BufferMode.Frozen
                 : BufferMode.Constant,
+            Seed = experiment.Seed,
+            Workers = experiment.Parallelism ?? 1,
         };
 
     /// <summary>The experiment with the options that its module has resolved.</summary>
-    public static Experiment Resolved(Experiment experiment, Architecture model) =>
-        model.Module is { } module ? experiment with { Model = experiment.Model with { Options = module.Options } } : experiment;
+    public static Experiment Resolved(Experiment experiment, Architecture model) => experiment with
+    {
+        Model = experiment.Model with { Options = model.Module?.Options ?? experiment.Model.Options },
+        Task = model.Task,
+    };
 
     /// <summary>The catalogue for a stored run. If its manifest names no worker version, the plug-in behaves as it did then.</summary>
     /// <exception cref="InputException">The manifest is damaged.</exception>

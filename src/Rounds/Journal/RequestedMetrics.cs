@@ -2,7 +2,7 @@ namespace Starling.Rounds.Journal;
 
 /// <summary>
 /// The columns that an experiment asks for with <c>evaluation.metrics</c>, <c>evaluation.per_client</c>, <c>evaluation.personalised</c> and
-/// <c>evaluation.adversarial</c>.
+/// <c>evaluation.adversarial</c>, and those of a Python task's own metrics.
 /// </summary>
 internal sealed class RequestedMetrics
 {
@@ -19,7 +19,7 @@ internal sealed class RequestedMetrics
     private readonly MetricColumn<TestResults>[] _ofTest;
     private readonly IReadOnlyList<MetricColumn<ClientResults>> _ofClients;
     private readonly MetricColumn<PersonalResults>[] _personal;
-    private readonly MetricColumn<SampleResults>[] _robust;
+    private readonly MetricColumn<SampleResults>[] _robust, _ofTask;
 
     /// <summary>The columns of an experiment.</summary>
     public RequestedMetrics(Experiment experiment)
@@ -28,7 +28,17 @@ internal sealed class RequestedMetrics
         _ofClients = experiment.Evaluation.PerClient ? ClientResults.Columns(experiment.HasAccuracy) : [];
         _personal = experiment is { Evaluation.Personalised: true, HasAccuracy: true } ? [_accuracy] : [];
         _robust = experiment.Evaluation.Adversarial is null ? [] : experiment.HasAccuracy ? [_robustAccuracy, _robustLoss] : [_robustLoss];
-        Columns = [.. _ofTest.Select(Column), .. _ofClients.Select(Column), .. _personal.Select(Column), .. _robust.Select(Column)];
+        _ofTask =
+        [
+            .. (experiment.Task?.Metrics ?? []).Select((name, i) => new MetricColumn<SampleResults>(
+                $"test_{name}", $"The task's metric {name} on the test samples", r => r.MeanOf(r.TaskMetrics[i], 0, r.Losses.Length),
+                IsShare: false)),
+        ];
+        Columns =
+        [
+            .. _ofTest.Select(Column), .. _ofTask.Select(Column), .. _ofClients.Select(Column), .. _personal.Select(Column),
+            .. _robust.Select(Column),
+        ];
     }
 
     /// <summary>The columns, in the order of metrics.csv.</summary>
@@ -47,17 +57,20 @@ internal sealed class RequestedMetrics
     public bool AreOfTest => _ofTest.Length > 0;
 
     /// <summary>Computes the columns, for <see cref="RoundRecord.Extra"/>.</summary>
+    /// <param name="samples">The results of the test samples, or null if there are none.</param>
     /// <param name="test">Not null if <see cref="AreOfTest"/>.</param>
     /// <param name="clients">Not null with <c>evaluation.per_client</c>.</param>
     /// <param name="personal">Not null with <c>evaluation.personalised</c>.</param>
     /// <param name="robust">Not null with <c>evaluation.adversarial</c>.</param>
     /// <returns>Values by column; null where there is none.</returns>
     public IReadOnlyDictionary<string, double>? Values(
-        TestResults? test, ClientResults? clients, PersonalResults? personal, SampleResults? robust)
+        SampleResults? samples, TestResults? test, ClientResults? clients, PersonalResults? personal, SampleResults? robust)
     {
         var values = new Dictionary<string, double>();
         foreach (var column in _ofTest)
             values[column.Name] = column.Value(test!);
+        foreach (var column in _ofTask.Where(_ => samples is not null))
+            values[column.Name] = column.Value(samples!);
         foreach (var column in _ofClients)
             values[column.Name] = column.Value(clients!);
         foreach (var column in _personal)

@@ -138,7 +138,7 @@ internal sealed record StoredReply([property: Id(0)] string Silo, [property: Id(
         return content;
     }
 
-    /// <summary>Reads the message for a synchronous round. If the server has lost it, the round restarts and the client is asked again.</summary>
+    /// <summary>Reads the message for a synchronous round. If it is lost, the round restarts and the client is asked again.</summary>
     /// <exception cref="OrleansException">The file or its silo no longer exists.</exception>
     public async Task<Payload> ReadOrRepeat(IGrainFactory grains, Transfers transfers)
     {

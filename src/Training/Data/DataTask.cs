@@ -39,6 +39,9 @@ public sealed record DataTask(RandomKey Key, DataStore Store)
     /// <summary>Whether the features will be normalised. If so, sources keep the digits that float32 would lose.</summary>
     internal bool Normalises { get; init; }
 
+    /// <summary>What a Python task needs to create its samples.</summary>
+    internal TaskContext? Context { get; init; }
+
     /// <summary>A cache of the data that the previous experiment loaded, or null to load the data for every experiment.</summary>
     internal RecentSource? Recent { get; init; }
 

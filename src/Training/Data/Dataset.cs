@@ -50,6 +50,12 @@ public sealed class Dataset
     /// <summary>Whether the samples are text windows: the features are tokens, and the label is the token that follows them.</summary>
     internal bool IsText => _features is TextWindows;
 
+    /// <summary>The datasets of the Python task that has the samples, or null if their features are here.</summary>
+    internal TaskDatasets? Task => (_features as SampleReferences)?.Source;
+
+    /// <summary>Whether a sample may look different in every training step.</summary>
+    internal bool VariesInSteps => Augmentation is not null || _features is SampleReferences;
+
     /// <summary>Whether the features are held in float64 because they have yet to be normalised.</summary>
     internal bool IsDouble => _features is DoubleFeatures;
 
@@ -160,8 +166,11 @@ public sealed class Dataset
     /// <param name="rows">Indices of samples.</param>
     /// <param name="draws">The random numbers of the batch.</param>
     internal Dataset InStep(int[] rows, SampleDraws draws) => new(
-        new AugmentedFeatures(_features, Features, rows, Augmentation!, draws), Features, _labels is null ? null : Pick(_labels, rows),
-        _classes, _labels is null ? Pick(_targets.Value, rows) : null, Image, _asTargets);
+        _features is SampleReferences references
+            ? references.InStep(rows, draws)
+            : new AugmentedFeatures(_features, Features, rows, Augmentation!, draws),
+        Features, _labels is null ? null : Pick(_labels, rows), _classes, _labels is null ? Pick(_targets.Value, rows) : null, Image,
+        _asTargets);
 
     private static T[] Pick<T>(T[] items, ReadOnlySpan<int> rows)
     {

@@ -31,15 +31,29 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
             network.Evaluate(x, moved, Enumerable.Range(0, piece.Length).ToArray(), into, start);
         });
 
-    private SampleResults InPieces(ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate)
+    /// <summary>Evaluates the samples of several clients in pieces that end at the clients' borders.</summary>
+    /// <param name="x">Parameters, shape (d).</param>
+    /// <param name="data">The data set.</param>
+    /// <param name="rows">Indices of samples, client by client.</param>
+    /// <param name="counts">The number of samples of each client.</param>
+    /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
+    internal SampleResults EvaluateClients(Vector x, Dataset data, ReadOnlyMemory<int> rows, int[] counts, SampleResults into) =>
+        InPieces(rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start), counts);
+
+    private SampleResults InPieces(
+        ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate, int[]? counts = null)
     {
-        var size = networks[0].Capacity;
-        var pieces = (rows.Length + size - 1) / size;
-        ThreadTeam.Share(networks.Count, pieces, (thread, piece) =>
+        var (size, pieces, end) = (networks[0].Capacity, new List<(int Start, int Length)>(), 0);
+        foreach (var count in counts ?? [rows.Length])
         {
-            var start = piece * size;
-            evaluate(networks[thread], rows.Slice(start, Math.Min(size, rows.Length - start)), start);
-        });
+            end += count;
+            for (var start = end - count; start < end; start += size)
+                pieces.Add((start, Math.Min(size, end - start)));
+        }
+
+        ThreadTeam.Share(
+            networks.Count, pieces.Count,
+            (thread, i) => evaluate(networks[thread], rows.Slice(pieces[i].Start, pieces[i].Length), pieces[i].Start));
         return into;
     }
 }
@@ -56,10 +70,19 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
 /// </param>
 public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predicted, double[] Scores)
 {
-    private double[]? _shares;
+    private double[]? _shares, _weights;
 
     /// <summary>Of windows of text, in place of <see cref="Correct"/>: the share of right guesses. Made by who first asks.</summary>
     internal double[] Shares => _shares ?? Interlocked.CompareExchange(ref _shares, new double[Losses.Length], null) ?? _shares;
+
+    /// <summary>For a Python task, the number of loss terms of each sample, by which means are weighted. Made by who first asks.</summary>
+    internal double[] Weights => _weights ?? Interlocked.CompareExchange(ref _weights, new double[Losses.Length], null) ?? _weights;
+
+    /// <summary>Whether <see cref="Shares"/> are weighted like the losses.</summary>
+    internal bool WeighsShares { get; set; }
+
+    /// <summary>For each metric of a Python task, the value of each sample's batch. Empty if they are not wanted.</summary>
+    internal double[][] TaskMetrics { get; init; } = [];
 
     /// <summary>Room for so many samples.</summary>
     /// <param name="samples">Number of samples.</param>
@@ -87,13 +110,26 @@ public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predic
     /// <summary>Mean loss of consecutive samples, added in order.</summary>
     /// <param name="start">First of them.</param>
     /// <param name="count">How many.</param>
-    public double MeanOf(int start, int count) => Mean(Losses.AsSpan(start, count));
+    public double MeanOf(int start, int count) => MeanOf(Losses, start, count);
 
     /// <summary>Share of consecutive samples that are correct, 0 to 1.</summary>
     /// <param name="start">First of them.</param>
     /// <param name="count">How many.</param>
     public double AccuracyOf(int start, int count) =>
-        _shares is null ? (double)Correct.AsSpan(start, count).Count(true) / count : Mean(_shares.AsSpan(start, count));
+        _shares is null ? (double)Correct.AsSpan(start, count).Count(true) / count
+        : WeighsShares ? MeanOf(_shares, start, count)
+        : Mean(_shares.AsSpan(start, count));
+
+    /// <summary>The mean of consecutive values, by <see cref="Weights"/> if there are any. It is 0 if their weights are.</summary>
+    internal double MeanOf(double[] values, int start, int count)
+    {
+        if (_weights is null)
+            return Mean(values.AsSpan(start, count));
+        var (sum, total) = (0.0, 0.0);
+        for (var i = start; i < start + count; i++)
+            (sum, total) = (sum + (_weights[i] * values[i]), total + _weights[i]);
+        return total > 0 ? sum / total : 0;
+    }
 
     private static double Mean(ReadOnlySpan<double> values)
     {

@@ -11,8 +11,11 @@ public sealed record InputShape(int Features, int Classes, ImageShape? Image)
     /// <summary>Whether the features are tokens. If so, the model predicts the next token at every position.</summary>
     internal bool IsText { get; init; }
 
+    /// <summary>The datasets of the Python task that has the samples, if any.</summary>
+    internal TaskDatasets? Task { get; init; }
+
     /// <summary>Returns the shape of a dataset.</summary>
-    public static InputShape Of(Dataset data) => new(data.Features, data.Classes, data.Image) { IsText = data.IsText };
+    public static InputShape Of(Dataset data) => new(data.Features, data.Classes, data.Image) { IsText = data.IsText, Task = data.Task };
 }
 
 /// <summary>A model built for a given input shape: its parameter layout, its initial values and a factory for its networks.</summary>
@@ -60,6 +63,9 @@ public sealed record Architecture(
 
     /// <summary><see cref="Layout"/> without the buffers.</summary>
     internal ParameterLayout Parameters => Buffers.Count == 0 ? Layout : new Part(Layout.Slots.SkipLast(Buffers.Count)).Layout;
+
+    /// <summary>What the evaluation of a Python task gives, or null for other models.</summary>
+    internal TaskReport? Task { get; init; }
 
     /// <summary>Whether a BatchNorm layer normalises with the statistics of each training batch.</summary>
     internal bool HasBatchNorm { get; init; }
@@ -133,6 +139,9 @@ public sealed record ModelKind(
     /// <summary>Whether Python workers compute it, which use no GPU. The default is false.</summary>
     internal bool IsInPython { get; init; }
 
+    /// <summary>Whether it is a Python task, which has its own samples and loss. The default is false.</summary>
+    internal bool IsTask { get; init; }
+
     /// <summary>
     /// Whether the model defines its own loss. If so, <c>model.loss</c> is ignored and no accuracy is reported. The default is false.
     /// </summary>
@@ -162,7 +171,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
     /// <exception cref="InputException">The model does not fit the data.</exception>
     public Architecture Create(ModelKind kind, OptionValues options)
     {
-        if (!kind.HasOwnLoss)
+        if (kind is { HasOwnLoss: false, IsTask: false })
             CheckLoss();
         try
         {

@@ -22,7 +22,8 @@ internal static class ModuleMetadata
     /// <summary>The metadata entry, or none if the module has only parameters. Constants of more than 8 MiB in all are left out.</summary>
     public static IEnumerable<(string Key, string Text)> Collect(Architecture model)
     {
-        if (model.Module is not { } module || (module.Tied.Count + module.Constants.Count + model.Buffers.Count == 0 && !model.HasBatchNorm))
+        if (model.Module is not { } module
+            || (module.Tied.Count + module.Constants.Count + model.Buffers.Count == 0 && !model.HasBatchNorm))
             return [];
         Constant[] buffers = [.. module.Constants.Select(b => new Constant(b.Name, b.Raw!.Type, b.Shape, b.Raw.Bytes.Value))];
         var content = new Content(module.Tied.ToDictionary(), buffers.Sum(buffer => (long)buffer.Bytes.Length) > MaxBytes ? [] : buffers)

@@ -24,6 +24,9 @@ internal sealed record PlugInModule(
     /// <summary>The names of the parameters that got no gradient in a trial step.</summary>
     public IReadOnlyList<string> Unused { get; init; } = [];
 
+    /// <summary>As JSON, what <c>run.model()</c> in Python needs to create the module again. Null if its code is not known here.</summary>
+    public string? Recipe { get; init; }
+
     /// <summary>Writes a model as a safetensors file with every entry of its state dict.</summary>
     /// <param name="model">The model.</param>
     /// <param name="path">The file.</param>
@@ -37,7 +40,8 @@ internal sealed record PlugInModule(
                 slot.Name, [.. slot.Shape.Select(size => (long)size)], values.AsMemory(slot.Offset, slot.Length))),
         ];
         var parameters = tensors[..^model.Buffers.Count];
-        SafeTensor[] buffers = [.. model.Buffers.Zip(tensors[parameters.Length..]).Where(b => b.First.IsSaved).Select(b => b.First.Saved(b.Second))];
+        SafeTensor[] buffers =
+            [.. model.Buffers.Zip(tensors[parameters.Length..]).Where(b => b.First.IsSaved).Select(b => b.First.Saved(b.Second))];
         SafeTensor[] others =
         [
             .. buffers,
@@ -48,6 +52,8 @@ internal sealed record PlugInModule(
         ];
         if (others.Length > 0)
             metadata = [.. metadata, (Others, JsonSerializer.Serialize(others.Select(tensor => tensor.Name)))];
+        if (model.Module?.Recipe is { } recipe)
+            metadata = [.. metadata, ("python_model", recipe)];
         SafeTensorsWriter.Write(path, [.. parameters, .. others], metadata);
     }
 
@@ -75,6 +81,12 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 {
     /// <summary>How the module treats the buffers that training would change.</summary>
     public BufferMode Buffers { get; init; }
+
+    /// <summary>The experiment's seed.</summary>
+    public ulong Seed { get; init; }
+
+    /// <summary>The most worker processes that may hold a task's model.</summary>
+    public int Workers { get; init; } = 1;
 }
 
 /// <summary>How a module treats the buffers that training would change.</summary>

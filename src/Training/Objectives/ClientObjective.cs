@@ -21,7 +21,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
 
     ILayers? IObjective.Layers => model.Layers.Length > 0 ? this : null;
 
-    bool ILayers.IsAugmented => data.Augmentation is not null;
+    bool ILayers.IsAugmented => data.VariesInSteps;
 
     private Dataset Data => _isReversed ? data.Reversed : data;
 
@@ -176,7 +176,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     {
         network.FreezeBuffers(batch.FreezesBuffers);
         rows = RowsOf(batch);
-        if (batch.Draws is not { } draws || data.Augmentation is null)
+        if (batch.Draws is not { } draws || !data.VariesInSteps)
             return Data;
         var samples = Data.InStep(rows.ToArray(), draws);
         rows = Enumerable.Range(0, rows.Length).ToArray();

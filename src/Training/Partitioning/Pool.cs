@@ -53,8 +53,8 @@ public sealed record Pool(int Samples, int[] Labels, int Classes, int? Wanted, R
         if (Labels.Length == 0)
         {
             throw new InputException(
-                $"data.partition: '{kind}' needs class labels, but the dataset has regression targets; use iid, quantity-dirichlet, "
-                + "quantity-skew, feature-noise or file.");
+                $"data.partition: '{kind}' needs class labels, but the dataset has regression targets or no labels; use iid, "
+                + "quantity-dirichlet, quantity-skew, feature-noise or file. A Python task can define labels(self, data).");
         }
 
         var groups = new int[Classes][];

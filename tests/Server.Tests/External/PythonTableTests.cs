@@ -1,24 +1,27 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Starling.Python;
 using Xunit;
 
 namespace Starling.Server.Tests.External;
 
-/// <summary>A PyTorch module with BatchNorm under every algorithm: what runs, and what is rejected.</summary>
-public sealed class BufferTableTests : IDisposable
+/// <summary>A PyTorch module with BatchNorm, and a task, under every algorithm: what runs, and what is rejected.</summary>
+public sealed class PythonTableTests : IDisposable
 {
     private const int Clients = 2;
 
     private const string Head =
         """
-        A PyTorch module with BatchNorm: what runs (yes) and what is rejected (-). The first four columns are in one process. The others use
-        the first of these that runs, and yes means the hashes of one process. The last column is the key of the first rejection.
+        What runs (yes) and what is rejected (-). The columns before "two workers" are in one process. The others use the first of these
+        that runs, and yes means the hashes of one process. The last column is the key of the first rejection.
 
 
         """;
 
     private const string Net =
         """
+        import starling
+        import torch
         from torch import nn
 
         class Net(nn.Module):
@@ -29,10 +32,38 @@ public sealed class BufferTableTests : IDisposable
             def forward(self, x):
                 hidden = self.bn(self.fc1(x.flatten(1))).tanh()
                 return self.fc2(hidden), hidden
+
+        class Pool(starling.Task):
+            def model(self):
+                layers = nn.Embedding(9, 4).bfloat16().requires_grad_(False), nn.Dropout(0.1), nn.Linear(4, 4), nn.Linear(4, 3)
+                return nn.ModuleList(layers)
+
+            def data(self, train):
+                return [{"tokens": torch.randint(9, (2 + i % 4,)), "class": i % 3} for i in range(17 if train else 6)]
+
+            def labels(self, data):
+                return [sample["class"] for sample in data]
+
+            def collate(self, samples):
+                return nn.utils.rnn.pad_sequence([s["tokens"] for s in samples], True), torch.tensor(self.labels(samples))
+
+            def outputs(self, model, batch):
+                hidden = model[2](model[1](model[0](batch[0]).float()).mean(1)).tanh()
+                return model[3](hidden), hidden
+
+            def loss(self, model, batch):
+                return nn.functional.cross_entropy(self.outputs(model, batch)[0], batch[1])
+
+        class Sites(Pool):
+            def data(self, train, client):
+                return super().data(train)
         """;
 
-    private static readonly string[] _columns = ["averaged", "personal", "frozen", "FedBN", "two workers", "server", "external"];
-    private static readonly string[] _models = ["", "buffers: { kind: personal }", "buffers: { kind: frozen }", "parts: { personal: 'bn*' }"];
+    private static readonly (string Column, string Keys)[] _buffers =
+    [
+        ("averaged", ""), ("personal", "buffers: { kind: personal }"), ("frozen", "buffers: { kind: frozen }"),
+        ("FedBN", "parts: { personal: 'bn*' }"),
+    ];
 
     private readonly TempFolder _folder = new();
     private Catalogue _catalogue = Catalogue.BuiltIn;
@@ -40,31 +71,45 @@ public sealed class BufferTableTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [PyTorchFact(Timeout = 600_000, OnEveryPython = false)]
-    public async Task EveryAlgorithm_RunsToTheSameHashesEverywhere_OrIsRejected()
-    {
-        await File.WriteAllTextAsync(_folder["net.py"], Net);
-        using var program = new PythonProgram(_folder["net.py"]);
-        _catalogue = program.AddTo(Catalogue.BuiltIn);
-        await using var host = await FederationHost.Start(_folder["server"], catalogue: _catalogue);
-        var table = new StringBuilder(Head).AppendLine(Line("", [.. _columns, "rejected"]));
-        foreach (var entry in AlgorithmCatalogue.All)
-            table.AppendLine(await LineOf(host, entry));
+    public Task WithBatchNorm_EveryAlgorithm_HasTheSameHashesEverywhere_OrIsRejected() => AssertTable("buffers", _buffers, isTask: false);
 
-        Snapshot.Matches("buffers", table.ToString());
-    }
+    [PyTorchFact(Timeout = 600_000, OnEveryPython = false)]
+    public Task WithATask_EveryAlgorithm_HasTheSameHashesEverywhere_OrIsRejected() => AssertTable("tasks", [("task", "")], isTask: true);
 
     private static string Line(string name, IEnumerable<string> cells) =>
         $"{name,-20}{string.Concat(cells.Select(cell => $"{cell,-12}"))}".TrimEnd();
 
     // 17 samples in batches of 8 leave a last batch of one.
-    private static string Text(AlgorithmEntry entry, string model) => string.Join(
-        '\n', Digits.Of(entry.Name, rounds: 2).Split('\n').Select(line => line.Split(':')[0] switch
+    private static string Text(AlgorithmEntry entry, string keys, bool isTask)
+    {
+        var (kind, data) = (isTask, entry.NeedsSharedData) switch
         {
-            "data" => $"data: {{ source: digits, clients: {Clients}, partition: {{ kind: pool, samples: {(entry.NeedsSharedData ? 1438 : 17)} }} }}",
-            "model" => $"model: {{ kind: Net, {model} }}",
+            (true, false) => ("Sites", $"source: Sites, clients: {Clients}"),
+            (true, true) => ("Pool", $"source: Pool, clients: {Clients}, partition: {{ kind: pool, samples: 17 }}"),
+            (false, var all) => ("Net", $"source: digits, clients: {Clients}, partition: {{ kind: pool, samples: {(all ? 1438 : 17)} }}"),
+        };
+        return "evaluation: { every: 0 }\n" + string.Join('\n', Digits.Of(entry.Name, rounds: 2).Split('\n').Select(line => line.Split(':')[0] switch
+        {
+            "data" => $"data: {{ {data} }}",
+            "model" => $"model: {{ kind: {kind}, {keys} }}",
             "participation" => entry.NeedsSingleUploads ? "devices: { kind: durations, seconds: [2, 3] }\nschedule: { kind: asynchronous }" : "",
             _ => line,
         })) + "\n";
+    }
+
+    private async Task AssertTable(string name, (string Column, string Keys)[] variants, bool isTask)
+    {
+        await File.WriteAllTextAsync(_folder["net.py"], Net);
+        using var program = new PythonProgram(_folder["net.py"]);
+        _catalogue = program.AddTo(Catalogue.BuiltIn);
+        await using var host = await FederationHost.Start(_folder["server"], catalogue: _catalogue);
+        string[] columns = [.. variants.Select(variant => variant.Column), "two workers", "server", "external", "rejected"];
+        var table = new StringBuilder(Head).AppendLine(Line("", columns));
+        foreach (var entry in AlgorithmCatalogue.All)
+            table.AppendLine(await LineOf(host, entry, [.. variants.Select(variant => Text(entry, variant.Keys, isTask))], isTask));
+
+        Snapshot.Matches(name, table.ToString());
+    }
 
     private RunSetup Load(string yaml, int threads = 1) =>
         ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml", null, _catalogue) with { Parallelism = threads }, ComputeTarget.Host);
@@ -77,17 +122,18 @@ public sealed class BufferTableTests : IDisposable
         var buffers = setup.Problem.Parts?.Layout.Buffers;
         if (buffers is not null)
         {
-            var model = setup.HasPersonalPart ? rounds.Models.PersonalModel(0)! : rounds.Models.Model;
-            Assert.Equal(buffers.LastMovingRound == 0, buffers.In(model).SequenceEqual(buffers.In(setup.Start)));
+            var models = Enumerable.Range(0, Clients).Select(i => setup.HasPersonalPart ? rounds.Models.PersonalModel(i)! : rounds.Models.Model);
+            var haveMoved = models.Any(model => !buffers.In(model).SequenceEqual(buffers.In(setup.Start)));
+            Assert.True(haveMoved == buffers.LastMovingRound > 0, setup.File.Text);
         }
 
         return [.. hashes, ModelFiles.Hash(rounds.Models)];
     }
 
-    private async Task<string> LineOf(FederationHost host, AlgorithmEntry entry)
+    private async Task<string> LineOf(FederationHost host, AlgorithmEntry entry, string[] texts, bool isTask)
     {
         var (cells, runs, rejected) = (new List<bool>(), new List<(string Yaml, string[] Hashes)>(), (string?)null);
-        foreach (var yaml in _models.Select(model => Text(entry, model)))
+        foreach (var yaml in texts)
         {
             try
             {
@@ -105,16 +151,18 @@ public sealed class BufferTableTests : IDisposable
         {
             Assert.Equal(hashes, Hashes(Load(first, threads: 2)));
             cells.AddRange(true, await Serves(host, first, hashes, []));
-            cells.Add(await Serves(host, ExternalDigits.Of(first, clients: Clients), hashes, Export(Load(first), entry.Name)));
+            var external = Regex.Replace(first, $"clients: {Clients}(, partition: {{[^}}]*}})?", $"clients: 0, external_clients: {Clients}");
+            cells.Add(await Serves(host, external, hashes, [.. Enumerable.Range(0, Clients).Select(SamplesOf)]));
+
+            Dataset SamplesOf(int client) => isTask
+                ? Dataset.Empty(new(Features: 1, Classes: 0, Image: null))
+                : ExternalDigits.Read(ExternalDigits.Export(Load(first), client, _folder.Path));
         }
 
-        return Line(entry.Name, [.. _columns.Select((_, i) => cells.ElementAtOrDefault(i) ? "yes" : "-"), rejected ?? ""]);
+        return Line(entry.Name, [.. Enumerable.Range(0, texts.Length + 3).Select(i => cells.ElementAtOrDefault(i) ? "yes" : "-"), rejected ?? ""]);
     }
 
-    private string[] Export(RunSetup setup, string name) =>
-        [.. Enumerable.Range(0, Clients).Select(client => ExternalDigits.Export(setup, client, Directory.CreateDirectory(_folder[name]).FullName))];
-
-    private async Task<bool> Serves(FederationHost host, string yaml, string[] hashes, string[] files)
+    private async Task<bool> Serves(FederationHost host, string yaml, string[] hashes, Dataset[] external)
     {
         try
         {
@@ -128,8 +176,8 @@ public sealed class BufferTableTests : IDisposable
         var id = $"run-{Guid.NewGuid():N}";
         host.Store.Add(id, new(yaml, id, hashes.Length - 1, DateTimeOffset.UnixEpoch, []));
         await host.Service<IGrainFactory>().GetGrain<IExperimentGrain>(id).Touch();
-        await Task.WhenAll(files.Select((path, client) => Task.Run(() =>
-            new Joiner(new(host.Address, id, client, ExternalDigits.Read(path), _folder["states"]) { Catalogue = _catalogue })
+        await Task.WhenAll(external.Select((samples, client) => Task.Run(() =>
+            new Joiner(new(host.Address, id, client, samples, _folder["states"]) { Catalogue = _catalogue })
                 .Run(CancellationToken.None))));
         var status = await host.End(id);
 

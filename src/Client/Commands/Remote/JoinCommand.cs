@@ -18,9 +18,8 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<string> _data = new("--data")
     {
-        Description = "This client's samples: an .npz file with X and y, or a .csv file.",
+        Description = "This client's samples: an .npz file with X and y, or a .csv file. Required unless a Python task has them.",
         HelpName = "FILE",
-        Required = true,
     };
     private readonly Option<string> _label = new("--label")
     {
@@ -81,8 +80,11 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_secure) is { } least and (< 3 or > 151))
             throw new InputException(
                 $"--secure: {least} is not from 3 to 151. Fewer than 3 clients give no privacy, and a client sees at most 151.");
-        var path = parsed.GetValue(_data)!;
-        var samples = Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
+        var path = parsed.GetValue(_data);
+        if (path is null && !catalogue.Models.Any(kind => kind.IsTask))
+            throw new InputException("Option '--data' is required. Give this client's samples, as an .npz or .csv file.");
+        var samples = path is null ? Dataset.Empty(new(Features: 1, Classes: 0, Image: null))
+            : Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
             ? DataLoader.LoadOwn(CsvSource.Kind, ("path", path), ("label", parsed.GetValue(_label)))
             : DataLoader.LoadOwn(NpzSource.Kind, ("path", path));
         var model = parsed.GetValue(_model);

@@ -1,0 +1,83 @@
+"""The argument `f` that a worker passes to the `client` method of a Python algorithm."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Optional
+
+from torch import Tensor, nn
+
+from .algorithm import Batch, Local
+from .task_data import references
+from .task_network import TaskNetwork
+
+if TYPE_CHECKING:
+    from .worker import Worker
+
+GATHERED = 1 << 16      # numbers
+
+
+class Objective(Local):
+    """The client's objective f. It is computed by the user's module in this process, or by a built-in model in the engine."""
+
+    def __init__(self, worker: Worker, call: Dict[str, Any]) -> None:
+        self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
+        self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
+        # Only the first gradient of the call and of each step moves the buffers.
+        self._moves_buffers = True
+        # For a task, the references of each step's samples, and the last collated batch.
+        self._references: Dict[int, Tensor] = {}
+        self._collated: Optional[Batch] = None
+
+    def batches(self) -> Iterator[Batch]:
+        for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
+            for batch in batches:
+                self.steps += 1
+                self._moves_buffers = True
+                yield self._with_samples(batch)
+
+    def _with_samples(self, batch: Batch) -> Batch:
+        if batch.inputs is None or not isinstance(network := self._worker.own, TaskNetwork):
+            return batch
+        self._references[batch.number] = batch.inputs
+        self._collated = batch._replace(inputs=network.piece(references(batch.inputs)).batch)
+        return self._collated
+
+    # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers, and between two steps its code is in no cache.
+    def _gathered(self) -> Iterator[List[Batch]]:
+        inputs, labels, order = self._worker.client_samples(self._rows, sum(self._sizes))
+        at, together = 0, max(1, GATHERED // (inputs[0].numel() * max(self._sizes)))
+        for first in range(0, len(self._sizes), together):
+            sizes = self._sizes[first:first + together]
+            rows = order[at:at + sum(sizes)]
+            # Parts that autograd keeps apart, so that a step may change its own.
+            x, y = (whole.index_select(0, rows).unsafe_split_with_sizes(sizes) for whole in (inputs, labels))
+            yield list(map(Batch, x, y, range(first, first + len(sizes))))
+            at += len(rows)
+
+    def gradient(self, y: Tensor, batch: Batch) -> Tensor:
+        moves, self._moves_buffers = self._moves_buffers, False
+        if batch.inputs is None or batch.labels is None:
+            return self._worker.request(y, "gradient", batch.number, moves)
+        network = self._worker.own
+        network.memory.load(y)
+        before = None if moves else network.buffers.read()
+        if isinstance(network, TaskNetwork):
+            # A batch that must be split is read again in pieces, unless the algorithm has replaced its inputs.
+            is_unchanged = self._collated is not None and batch.inputs is self._collated.inputs
+            given = None if is_unchanged and network.splits(len(batch.labels)) else batch.inputs
+            network.gradient(self._references[batch.number], batch.labels, 1 / len(batch.labels), batch=given)
+        else:
+            network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
+        if before is not None:
+            network.buffers.write(before)
+        return network.memory.grad.clone()
+
+    def model(self, x: Tensor) -> nn.Module:
+        self._worker.own.memory.load(x, lend=True)
+        return self._worker.own.buffers.train()
+
+    def vector(self) -> Tensor:
+        return self._worker.own.memory.vector()
+
+    def pack(self, v: Tensor) -> Tensor:
+        return self._worker.request(v, "pack")

@@ -1,0 +1,114 @@
+"""The base class for your own PyTorch workloads."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, Dict, List, Optional
+
+if TYPE_CHECKING:
+    from torch import Tensor
+    from torch.nn import Module
+
+
+class Task:
+    """
+    A model together with its data, batches, loss and metrics. Override `model` and `data`, and whatever else differs from the defaults.
+
+    Name the class as both `model.kind` and `data.source`. Samples stay in Python, and are read when a batch needs them. Only the parameters
+    that require a gradient, and the buffers that training changes, are sent and stored. An annotated class attribute, such as
+    `rank: int = 8`, is an option of the `model` section.
+    """
+
+    micro_batch: Optional[int] = None
+    """The most samples in one forward pass; by default 64. Larger batches are split, and their gradients are added by `weight`."""
+
+    _loss_name = "cross_entropy"
+
+    def model(self) -> Module:
+        """Return the module. It is called once in each worker, with the random number generators seeded from the experiment's seed."""
+        raise NotImplementedError(f"{type(self).__name__} must define model(self)")
+
+    def data(self, train: bool) -> Any:
+        """
+        Return the training or test samples, as anything with `len` and indexing. Return None for the test samples to hold some out.
+
+        If your method also has an argument `client`, it is called for each client's ID, and every client keeps its own dataset.
+        """
+        raise NotImplementedError(f"{type(self).__name__} must define data(self, train)")
+
+    def labels(self, data: Any) -> Any:
+        """Return each sample's class, for partitions by label, or None. The default is `data.targets` or a TensorDataset's second tensor."""
+        from .task_data import default_labels
+
+        return default_labels(data)
+
+    def groups(self, data: Any) -> Any:
+        """Return the name of each sample's client, or None to let `data.partition` decide."""
+        return None
+
+    def collate(self, samples: List[Any]) -> Any:
+        """Return the batch of a list of samples. The default is PyTorch's."""
+        from torch.utils.data import default_collate
+
+        return default_collate(samples)
+
+    def loss(self, model: Module, batch: Any) -> Tensor:
+        """
+        Return the batch's mean loss. For a mapping, the default is `model(**batch).loss`. For a pair (x, y), it is the module's own
+        `loss(model(x), y)`, or else the loss that the key `model.loss` names.
+        """
+        return default_loss(self, model, batch, forward(model, batch))
+
+    def weight(self, batch: Any) -> Any:
+        """Return the number of terms that `loss` is a mean over, such as the tokens with a label. None means the number of samples."""
+        return None
+
+    def outputs(self, model: Module, batch: Any) -> Any:
+        """
+        Return the scores, shape (n, classes), optionally paired with a representation of shape (n, width), or None. Accuracy, `moon` and
+        `fedntd` need them. The default is the module's result if it has that form.
+        """
+        return default_outputs(forward(model, batch))
+
+    def metrics(self, model: Module, batch: Any) -> Dict[str, Any]:
+        """Return means over the batch by name. Each becomes a column `test_NAME`, averaged over the test batches by `weight`."""
+        return {}
+
+
+def forward(model: Module, batch: Any) -> Any:
+    """Call the module with a mapping as keyword arguments, or with the first element of a pair."""
+    if isinstance(batch, Mapping):
+        return model(**batch)
+    if isinstance(batch, (tuple, list)) and len(batch) == 2:
+        return model(batch[0])
+    raise TypeError("the default loss needs a batch that is a pair (x, y) or a mapping; define loss(self, model, batch)")
+
+
+def default_loss(task: Task, model: Module, batch: Any, result: Any) -> Tensor:
+    """Return the default loss, given the result of `forward`."""
+    import torch
+    from torch.nn import functional as F
+
+    if isinstance(batch, Mapping):
+        loss = result.get("loss") if isinstance(result, Mapping) else getattr(result, "loss", None)
+        if not isinstance(loss, torch.Tensor):
+            raise TypeError("model(**batch) has no loss; put `labels` in the batch, or define loss(self, model, batch)")
+        return loss
+    result, target = getattr(result, "logits", result), batch[1]
+    z: Tensor = result[0] if isinstance(result, tuple) else result
+    if callable(own := getattr(model, "loss", None)):
+        loss = own(z, target)
+        return torch.as_tensor(loss).mean()
+    if task._loss_name == "cross_entropy":
+        return F.cross_entropy(z.float(), target if target.is_floating_point() else target.long())
+    z, target = z.float(), target.float().reshape(z.shape)
+    return F.binary_cross_entropy_with_logits(z, target) if task._loss_name == "logistic" else F.mse_loss(z, target) / 2
+
+
+def default_outputs(result: Any) -> Any:
+    """Return the scores in the result of `forward`, perhaps with a representation, or None if it has another form."""
+    import torch
+
+    result = getattr(result, "logits", result)
+    parts = result if isinstance(result, tuple) and len(result) == 2 else (result,)
+    return result if all(isinstance(part, torch.Tensor) and part.dim() == 2 for part in parts) else None

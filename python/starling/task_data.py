@@ -1,0 +1,181 @@
+"""Reads a task's samples when a batch needs them. The engine knows a sample only by its dataset and its row."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+from typing import Any, Dict, List, NamedTuple, Optional, Sequence
+
+import numpy as np
+import torch
+from torch import Tensor
+from torch.utils.data import ConcatDataset, DataLoader, Subset, TensorDataset
+
+from . import options, seeds
+from .task import Task
+
+FIELDS = 5
+"""The float32 numbers of a reference: the dataset, then the row and the seed, each as its upper and lower 24 bits."""
+
+# About so many evenly spaced samples of each split are in its fingerprint.
+_FINGERPRINTED = 64
+
+
+class Reference(NamedTuple):
+    """A sample in one batch. `dataset` is 2·client for training samples and one more for test samples."""
+
+    dataset: int
+    row: int
+    seed: int
+
+
+def references(fields: Tensor) -> List[Reference]:
+    """Decode the engine's references, shape (n, FIELDS)."""
+    return [Reference(dataset, (a << 24) | b, (c << 24) | d) for dataset, a, b, c, d in fields.long().tolist()]
+
+
+def has_client_datasets(task: Any) -> bool:
+    """Whether a task, or its class, has one dataset per client."""
+    return "client" in options.signature(task.data).parameters
+
+
+class TaskData:
+    """
+    The datasets of a task, each created on first use.
+
+    `fingerprints` are those that the engine was told, by dataset. Reading from a dataset with another one raises ValueError.
+    """
+
+    def __init__(self, task: Task, fingerprints: Mapping[str, str]) -> None:
+        self._task, self._name, self._expected = task, type(task).__name__, dict(fingerprints)
+        self._datasets: Dict[int, Any] = {}
+        self._is_repeatable = True
+
+    def dataset(self, number: int) -> Any:
+        """Return a dataset, or None if the task has no such test samples."""
+        if number not in self._datasets:
+            client, is_test = divmod(number, 2)
+            # The same seed for both splits lets the task divide one dataset at random.
+            seeds.seed_all(client)
+            data = self._task.data(not is_test, **({"client": client} if has_client_datasets(self._task) else {}))
+            if isinstance(data, DataLoader) or not (is_test and data is None or hasattr(data, "__len__") and hasattr(data, "__getitem__")):
+                raise TypeError(
+                    f"{self._name}.data returned a {type(data).__name__}; return a dataset with len and indexing, because Starling forms "
+                    "the batches"
+                )
+            self._datasets[number] = data
+        return self._datasets[number]
+
+    def batch(self, samples: Sequence[Reference]) -> Any:
+        """Read and collate samples. Their seeds determine every random transform."""
+        for number in {sample.dataset for sample in samples}:
+            self._verify(number)
+        read = [self._read(sample) for sample in samples]
+        seeds.seed_step(samples[0].seed, 1)
+        return self._task.collate(read)
+
+    def describe(self, train: Sequence[int], test: Sequence[int]) -> Dict[str, Any]:
+        """Return what the engine needs to partition the datasets of the given clients: their sizes, fingerprints, labels and groups."""
+        parts = []
+        for split, clients in enumerate((train, test)):
+            for number in (2 * client + split for client in clients):
+                if (data := self.dataset(number)) is None:
+                    continue
+                labels, groups = self._column("labels", data), self._column("groups", data)
+                fingerprint = self._fingerprint(number, max(1, _FINGERPRINTED // len(clients)))
+                parts.append(dict(dataset=number, count=len(data), fingerprint=fingerprint, labels=labels, groups=groups and list(map(str, groups))))
+        notes = [] if self._is_repeatable else [
+            f"{self._name}.data returns other samples each time, even with the global generators seeded, so the run cannot be reproduced; "
+            "seed the generator that it uses."
+        ]
+        return dict(parts=parts, class_names=self._number_classes(parts), notes=notes)
+
+    def _read(self, sample: Reference) -> Any:
+        data = self.dataset(sample.dataset)
+        seeds.seed_step(sample.seed, 0)
+        return data[sample.row]
+
+    def _verify(self, number: int) -> None:
+        expected = self._expected.get(str(number))
+        if expected is not None and self._fingerprint(number, int(expected.split(":")[0])) != expected:
+            raise ValueError(f"{self._name}.data returns other samples than when the run started; it must give the same data in every process")
+        self._expected.pop(str(number), None)
+
+    def _fingerprint(self, number: int, samples: int) -> str:
+        count = len(self.dataset(number))
+        rows = sorted({i * count // samples for i in range(samples)}) if count else []
+        digests = [_digest([self._read(Reference(number, row, row))]) for row in rows]
+        # A few second readings reveal a generator that the task creates itself.
+        if digests[:8] != [_digest([self._read(Reference(number, row, row))]) for row in rows[:8]]:
+            self._is_repeatable, digests = False, []
+        return f"{samples}:{count}:{_digest(digests)}"
+
+    def _column(self, method: str, data: Any) -> Optional[List[Any]]:
+        if (values := getattr(self._task, method)(data)) is None:
+            return None
+        array = _array(values)
+        if array.shape != (len(data),) or (len(data) and array.dtype.kind not in "biuUO"):
+            raise TypeError(
+                f"{self._name}.{method} must return one integer or string for each of the {len(data)} samples, but returned "
+                f"{array.dtype} values of shape {array.shape}"
+            )
+        return list((array.astype(int) if array.dtype.kind == "b" else array).tolist())
+
+    # Integers from 0 are class indices. Other labels are numbered in ascending order.
+    def _number_classes(self, parts: List[Dict[str, Any]]) -> Optional[List[str]]:
+        if any(part["labels"] is None for part in parts):
+            for part in parts:
+                part["labels"] = None
+            return None
+        names = sorted({label for part in parts for label in part["labels"]})
+        if all(isinstance(name, int) and 0 <= name < 1_000_000 for name in names):
+            return None
+        numbers = {name: number for number, name in enumerate(names)}
+        for part in parts:
+            part["labels"] = [numbers[label] for label in part["labels"]]
+        return list(map(str, names))
+
+
+def default_labels(data: Any) -> Any:
+    """Return the classes that a dataset has without reading its samples, or None."""
+    if isinstance(data, Subset):
+        whole = default_labels(data.dataset)
+        return None if whole is None else whole[_array(data.indices).astype(int)]
+    if isinstance(data, ConcatDataset):
+        parts = [default_labels(part) for part in data.datasets]
+        return None if any(part is None for part in parts) else np.concatenate(parts)
+    values = data.tensors[1] if isinstance(data, TensorDataset) and len(data.tensors) == 2 else getattr(data, "targets", None)
+    try:
+        labels = _array(values)
+    except (TypeError, ValueError, RuntimeError):       # masks or boxes of several sizes
+        return None
+    return labels if labels.shape == (len(data),) and labels.dtype.kind in "biu" else None
+
+
+def feed(digest: Any, value: Any) -> None:
+    """Add a value to a hash. Of an object that is neither data nor a container, only the type counts."""
+    digest.update(type(value).__name__.encode())
+    if isinstance(value, Tensor):
+        dense = value.dequantize() if value.is_quantized else value if value.layout == torch.strided else value.to_dense()
+        digest.update(f"{value.dtype}{tuple(value.shape)}".encode())
+        if dense.numel():
+            digest.update(dense.detach().cpu().contiguous().reshape(-1).view(torch.uint8).numpy())
+    elif isinstance(value, (str, bytes, int, float)):
+        digest.update(repr(value).encode())
+    elif isinstance(value, (Mapping, list, tuple)):
+        for item in value.items() if isinstance(value, Mapping) else value:
+            feed(digest, item)
+    elif hasattr(value, "__array_interface__") and not (array := np.asarray(value)).dtype.hasobject:
+        digest.update(f"{array.dtype}{array.shape}".encode() + array.tobytes())
+
+
+def _digest(value: Any) -> str:
+    digest = hashlib.sha256()
+    feed(digest, value)
+    return digest.hexdigest()
+
+
+def _array(values: Any) -> Any:
+    if isinstance(values, Tensor):
+        return values.cpu().numpy()
+    return np.asarray(values if isinstance(values, np.ndarray) else [getattr(value, "tolist", lambda: value)() for value in values])

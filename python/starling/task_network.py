@@ -1,0 +1,300 @@
+"""Computes gradients and evaluations of a task, with the same interface to the worker as a plain module."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+
+import numpy as np
+import torch
+from torch import Tensor, nn
+
+from . import seeds
+from .buffers import Buffers
+from .losses import Loss
+from .placement import Constants
+from .task import Task, default_loss, default_outputs, forward
+from .task_data import FIELDS, Reference, TaskData, feed, references
+
+_MICRO_BATCH = 64
+
+
+class TaskTraits(NamedTuple):
+    """What `task_probe.py` has found out about a task."""
+
+    buffers: Sequence[str] = ()
+    """The names of the buffers that training changes."""
+    base: str = ""
+    """The SHA-256 of all tensors that are not trained."""
+    splits_batches: bool = True
+    outputs: int = 0
+    """The number of scores per sample, or 0 if there are none."""
+    width: int = 0
+    """The width of the representation, or 0 if there is none."""
+    has_targets: bool = False
+    """Whether a sample's class is known, from its batch or from `labels`."""
+    metrics: Sequence[str] = ()
+
+
+class Piece(NamedTuple):
+    """A micro-batch: its samples, their collated batch, and the number of terms in its mean loss."""
+
+    samples: Sequence[Reference]
+    batch: Any
+    weight: float
+
+
+class TrainedParameters:
+    """Copies the parameters that require a gradient to and from float32 vectors of shape (d), whatever their own type."""
+
+    def __init__(self, module: nn.Module) -> None:
+        self.named = {name: p for name, p in module.named_parameters() if p.requires_grad}
+        self._module, self._types = module, [p.dtype for p in module.parameters()]
+        self._sizes = [p.numel() for p in self.named.values()]
+
+    def place(self, flat: Tensor, gradient: Tensor) -> None:
+        """Use these two vectors from now on."""
+        self.flat, self.grad = flat, gradient
+
+    def load(self, x: Tensor, lend: bool = False) -> None:
+        """Set `flat` to `x`. With `lend`, user code gets the module, so its parameters are set at once."""
+        self.flat.copy_(x)
+        if lend:
+            self.push()
+
+    def push(self) -> None:
+        """Set the parameters to `flat`, and clear their gradients."""
+        for p, values in zip(self.named.values(), self.flat.split_with_sizes(self._sizes)):
+            p.grad = None
+            p.data.copy_(values.view(p.shape))
+
+    def collect(self, is_first: bool) -> None:
+        """Add the parameters' gradients to `grad`, or replace it if `is_first`, and clear them."""
+        for p, into in zip(self.named.values(), self.grad.split_with_sizes(self._sizes)):
+            if p.grad is not None:
+                (into.copy_ if is_first else into.add_)((p.grad.to_dense() if p.grad.is_sparse else p.grad).reshape(-1).to(into))
+            elif is_first:
+                into.zero_()
+            p.grad = None
+
+    def vector(self) -> Tensor:
+        """Return a copy of the parameters."""
+        return torch.cat([p.detach().reshape(-1).to("cpu", torch.float32) for p in self.named.values()])
+
+    def take_back(self) -> None:
+        """End the use of the module by user code. There is no copy of the frozen tensors from which a conversion could be undone."""
+        trained = [id(p) for p in self._module.parameters() if p.requires_grad]
+        if [p.dtype for p in self._module.parameters()] != self._types or trained != list(map(id, self.named.values())):
+            raise TypeError("an algorithm must not convert, replace or freeze the parameters of a task's model; do that in model(self)")
+
+
+class TaskNetwork:
+    """A task with its module. `description` is the engine's."""
+
+    shape = [FIELDS]
+
+    def __init__(self, task: Task, description: Dict[str, Any]) -> None:
+        self.task, self.name, self.seed = task, type(task).__name__, description["task"]["seed"]
+        self.data = TaskData(task, description["task"]["fingerprints"])
+        self._mode, task._loss_name = description["buffers"], description["loss"]
+        self.module = create_module(task, self.seed)
+        self.memory = TrainedParameters(self.module)
+        if not self.memory.named:
+            raise TypeError(f"{self.name}.model has no parameter that requires a gradient")
+        if task.micro_batch is not None and task.micro_batch < 1:
+            raise ValueError(f"model.micro_batch: {task.micro_batch} is out of range; use an integer >= 1")
+        self.start, self.untrained = self.memory.vector(), untrained_hashes(self.module)
+        self.dim, self._device = len(self.start), next(iter(self.memory.named.values())).device
+        self._shares_forward = not self.defines("loss") and not self.defines("outputs")
+
+    def adopt(self, traits: TaskTraits) -> None:
+        """Complete the network with the findings about it. Raises ValueError if they are those of another model."""
+        if base_hash(self.untrained, traits.buffers) != traits.base:
+            raise ValueError(f"{self.name}.model gives other frozen tensors than when the run started; it must be the same in every process")
+        self.traits = traits
+        self.buffers = Buffers(self.module, traits.buffers, self._mode == "constant")
+        self.buffers.are_frozen = self._mode == "frozen"
+        self._constants = Constants(self.module, self.buffers.tensors)
+
+    def defines(self, method: str) -> bool:
+        """Whether the task overrides a method."""
+        return getattr(type(self.task), method) is not getattr(Task, method)
+
+    def splits(self, samples: int) -> bool:
+        """Whether the gradient of so many samples is computed in pieces."""
+        return self.traits.splits_batches and samples > (self.task.micro_batch or _MICRO_BATCH)
+
+    def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
+        """References need no conversion."""
+        return inputs, labels
+
+    def piece(self, samples: Sequence[Reference], batch: Any = None) -> Piece:
+        """Read samples, unless their batch is given, and weigh them."""
+        batch = _moved(self.data.batch(samples), self._device) if batch is None else batch
+        weight = self.task.weight(batch)
+        weight = float(len(samples) if weight is None else weight)
+        if not 0 <= weight < float("inf"):
+            raise ValueError(f"{self.name}.weight returned {weight}; return a number >= 0")
+        return Piece(samples, batch, weight)
+
+    def compute(self, piece: Piece, with_outputs: bool = False) -> Tuple[Tensor, Any]:
+        """Return the mean loss, and the task's outputs if asked. Both see the same random numbers."""
+        seeds.seed_step(piece.samples[0].seed, 2)
+        if self._shares_forward:
+            result = forward(self.module, piece.batch)
+            loss, outputs = default_loss(self.task, self.module, piece.batch, result), default_outputs(result)
+        else:
+            loss, outputs = self.task.loss(self.module, piece.batch), self.outputs(piece) if with_outputs else None
+        if not isinstance(loss, Tensor) or loss.numel() != 1:
+            raise TypeError(f"{self.name}.loss must return the mean loss as a tensor with one element")
+        return loss.reshape(()), outputs
+
+    def outputs(self, piece: Piece) -> Any:
+        """Return the task's outputs."""
+        seeds.seed_step(piece.samples[0].seed, 2)
+        return self.task.outputs(self.module, piece.batch)
+
+    def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None, batch: Any = None) -> float:
+        """
+        Store the gradient of the mean loss, times n·scale, adding that of the scaled `term(outputs, representation)` if given.
+        `batch` replaces the samples of `inputs`.
+        """
+        self._begin(training=True)
+        samples = references(inputs)
+        pieces = [self.piece(samples, batch)] if batch is not None else list(self._pieces(samples, term is None and self.traits.splits_batches))
+        total, value = sum(piece.weight for piece in pieces), 0.0
+        if total == 0:
+            self.memory.grad.zero_()
+        for number, piece in enumerate(piece for piece in pieces if piece.weight > 0):
+            loss = self.compute(piece)[0] if term is None else self._with_term(piece, labels, term)
+            loss = loss * (piece.weight / total * round(scale * len(samples), 5))
+            if loss.requires_grad:
+                loss.backward()  # type: ignore[no-untyped-call]
+            self.memory.collect(is_first=number == 0)
+            value += loss.item()
+        self._constants.check()
+        return value
+
+    def update_statistics(self, inputs: Tensor, is_first: bool) -> None:
+        """Add a batch to the statistics of all BatchNorm layers."""
+        self._begin(training=True)
+        with self.buffers.cumulative(is_first), torch.no_grad():
+            self.compute(self.piece(references(inputs)))
+
+    def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
+        """Return the scores, of shape (n, outputs), and the representation, of shape (n, width), in evaluation mode."""
+        self._begin(training=False)
+        with torch.no_grad():
+            scores, representations = zip(*(split_outputs(self.outputs(piece)) for piece in self._pieces(references(inputs))))
+        return torch.cat(scores), torch.cat(representations)
+
+    def results(self, inputs: Tensor, labels: Tensor, for_metrics: bool, with_own_metrics: bool) -> Tensor:
+        """
+        Return a row for each sample: its piece's mean loss, its share of the piece's weight, its accuracy, its predicted class, the last
+        score minus the first, and its piece's metrics.
+        """
+        self._begin(training=False)
+        names = [name for name in self.traits.metrics if name != "accuracy"]
+        has_own_accuracy, has_scores = "accuracy" in self.traits.metrics, self.traits.outputs > 0 and self.traits.has_targets
+        table, at = torch.zeros(len(inputs), 5 + len(names)), 0
+        for piece in self._pieces(references(inputs)):
+            rows, known, at = table[at:at + len(piece.samples)], labels[at:at + len(piece.samples)], at + len(piece.samples)
+            with torch.no_grad():
+                loss, outputs = self.compute(piece, has_scores)
+                own = self.metrics(piece) if piece.weight > 0 and (has_own_accuracy or (with_own_metrics and names)) else {}
+            rows[:, 0], rows[:, 1] = loss.item() if piece.weight > 0 else 0, piece.weight / len(rows)
+            if has_scores:
+                z = split_outputs(outputs)[0]
+                z = torch.cat([torch.zeros_like(z), z], 1) if z.shape[1] == 1 else z
+                rows[:, 2], rows[:, 3], rows[:, 4] = z.argmax(1) == self._targets(piece, known, for_metrics), z.argmax(1), z[:, -1] - z[:, 0]
+            for name, value in own.items():
+                rows[:, 2 if name == "accuracy" else 5 + names.index(name)] = value
+        self._constants.check()
+        return table
+
+    def metrics(self, piece: Piece, is_trial: bool = False) -> Dict[str, float]:
+        """Return the task's own metrics."""
+        seeds.seed_step(piece.samples[0].seed, 2)
+        values = self.task.metrics(self.module, piece.batch)
+        if not isinstance(values, Mapping) or not (is_trial or set(values) == set(self.traits.metrics)):
+            raise TypeError(f"{self.name}.metrics must return a dict with the same names for every batch")
+        return {name: float(value) for name, value in values.items()}
+
+    def _begin(self, training: bool) -> None:
+        self.memory.push()
+        if training:
+            self.buffers.train()
+        else:
+            self.module.eval()
+
+    def _pieces(self, samples: List[Reference], may_split: bool = True) -> Iterator[Piece]:
+        size = (self.task.micro_batch or _MICRO_BATCH) if may_split else len(samples)
+        return (self.piece(samples[first:first + size]) for first in range(0, len(samples), size))
+
+    def _with_term(self, piece: Piece, labels: Tensor, term: Loss) -> Tensor:
+        if self.traits.has_targets and not self.traits.width:
+            self._targets(piece, labels, must_match=True)
+        loss, outputs = self.compute(piece)
+        if not self._shares_forward:
+            # Only the first forward pass moves the buffers.
+            moved, outputs = self.buffers.read(), self.outputs(piece)
+            self.buffers.write(moved)
+        return loss + term(*split_outputs(outputs)) / len(piece.samples)
+
+    def _targets(self, piece: Piece, labels: Tensor, must_match: bool) -> Tensor:
+        targets = targets_of(piece)
+        if targets is not None and must_match and not torch.equal(targets, labels.long()):
+            raise ValueError(f"{self.name}.labels differ from the classes in the batch, but this experiment needs them to be equal")
+        return labels.long() if targets is None else targets
+
+
+def create_module(task: Task, seed: int) -> nn.Module:
+    """Call the task's `model` with seeded generators."""
+    seeds.seed_all(seed)
+    module = task.model()
+    if not isinstance(module, nn.Module):
+        raise TypeError(f"{type(task).__name__}.model returned a {type(module).__name__}, but a model must be a torch.nn.Module")
+    return module
+
+
+def untrained_hashes(module: nn.Module) -> Dict[str, str]:
+    """Return the SHA-256 of each frozen parameter, each buffer, and each array that a layer holds as a plain attribute."""
+    tensors: Dict[str, Any] = {name: p for name, p in module.named_parameters() if not p.requires_grad}
+    tensors.update(module.named_buffers())
+    for prefix, part in module.named_modules():
+        tensors.update({f"{prefix}:{name}": value for name, value in vars(part).items() if isinstance(value, (Tensor, np.ndarray))})
+    digests = {name: hashlib.sha256() for name in tensors}
+    for name, tensor in tensors.items():
+        feed(digests[name], tensor)
+    return {name: digest.hexdigest() for name, digest in digests.items()}
+
+
+def base_hash(untrained: Dict[str, str], changing: Sequence[str]) -> str:
+    """Return one SHA-256 for all tensors that a run does not store."""
+    return hashlib.sha256(repr([item for item in untrained.items() if item[0] not in changing]).encode()).hexdigest()
+
+
+def split_outputs(outputs: Any) -> Tuple[Tensor, Tensor]:
+    """Return the scores and the representation, or the scores twice, as float32 in host memory."""
+    scores, representation = outputs if isinstance(outputs, (tuple, list)) else (outputs, outputs)
+    return scores.float().cpu(), representation.float().cpu()
+
+
+def targets_of(piece: Piece) -> Optional[Tensor]:
+    """Return the class of each sample if the batch has them in the usual place."""
+    batch = piece.batch
+    targets = batch.get("labels") if isinstance(batch, Mapping) else batch[1] if isinstance(batch, (tuple, list)) and len(batch) == 2 else None
+    if isinstance(targets, Tensor) and targets.shape == (len(piece.samples),) and not targets.is_floating_point():
+        return targets.long().cpu()
+    return None
+
+
+def _moved(value: Any, device: torch.device) -> Any:
+    if device.type == "cpu":
+        return value
+    if hasattr(value, "to"):
+        return value.to(device)
+    if isinstance(value, Mapping):
+        return {key: _moved(item, device) for key, item in value.items()}
+    return type(value)(_moved(item, device) for item in value) if type(value) in (list, tuple) else value

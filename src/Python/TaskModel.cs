@@ -1,0 +1,102 @@
+using System.Text.Json;
+
+namespace Starling.Python;
+
+/// <summary>A <c>starling.Task</c> as a kind of section <c>model</c>. Its vector has the trained parameters and changing buffers.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="definition">The class.</param>
+internal sealed class TaskModel(PythonProgram program, PythonDefinition definition)
+{
+    private const string InPython = "keeps its samples in Python";
+
+    // An experiment is loaded more than once, and creating its model may take minutes.
+    private Findings? _last;
+
+    /// <summary>The key with which a resolved experiment records the tensors that the run does not store.</summary>
+    public static Option BaseHash { get; } = new(
+        "base_sha256", OptionKind.Text, "Expected SHA-256 of the task's frozen tensors. A model with a different hash is rejected.")
+    {
+        Pattern = "^[0-9a-f]{64}$",
+        PatternText = "64 lower-case hexadecimal digits",
+        DefaultText = "not checked",
+    };
+
+    public ModelKind Kind => new(definition.Name, definition.Summary, [.. definition.Options, BaseHash], Create)
+    {
+        HasOwnStart = true,
+        StaysOnHost = true,
+        IsInPython = true,
+        IsTask = true,
+        ReadsText = true,
+        Traits = [Trait.ContinuousFeatures.RuledOut(InPython), Trait.FlippableLabels.RuledOut(InPython)],
+        Validate = v =>
+        {
+            if (v.Get<string>("data.source") is { } source && source != definition.Name && source != ExternalSource.Kind.Name)
+                v.Reject("data.source", $"the task {definition.Name} has its own samples; use source: {definition.Name}");
+            v.Forbid($"{definition.Name} {InPython}; normalise them in its data method", "data.normalise");
+        },
+    };
+
+    private Architecture Create(OptionValues options, ModelTask task)
+    {
+        task.RequireBias(definition.Name);
+        var (found, model) = Probe(new(definition.Name, definition.Arguments(options), task, isEarlier: false) { IsTask = true });
+        var traits = found.GetProperty("traits");
+        var hash = traits.GetProperty("base").GetString();
+        if (options.TextOrNull(BaseHash.Name) is { } expected && expected != hash)
+        {
+            throw new InputException(
+                $"model.base_sha256: the frozen tensors of {definition.Name} have the hash {hash}, not {expected}; this is not the "
+                + "model that the experiment was created with. To start a new run with it, remove this key.");
+        }
+
+        var (parameters, layout, changing) = PythonModule.TensorsOf(found);
+        program.Register(layout, model);
+        var (outputs, metrics) = (traits.GetProperty("outputs").GetInt32(), PythonDefinition.Texts(traits.GetProperty("metrics")));
+        var hasScores = outputs > 0 && traits.GetProperty("has_targets").GetBoolean();
+        var scoresClasses = hasScores && Math.Max(outputs, 2) == task.Input.Classes;
+        var report = new TaskReport(hasScores, scoresClasses, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
+        var start = PythonModule.Start(program, model, layout);
+        return new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
+        {
+            Layers = [.. model.Width > 0 ? [Layer.Representation] : (Layer[])[], .. scoresClasses ? [Layer.Outputs] : (Layer[])[]],
+            Dependencies = program.Signature,
+            Buffers = [.. changing.Select(buffer => buffer with { IsSaved = true })],
+            HasBatchNorm = found.GetProperty("batch_norm").GetBoolean(),
+            Task = report,
+            Module = new(options.With(BaseHash.Name, hash), [], [], path => ReadTensors(path, changing))
+            {
+                Notes = PythonDefinition.Texts(found.GetProperty("notes")),
+                Unused = PythonDefinition.Texts(found.GetProperty("unused")),
+                Recipe = model.Recipe,
+            },
+        };
+    }
+
+    // The worker that tries the task keeps its model.
+    private (JsonElement Found, PythonModel Model) Probe(PythonModel plain)
+    {
+        var text = JsonSerializer.Serialize(plain.Description);
+        if (_last is { } last && last.Text == text)
+            return (last.Report, Complete(last.Report));
+        var found = program.Checked(process => process.Create(() => process.Ask("probe_task", plain.Description), Complete), plain);
+        _last = new(text, found);
+        return (found, Complete(found));
+
+        PythonModel Complete(JsonElement report) => plain.With(report, []);
+    }
+
+    // A run's model.safetensors has the buffers too, and nothing else would restore them.
+    private static IReadOnlyList<SafeTensor>? ReadTensors(string path, ChangingBuffer[] buffers)
+    {
+        if (!SafeTensorsReader.IsOne(path) && !StateDictReader.IsOne(path))
+            return null;
+        var tensors = SafeTensorsReader.IsOne(path) ? SafeTensorsReader.Read(path) : StateDictReader.Read(path);
+        var names = Array.ConvertAll(buffers, buffer => buffer.Name);
+        if (names.Except(tensors.Select(tensor => tensor.Name)).ToArray() is [_, ..] missing)
+            throw new InputException($"model.init: {path} lacks the buffers {Names.List(missing, "in all")}; load it in the task's model.");
+        return [.. tensors.Select(tensor => names.Contains(tensor.Name) ? tensor with { IsInteger = false } : tensor)];
+    }
+
+    private sealed record Findings(string Text, JsonElement Report);
+}

@@ -1,0 +1,11 @@
+namespace Starling.Training.Models;
+
+/// <summary>What the evaluation of a Python task gives beside its loss.</summary>
+/// <param name="HasScores">Whether it predicts a class for each sample, and knows the right one.</param>
+/// <param name="ScoresClasses">Whether it has one score for each class of the dataset's labels.</param>
+/// <param name="HasOwnAccuracy">Whether its metric <c>accuracy</c> replaces the share of right predictions.</param>
+/// <param name="Metrics">The names of its other metrics.</param>
+internal sealed record TaskReport(bool HasScores, bool ScoresClasses, bool HasOwnAccuracy, IReadOnlyList<string> Metrics)
+{
+    public bool HasAccuracy => HasScores || HasOwnAccuracy;
+}
