@@ -107,6 +107,8 @@ class Program:
         what = f"{type(failure).__name__}: {failure}"
         if isinstance(failure, MemoryError) or "out of memory" in what or "can't allocate memory" in what:
             what += " The worker ran out of memory; lower local.batch_size or a task's model.micro_batch, or lower parallelism."
+        if "'indices'" in what and "FloatTensor" in what:
+            what += ". A plain module gets its inputs as float32; call .long() on them, or use a starling.Task."
         if isinstance(failure, SystemExit):
             what = (
                 f"sys.exit({failure.code!r}) was called, but a plug-in must not exit; put code that runs the file as a script, "

@@ -1,5 +1,7 @@
 """What a worker finds out about a module before the first round."""
 
+from types import SimpleNamespace
+
 import pytest
 import torch
 from conftest import probe
@@ -115,3 +117,12 @@ def test_forward_may_replace_a_parameter_but_never_change_a_buffer():
     assert network.module.weight.data_ptr() == flat.data_ptr()
     with pytest.raises(TypeError, match="training changes the buffer largest"):
         network.gradient(torch.ones(3, 3), torch.zeros(3), 1 / 3)
+
+
+def test_the_logits_of_a_result_object_are_the_outputs():
+    class Wrapped(nn.Linear):
+        def forward(self, x):
+            return SimpleNamespace(logits=super().forward(x))
+
+    module = Wrapped(3, 2)
+    assert torch.equal(Network(module, "cross_entropy", [3], 2).forward(torch.ones(1, 3))[0], module(torch.ones(1, 3)).logits)
