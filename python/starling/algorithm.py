@@ -11,8 +11,8 @@ if TYPE_CHECKING:
 
 class Batch(NamedTuple):
     """
-    The mini-batch of one local step. For a task, `inputs` is the collated batch. With a built-in model, the samples stay in the engine, and
-    `inputs` and `labels` are None.
+    The mini-batch of one local step. For a task, `inputs` is the collated batch, and `labels` are None unless samples have classes.
+    With a built-in model, the samples stay in the engine, and `inputs` and `labels` are None.
     """
 
     inputs: Any

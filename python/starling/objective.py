@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Optional
+from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Tuple
 
 from torch import Tensor, nn
 
+from . import seeds
 from .algorithm import Batch, Local
 from .task_data import references
-from .task_network import TaskNetwork
+from .task_network import TaskNetwork, targets_of
 
 if TYPE_CHECKING:
     from .worker import Worker
@@ -24,9 +25,8 @@ class Objective(Local):
         self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
         # Only the first gradient of the call and of each step moves the buffers.
         self._moves_buffers = True
-        # For a task, the references of each step's samples, and the last collated batch.
-        self._references: Dict[int, Tensor] = {}
-        self._collated: Optional[Batch] = None
+        # For a task, each step's batch as the engine has sent it.
+        self._references: Dict[int, Tuple[Tensor, Tensor]] = {}
 
     def batches(self) -> Iterator[Batch]:
         for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
@@ -36,11 +36,13 @@ class Objective(Local):
                 yield self._with_samples(batch)
 
     def _with_samples(self, batch: Batch) -> Batch:
-        if batch.inputs is None or not isinstance(network := self._worker.own, TaskNetwork):
+        if batch.labels is None or not isinstance(network := self._worker.own, TaskNetwork):
             return batch
-        self._references[batch.number] = batch.inputs
-        self._collated = batch._replace(inputs=network.piece(references(batch.inputs)).batch)
-        return self._collated
+        self._references[batch.number] = batch.inputs, batch.labels
+        with seeds.preserved():
+            piece = network.piece(references(batch.inputs))
+        targets = targets_of(piece)
+        return Batch(piece.batch, targets.float() if targets is not None else batch.labels if network.has_labels else None, batch.number)
 
     # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers, and between two steps its code is in no cache.
     def _gathered(self) -> Iterator[List[Batch]]:
@@ -56,17 +58,18 @@ class Objective(Local):
 
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
         moves, self._moves_buffers = self._moves_buffers, False
-        if batch.inputs is None or batch.labels is None:
+        if batch.inputs is None:
             return self._worker.request(y, "gradient", batch.number, moves)
         network = self._worker.own
         network.memory.load(y)
         before = None if moves else network.buffers.read()
         if isinstance(network, TaskNetwork):
-            # A batch that must be split is read again in pieces, unless the algorithm has replaced its inputs.
-            is_unchanged = self._collated is not None and batch.inputs is self._collated.inputs
-            given = None if is_unchanged and network.splits(len(batch.labels)) else batch.inputs
-            network.gradient(self._references[batch.number], batch.labels, 1 / len(batch.labels), batch=given)
+            # The algorithm may have changed the batch, so it is used as it is. The task's seeds must not reset the algorithm's.
+            samples, labels = self._references[batch.number]
+            with seeds.preserved():
+                network.gradient(samples, labels, 1 / len(labels), batch=batch.inputs)
         else:
+            assert batch.labels is not None
             network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
         if before is not None:
             network.buffers.write(before)

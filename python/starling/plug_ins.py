@@ -12,6 +12,12 @@ from typing import Any, Dict, Iterator, List, Mapping, Optional
 
 import numpy as np
 
+from . import options
+from .task import Task
+
+# An attribute with one of these names is not an option.
+_MODEL_KEYS = ("kind", "bias", "loss", "init", "regulariser", "parts", "buffers", "options", "has_classes", "base_sha256")
+
 _CELLS = '''"""The classes of a notebook, written by cloudpickle. Loading them executes code, and needs the same version of Python."""
 import base64
 import pickle
@@ -30,10 +36,10 @@ class Definitions:
         """Return a value as JSON can hold it, and remember its classes. Raises TypeError for an object that has no such form."""
         if isinstance(value, type) or inspect.isfunction(value):
             if self.by_name.setdefault(value.__name__, value) is not value:
-                raise ValueError(f"{key}: two different classes or functions are named {value.__name__}; rename one")
+                raise ValueError(f"{key}: two classes or functions are named {value.__name__}, but all of a run must be defined in one file")
             return value.__name__
         if isinstance(value, Mapping):
-            return {name: self.plain(f"{key}.{name}", item) for name, item in value.items()}
+            return {name: self.plain(f"{key}.{name}", item) for name, item in {**_present_options(value.get("kind")), **value}.items()}
         if isinstance(value, (list, tuple, range)):
             return [self.plain(key, item) for item in value]
         if isinstance(value, os.PathLike):
@@ -71,6 +77,12 @@ class Definitions:
                 "install cloudpickle"
             ) from None
         return base64.b64encode(cloudpickle.dumps(self.by_name)).decode()
+
+
+# Workers import a task's file again, and would not see what the script has assigned to its attributes.
+def _present_options(kind: Any) -> Dict[str, Any]:
+    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, Task) else []
+    return {option.name: option.default for option in found if option.default is not None and option.name not in _MODEL_KEYS}
 
 
 def _file_of(kind: Any) -> Optional[str]:

@@ -46,7 +46,7 @@ def study(arms: Mapping[str, Mapping[str, Any]], *, seeds: int = 5, out: AnyPath
         arms: The keys of each experiment by its name. Classes and functions may stand in place of their names, as in `run`.
         seeds: The number of seeds.
         out: The study directory. Calling again with the same arguments continues an interrupted study.
-        keys: The keys that all arms have, unless they give their own.
+        keys: The keys that all arms have. An arm's key replaces the whole section of that name.
 
     Raises:
         RuntimeError: The study failed. The message contains the reason.

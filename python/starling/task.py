@@ -20,7 +20,10 @@ class Task:
     """
 
     micro_batch: Optional[int] = None
-    """The most samples in one forward pass; by default 64. Larger batches are split, and their gradients are added by `weight`."""
+    """
+    The most samples in one forward pass. Larger batches are split, and their gradients are added by `weight`. The default is 64, but the
+    batches of a task that has its own loss and no `weight` are split only if this is set.
+    """
 
     _loss_name = "cross_entropy"
 
@@ -100,6 +103,12 @@ def default_loss(task: Task, model: Module, batch: Any, result: Any) -> Tensor:
         loss = own(z, target)
         return torch.as_tensor(loss).mean()
     if task._loss_name == "cross_entropy":
+        are_classes = not target.is_floating_point() or (target.shape == z.shape and target.min() >= 0 and (target.sum(1) - 1).abs().max() < 1e-2)
+        if z.dim() < 2 or z.shape[1] < 2 or not are_classes:
+            raise TypeError(
+                "the default loss is the cross-entropy, which needs two or more outputs, and integer classes or probabilities as targets; "
+                "set model.loss to half_squared_error or logistic, or define loss(self, model, batch)"
+            )
         return F.cross_entropy(z.float(), target if target.is_floating_point() else target.long())
     z, target = z.float(), target.float().reshape(z.shape)
     return F.binary_cross_entropy_with_logits(z, target) if task._loss_name == "logistic" else F.mse_loss(z, target) / 2

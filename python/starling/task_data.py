@@ -55,8 +55,8 @@ class TaskData:
         """Return a dataset, or None if the task has no such test samples."""
         if number not in self._datasets:
             client, is_test = divmod(number, 2)
-            # The same seed for both splits lets the task divide one dataset at random.
-            seeds.seed_all(client)
+            # With one seed for all splits and clients, the parts of a dataset that the task divides at random do not overlap.
+            seeds.seed_all(0)
             data = self._task.data(not is_test, **({"client": client} if has_client_datasets(self._task) else {}))
             if isinstance(data, DataLoader) or not (is_test and data is None or hasattr(data, "__len__") and hasattr(data, "__getitem__")):
                 raise TypeError(
@@ -88,6 +88,8 @@ class TaskData:
             f"{self._name}.data returns other samples each time, even with the global generators seeded, so the run cannot be reproduced; "
             "seed the generator that it uses."
         ]
+        if len(train) > 1 and self._is_repeatable and len({part["fingerprint"] for part in parts[:len(train)]}) == 1:
+            notes.append(f"{self._name}.data seems to return the same samples for every client; to generate others, seed a generator with client.")
         return dict(parts=parts, class_names=self._number_classes(parts), notes=notes)
 
     def _read(self, sample: Reference) -> Any:

@@ -97,6 +97,7 @@ class TaskNetwork:
     def __init__(self, task: Task, description: Dict[str, Any]) -> None:
         self.task, self.name, self.seed = task, type(task).__name__, description["task"]["seed"]
         self.data = TaskData(task, description["task"]["fingerprints"])
+        self.has_labels = description["told"]["classes"] > 0
         self._mode, task._loss_name = description["buffers"], description["loss"]
         self.module = create_module(task, self.seed)
         self.memory = TrainedParameters(self.module)
@@ -120,10 +121,6 @@ class TaskNetwork:
     def defines(self, method: str) -> bool:
         """Whether the task overrides a method."""
         return getattr(type(self.task), method) is not getattr(Task, method)
-
-    def splits(self, samples: int) -> bool:
-        """Whether the gradient of so many samples is computed in pieces."""
-        return self.traits.splits_batches and samples > (self.task.micro_batch or _MICRO_BATCH)
 
     def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
         """References need no conversion."""

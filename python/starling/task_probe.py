@@ -36,6 +36,7 @@ class TaskProbe:
             changing = self._try_step(piece)
             network.adopt(TaskTraits(changing, base_hash(network.untrained, changing)))
             self._has_batch_norm = any(isinstance(part, _BatchNorm) and part.training for part in network.buffers.train().modules())
+            self._note_frozen_layers()
             network.module.eval()
             with torch.no_grad():
                 network.traits = network.traits._replace(
@@ -77,6 +78,18 @@ class TaskProbe:
         module.zero_grad(set_to_none=True)
         return restore_changed(module, before)
 
+    def _note_frozen_layers(self) -> None:
+        network = self._network
+        layers = dict(network.module.named_modules())
+        for key in () if network.buffers.are_frozen else network.buffers.tensors:
+            parameters = list(layers[key.rpartition(".")[0]].parameters(recurse=False))
+            if parameters and not any(p.requires_grad for p in parameters):
+                self._notes.append(
+                    f"{self._name}: training changes the buffer {key} of a frozen layer, as after model.train() in PyTorch; to keep "
+                    "pretrained statistics, set model.buffers: { kind: frozen }."
+                )
+                return
+
     def _splits_batches(self, samples: Sequence[Reference]) -> bool:
         network = self._network
         is_separable = self._is_separable(samples)
@@ -86,7 +99,9 @@ class TaskProbe:
             reason, remedy = "its loss is not the weighted mean of the losses of a batch's parts", "define weight(self, batch) if it should be"
             self._notes.append(f"{self._name}: batches are never split, and losses depend on the evaluation's batches, because {reason}.")
         else:
-            return True
+            # A few samples cannot prove that a loss may be split: its class weights may differ only for a rare class.
+            has_own_loss = network.defines("loss") or callable(getattr(network.module, "loss", None))
+            return not has_own_loss or network.defines("weight") or network.task.micro_batch is not None
         if network.task.micro_batch is not None:
             raise TypeError(f"model.micro_batch: the batches of {self._name} cannot be split, because {reason}; remove this option, and {remedy}")
         return False

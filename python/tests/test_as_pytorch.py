@@ -193,7 +193,7 @@ def test_what_would_give_a_wrong_result_is_rejected(home, runs):
     assert code == 2 and [message for message in experiments if message not in output] == [], output
     assert not (home / "rejected").exists()
     code, output = call("plan", "net.py", *write_all(home, {"external": starting("Whole", data=external)}), cwd=home)
-    assert code == 2 and "external clients receive only parameters" in output, output
+    assert code == 2 and "which external clients do not receive" in output, output
 
 
 @pytest.mark.parametrize(

@@ -250,12 +250,13 @@ def test_an_infinite_loss_is_a_divergence(folder, starling):
     assert code == 3, output
 
 
-def test_classes_of_two_files_or_of_none_are_refused(folder):
+def test_classes_of_two_files_or_of_none_are_refused(folder, monkeypatch):
     one, other = write(folder, NET, "one").Net, write(folder, NET, "other").Net
     with pytest.raises(ValueError, match="must be defined in one file"):
         package.run("digits.yaml", model={"kind": one}, algorithm={"name": other})
     scope = {"__name__": "notebook"}
     exec(NET, scope)
+    monkeypatch.setitem(sys.modules, "cloudpickle", None)
     with pytest.raises(ValueError, match="%%writefile"):
         package.run("digits.yaml", model={"kind": scope["Net"]})
 

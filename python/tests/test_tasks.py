@@ -11,6 +11,8 @@ from torch.nn import functional as F
 
 import starling
 from starling import tensors
+from starling.plug_ins import Definitions
+from starling.task_data import TaskData
 
 TASKS = """
 import random
@@ -91,6 +93,43 @@ class Contrastive(Points):
         z = model(batch[0])
         return F.cross_entropy(z @ z.T, torch.arange(len(z)))
 
+class Imbalanced(Points):
+    def model(self):
+        torch.manual_seed(1)
+        return nn.Sequential(nn.BatchNorm1d(4).requires_grad_(False), nn.Linear(4, 2))
+
+    def data(self, train):
+        return TensorDataset(points(200, 1).tensors[0], (torch.arange(200) % 100 > 90).long())
+
+class Rare(Imbalanced):
+    def model(self):
+        return super().model()[1]
+
+    def loss(self, model, batch):
+        return F.cross_entropy(model(batch[0]), batch[1], torch.tensor([1.0, 30.0]))
+
+class Divided(Points):
+    def data(self, train, client):
+        own = torch.utils.data.random_split(points(40, 1), [20, 20])[client]
+        return torch.utils.data.random_split(own, [15, 5])[not train]
+
+class Regression(Points):
+    def data(self, train):
+        return TensorDataset(torch.randn(9, 4), torch.randn(9, 3))
+
+class Pairs(Points):
+    def data(self, train):
+        return list(super().data(train))
+
+class Inspecting(starling.Algorithm):
+    def client(self, f, x):
+        for batch in f.batches():
+            assert torch.equal(batch.labels.long(), batch.inputs[1])
+            batch.inputs[1].zero_()
+            gradients, draws = zip(*((f.gradient(x, batch), random.random()) for _ in range(2)))
+            assert draws[0] != draws[1]
+        return dict(dx=-gradients[0])
+
 class Plain(starling.Algorithm):
     pass
 
@@ -131,6 +170,9 @@ def runs(home):
         "python": experiment("Tokens", {"micro_batch": 3}, algorithm={"name": "Plain"}),
         "loop": experiment("Tokens", algorithm={"name": "Loop"}),
         "normed": experiment("Normed"),
+        "rare": experiment("Rare"),
+        "imbalanced": experiment("Imbalanced"),
+        "inspecting": experiment("Pairs", algorithm={"name": "Inspecting"}, rounds=5),
         "contrastive": experiment("Contrastive"),
         "points": experiment("Points", data={"clients": 4, "partition": {"kind": "dirichlet", "alpha": 1}}, evaluation={"metrics": ["f1"]}),
         "reseeded": experiment("Points", seed=5),
@@ -141,10 +183,10 @@ def runs(home):
     })
 
 
-def federated(home, kind, start=None):
-    """FedAvg on the two halves of the task's samples, in plain PyTorch. Returns the task, the model and a function for its loss."""
+def federated(home, kind):
+    """FedAvg on the two halves of the task's samples, in plain PyTorch. Returns the task, the model, and its losses on halves and test set."""
     task = runpy.run_path(str(home / "tasks.py"))[kind]()
-    model, data = start or task.model(), task.data(True)
+    model, data = task.model(), task.data(True)
     halves = [[data[i] for i in half] for half in np.array_split(range(len(data)), 2)]
 
     def loss(samples):
@@ -169,6 +211,28 @@ def test_training_and_evaluation_match_a_plain_loop(home, runs, name, kind):
     _, model, (first, second, test) = federated(home, kind)
     torch.testing.assert_close(runs[name].state_dict(), dict(model.state_dict()), atol=1e-6, rtol=1e-6)
     assert (runs[name]["train_loss"][-1], runs[name]["test_loss"][-1]) == pytest.approx(((first + second) / 2, test), rel=1e-5)
+
+
+def test_a_loss_with_class_weights_gets_its_whole_batch(home, runs):
+    torch.testing.assert_close(runs["rare"].state_dict(), dict(federated(home, "Rare")[1].state_dict()), atol=1e-6, rtol=1e-6)
+
+
+def test_a_python_algorithm_trains_on_the_batch_as_it_has_changed_it(home, runs):
+    x = runpy.run_path(str(home / "tasks.py"))["points"](70, 0).tensors[0]
+    assert runs["inspecting"].model()(x).argmax(1).tolist() == [0] * 70
+
+
+def test_the_parts_of_a_random_split_do_not_overlap(home):
+    data = TaskData(runpy.run_path(str(home / "tasks.py"))["Divided"](), {})
+    assert len({tuple(x.tolist()) for number in range(4) for x, _ in data.dataset(number)}) == 40
+
+
+def test_an_attribute_that_a_script_has_set_is_sent_as_an_option():
+    class Wide(starling.Task):
+        width: int = 4
+
+    Wide.width = 32
+    assert Definitions().plain("model", {"kind": Wide}) == {"width": 32, "kind": "Wide"}
 
 
 def test_only_trained_tensors_are_sent_and_stored(runs):
@@ -212,12 +276,13 @@ def test_two_gradients_of_one_batch_see_the_same_random_numbers(runs):
         assert runs["noisy-sam"].parameters[name] == pytest.approx(values, abs=1e-6)
 
 
-def test_a_loss_that_mixes_samples_keeps_its_batch(runs):
+def test_notes_name_a_loss_that_mixes_samples_and_statistics_of_a_frozen_layer(runs):
     assert "batches are never split" in runs["contrastive"].notes
+    assert "to keep pretrained statistics" in runs["imbalanced"].notes
     assert runs["noisy"].notes == runs["tokens"].notes == ""
 
 
-def test_a_run_is_verified_with_two_workers_and_not_with_other_data(home, runs):
+def test_two_workers_give_the_same_hash_and_other_data_or_frozen_tensors_are_rejected(home, runs):
     resolved = runs["noisy"].path / "experiment.yaml"
     assert run_all(home, "tasks.py", {"two": experiment("Noisy", local=BATCHES, parallelism=2)})["two"].hash == runs["noisy"].hash
     (home / "other.py").write_text(TASKS.replace("manual_seed(seed)", "manual_seed(seed + 1)").replace("manual_seed(1)", "manual_seed(2)"))
@@ -228,6 +293,7 @@ def test_a_run_is_verified_with_two_workers_and_not_with_other_data(home, runs):
 def test_what_would_be_computed_wrongly_is_rejected_with_its_remedy(home):
     rejected = {
         "define weight(self, batch)": experiment("Unweighted"),
+        "set model.loss to half_squared_error": experiment("Regression"),
         "Summed.loss returns a sum": experiment("Summed"),
         "the batches of Normed cannot be split": experiment("Normed", {"micro_batch": 4}),
         "the batches of Contrastive cannot be split": experiment("Contrastive", {"micro_batch": 4}),
