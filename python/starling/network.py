@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import zlib
-from typing import Any, List, NamedTuple, Optional, Sequence, Tuple
+from typing import List, NamedTuple, Optional, Sequence, Tuple
 
 import torch
 from torch import Tensor, nn
@@ -13,6 +13,7 @@ from . import losses, seeds
 from .buffers import Buffers, restore_changed
 from .losses import Loss
 from .placement import Placement
+from .task import logits_of
 
 _TASK = ". For other outputs, define the loss in a starling.Task"
 
@@ -121,7 +122,7 @@ class Network:
 
     def forward(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the outputs and the representation, or the outputs twice."""
-        z = _logits(self.module(inputs))
+        z = logits_of(self.module(inputs))
         return (z[0], z[1]) if self.width else (z, z)
 
     # What a module draws is a pure function of parameters and samples, too.
@@ -159,7 +160,7 @@ class Network:
         inputs = (torch.arange(2 * math.prod(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape)
         self.module.train()
         with torch.no_grad():
-            z = _logits(self.module(inputs.long() if self.is_text else inputs))
+            z = logits_of(self.module(inputs.long() if self.is_text else inputs))
         changing = restore_changed(self.module, before)
         wanted = (2, *self.shape, outputs) if self.is_text else (2, outputs)
         if isinstance(z, tuple) and len(z) == 2 and isinstance(z[1], Tensor) and z[1].shape[:-1] == (2,):
@@ -170,8 +171,3 @@ class Network:
         if z.numel() != math.prod(wanted) or (self.is_text and tuple(z.shape) != wanted):
             raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}{_TASK}")
         return changing
-
-
-# A transformers model returns an object.
-def _logits(result: Any) -> Any:
-    return getattr(result, "logits", result)

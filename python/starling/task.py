@@ -97,7 +97,7 @@ def default_loss(task: Task, model: Module, batch: Any, result: Any) -> Tensor:
         if not isinstance(loss, torch.Tensor):
             raise TypeError("model(**batch) has no loss; put `labels` in the batch, or define loss(self, model, batch)")
         return loss
-    result, target = getattr(result, "logits", result), batch[1]
+    result, target = logits_of(result), batch[1]
     z: Tensor = result[0] if isinstance(result, tuple) else result
     if callable(own := getattr(model, "loss", None)):
         loss = own(z, target)
@@ -114,10 +114,15 @@ def default_loss(task: Task, model: Module, batch: Any, result: Any) -> Tensor:
     return F.binary_cross_entropy_with_logits(z, target) if task._loss_name == "logistic" else F.mse_loss(z, target) / 2
 
 
+def logits_of(result: Any) -> Any:
+    """Return the `logits` of a result object, such as a transformers model returns, or else the result itself."""
+    return getattr(result, "logits", result)
+
+
 def default_outputs(result: Any) -> Any:
     """Return the scores in the result of `forward`, perhaps with a representation, or None if it has another form."""
     import torch
 
-    result = getattr(result, "logits", result)
+    result = logits_of(result)
     parts = result if isinstance(result, tuple) and len(result) == 2 else (result,)
     return result if all(isinstance(part, torch.Tensor) and part.dim() == 2 for part in parts) else None

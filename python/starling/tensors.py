@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Tuple
+from typing import TYPE_CHECKING, Any, BinaryIO, Dict, Iterator, List, Tuple
 
 import numpy as np
 import numpy.typing as npt
@@ -41,7 +41,7 @@ def read(path: Path) -> Dict[str, Tensor]:
 def metadata(path: Path) -> Dict[str, str]:
     """Return the file's metadata."""
     with open(path, "rb") as file:
-        return dict(json.loads(file.read(int.from_bytes(file.read(8), "little"))).get("__metadata__", {}))
+        return dict(_header(file).get("__metadata__", {}))
 
 
 def write(path: Path, tensors: Dict[str, Tensor]) -> None:
@@ -62,9 +62,13 @@ def write(path: Path, tensors: Dict[str, Tensor]) -> None:
         file.writelines([len(text).to_bytes(8, "little"), text, *parts])
 
 
+def _header(file: BinaryIO) -> Dict[str, Any]:
+    return dict(json.loads(file.read(int.from_bytes(file.read(8), "little"))))
+
+
 def _entries(path: Path) -> Iterator[Tuple[str, str, List[int], memoryview]]:
     with open(path, "rb") as file:
-        head = json.loads(file.read(int.from_bytes(file.read(8), "little")))
+        head = _header(file)
         data = memoryview(file.read())
     head.pop("__metadata__", None)
     for name, tensor in head.items():

@@ -7,7 +7,11 @@ namespace Starling.Algorithms.Contracts;
 /// <param name="Shape">The tensor's shape in PyTorch. Elements are stored in row-major order.</param>
 /// <param name="Offset">Index of its first element.</param>
 /// <param name="Length">Number of elements.</param>
-public sealed record TensorSlot(string Name, IReadOnlyList<int> Shape, int Offset, int Length);
+public sealed record TensorSlot(string Name, IReadOnlyList<int> Shape, int Offset, int Length)
+{
+    /// <summary>The name up to its last dot, which the weight, bias and buffers of a layer share.</summary>
+    internal string Layer => Name[..Math.Max(0, Name.LastIndexOf('.'))];
+}
 
 /// <summary>Names and shapes of the tensors in the flat parameter vector, in PyTorch's order.</summary>
 public sealed class ParameterLayout

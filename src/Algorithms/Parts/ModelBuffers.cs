@@ -24,8 +24,8 @@ internal sealed class ModelBuffers
         (Count, _offset, Dim) = (buffers.Count, slots[0].Offset, model.Dim - slots[0].Offset);
         LastMovingRound = kind == "frozen" ? 0 : section.IntegerOrNull("freeze_after") ?? int.MaxValue;
 
-        var layers = model.Slots.SkipLast(Count).ToLookup(LayerOf);
-        var roles = slots.Zip(buffers).ToLookup(pair => kind == "averaged" && IsPersonal(layers[LayerOf(pair.First)]) ? "personal" : kind);
+        var layers = model.Slots.SkipLast(Count).ToLookup(slot => slot.Layer);
+        var roles = slots.Zip(buffers).ToLookup(pair => kind == "averaged" && IsPersonal(layers[pair.First.Layer]) ? "personal" : kind);
         (Averaged, Personal) = (new(roles["averaged"], _offset), new(roles["personal"], _offset));
 
         bool IsPersonal(IEnumerable<TensorSlot> layer) => layer.Any() && layer.All(tensor => personal.Find(tensor) is not null);
@@ -81,6 +81,4 @@ internal sealed class ModelBuffers
 
     /// <summary>Returns s, shape (b), within a whole model or its gradient in host memory.</summary>
     public Span<float> In(Vector model) => model.Writable.Slice(_offset, Dim);
-
-    private static string LayerOf(TensorSlot tensor) => tensor.Name[..Math.Max(0, tensor.Name.LastIndexOf('.'))];
 }

@@ -29,7 +29,7 @@ internal static class TensorChoice
     {
         if (value is not int count)
             return value is string pattern ? [pattern] : (IReadOnlyList<string>?)value ?? [];
-        var layers = model.Slots.Select(slot => slot.Name).GroupBy(name => name[..Math.Max(0, name.LastIndexOf('.'))]).ToArray();
+        var layers = model.Slots.GroupBy(slot => slot.Layer, slot => slot.Name).ToArray();
         return count <= layers.Length
             ? [.. layers[^count..].SelectMany(layer => layer)]
             : throw new InputException(

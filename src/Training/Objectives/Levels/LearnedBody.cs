@@ -7,9 +7,8 @@ internal sealed class LearnedBody : IUpperLevel
 
     private LearnedBody(ParameterLayout model, double ridge)
     {
-        // weight and bias of a layer have the same name up to the last dot.
-        var layer = LayerOf(model.Slots[^1]);
-        (_ridge, Lower) = (ridge, [.. model.Slots.SkipWhile(slot => LayerOf(slot) != layer)]);
+        var layer = model.Slots[^1].Layer;
+        (_ridge, Lower) = (ridge, [.. model.Slots.SkipWhile(slot => slot.Layer != layer)]);
         if (Lower.Count == model.Slots.Count)
             throw new InputException("bilevel.upper.kind: body needs a model with several layers; use another model, or ridge.");
     }
@@ -27,6 +26,4 @@ internal sealed class LearnedBody : IUpperLevel
 
     public void Complete(LevelBlocks blocks, Vector z, in MeanLoss batch, int client, Vector gradient) =>
         blocks.Y(gradient).Add(_ridge, blocks.Y(z));
-
-    private static string LayerOf(TensorSlot slot) => slot.Name[..(slot.Name.LastIndexOf('.') + 1)];
 }
