@@ -43,7 +43,7 @@ def study(arms: Mapping[str, Mapping[str, Any]], *, seeds: int = 5, out: AnyPath
     Example: study({"fedavg": {}, "scaffold": {"algorithm": {"name": "scaffold"}}}, seeds=3, **experiment)
 
     Args:
-        arms: The keys of each experiment by its name. Classes and functions may stand in place of their names, as in `run`.
+        arms: The keys of each experiment by its name. You can pass classes and functions instead of their names, as in `run`.
         seeds: The number of seeds.
         out: The study directory. Calling again with the same arguments continues an interrupted study.
         keys: The keys that all arms have. An arm's key replaces the whole section of that name.

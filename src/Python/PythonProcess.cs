@@ -64,7 +64,7 @@ internal sealed class PythonProcess : IDisposable
 
     /// <summary>
     /// Whether another model may replace its own: once that is no longer in use, or has had ten times as long as its creation took.
-    /// Otherwise two experiments that share a process would create their models anew for every call.
+    /// Otherwise two experiments that share a process would recreate their models for every call.
     /// </summary>
     public bool MayChangeModel => Model is null
         || Stopwatch.GetElapsedTime(_lastCall) > _creation.Duration || Stopwatch.GetElapsedTime(_creation.Done) > 10 * _creation.Duration;

@@ -17,7 +17,7 @@ internal sealed class MixingBuffers<TNode, TMessage>(IGossipAlgorithm<TNode, TMe
 
     public TNode Mix(TNode node, IReadOnlyList<Inbound<WithBuffers<TMessage>>> inbox, IObjective f, LocalContext ctx)
     {
-        // Float32 weights add up to 1 only roughly, and the division keeps equal buffers equal.
+        // Float32 weights sum to 1 only approximately, and the division keeps equal buffers equal.
         var total = inbox.Sum(l => (double)l.Weight);
         if (!ctx.Buffers!.AreFrozen && total > 0)
             ctx.Buffers.Receive(averaged.Round(j => inbox.Sum(l => (double)l.Weight * l.Message.Buffers[j]) / total));  // s_i ← Σ w_il s_l

@@ -60,7 +60,7 @@ internal static class PartitionFigure
         static Boxes Shaded(Box[] boxes, int shade) => new(boxes, Palette.Colour(0), 0.15 + (0.85 * shade / Shades));
     }
 
-    /// <summary>Columns or rows for numbered items, each a whole number of pixels wide. Its properties are in points.</summary>
+    /// <summary>Columns or rows for numbered items, each with an integer width in pixels. Its properties are in points.</summary>
     private sealed class Bins(int items, int pixels, int minPixels, int maxPixels)
     {
         /// <summary>The items in a bin; the last one may have fewer.</summary>

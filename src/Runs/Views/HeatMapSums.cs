@@ -1,6 +1,6 @@
 namespace Starling.Runs.Views;
 
-/// <summary>Adds up entries of a large table by the cells of its picture.</summary>
+/// <summary>Sums the entries of a large table into the cells of its heat map.</summary>
 /// <param name="rows">Rows of the table.</param>
 /// <param name="columns">Columns of the table.</param>
 internal sealed class HeatMapSums(int rows, int columns)

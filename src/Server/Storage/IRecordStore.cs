@@ -110,7 +110,7 @@ internal enum Table
     /// <summary>What the page shows of an experiment that goes on, beside its curves.</summary>
     Details,
 
-    /// <summary>The secure sum of a round that is not committed yet: <see cref="SecureRecords"/>.</summary>
+    /// <summary>The secure aggregation state of an uncommitted round: <see cref="SecureRecords"/>.</summary>
     SecureSum,
 
     /// <summary>A round's part of trajectory.npz or state.npz, until the run is complete.</summary>

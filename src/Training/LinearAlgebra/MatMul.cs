@@ -1,8 +1,8 @@
 namespace Starling.Training.LinearAlgebra;
 
 /// <summary>
-/// Row-major matrix products on the calling thread, with the same bits on every processor: <see cref="ScalarMatMul"/> defines them, and
-/// neither vector width nor blocking, alignment, batch or thread changes one.
+/// Row-major matrix products on the calling thread, bit-identical on every processor. <see cref="ScalarMatMul"/> defines the results,
+/// which do not depend on vector width, blocking, alignment, batch or thread.
 /// </summary>
 internal static unsafe class MatMul
 {
