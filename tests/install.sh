@@ -11,6 +11,7 @@ cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
 debian_packages=(
   python3-numpy python3-torch python3-pytest python3-venv python3-pip   # file formats and the Python package
   python3-grpcio python3-protobuf python3-yaml python3-cryptography     # the Python client
+  python3-sklearn                                                       # models of scikit-learn
   mypy flake8 shellcheck                                                # linters of .ci/run
   dataset-fashion-mnist postgresql chromium nginx
   procps iproute2                                                       # kill, network namespaces
@@ -18,7 +19,7 @@ debian_packages=(
   texlive-latex-recommended poppler-utils                               # readers of a study's table and figure
   libopenblas0                                                          # makes Debian's NumPy and PyTorch fast
 )
-conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography mlflow-skinny)
+conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography mlflow-skinny scikit-learn cloudpickle)
 
 say() { echo "starling test: $*" >&2; }
 
