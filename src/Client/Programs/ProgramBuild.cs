@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Security;
 using System.Security.Cryptography;
@@ -47,9 +48,36 @@ internal sealed class ProgramBuild(string source)
         return Path.Combine(user.Length > 0 ? user : Path.GetTempPath(), "starling", "programs");
     }
 
+    // The engine in a wheel has its own runtime, so no dotnet started it. It looks for one where ./starling does.
+    private static IEnumerable<string> Hosts()
+    {
+        if (Environment.ProcessPath is { } own && Path.GetFileNameWithoutExtension(own) == "dotnet")
+            yield return own;
+        yield return "dotnet";
+        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        yield return Path.Combine(SharedOptions.Variable("DOTNET_ROOT") ?? Path.Combine(home, ".dotnet"), "dotnet");
+    }
+
+    private static bool HasSdk(string host)
+    {
+        try
+        {
+            using var process = Process.Start(new ProcessStartInfo(host, ["--list-sdks"]) { RedirectStandardOutput = true })!;
+            var versions = process.StandardOutput.ReadToEnd().Split('\n');
+            process.WaitForExit();
+            return versions.Any(line => int.TryParse(line.Split('.')[0], CultureInfo.InvariantCulture, out var major) && major >= 10);
+        }
+        catch (Win32Exception)
+        {
+            return false;
+        }
+    }
+
     private void Build(string project)
     {
-        var host = Environment.ProcessPath is { } own && Path.GetFileNameWithoutExtension(own) == "dotnet" ? own : "dotnet";
+        var host = Hosts().FirstOrDefault(HasSdk) ?? throw new InputException(
+            $"{source}: a C# plug-in needs the .NET 10 SDK, which was not found. Install it from "
+            + "https://dotnet.microsoft.com/download/dotnet/10.0 and put 'dotnet' on your PATH, or pass a compiled plug-in (.dll).");
         string[] command = ["build", project, "-c", "Release", "-v", "quiet", "-nologo", "-o", Path.Combine(_folder, "out")];
         var start = new ProcessStartInfo(host, command)
         {
