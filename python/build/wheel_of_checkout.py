@@ -1,17 +1,33 @@
-"""A build backend that needs only the standard library. It packs the engine's sources, which build themselves where they are first used."""
+"""A build backend that needs only the standard library.
+
+With the .NET SDK, it builds a platform wheel that contains the self-contained engine. Without the SDK, the wheel has only the engine's
+sources, which are built on first use. The setting `engine` (`pip wheel --config-settings engine=binary`) selects one or the other.
+"""
 
 from __future__ import annotations
 
 import base64
 import hashlib
 import io
+import itertools
+import stat
+import sys
 import tarfile
+import tempfile
 import zipfile
 from pathlib import Path
 from typing import Any, Iterable, Iterator, Optional, Tuple
 
+import native_engine
+
 HERE = Path(__file__).resolve().parents[1]
 NAME, VERSION = "starling_federated", "0.1.0"
+INFO = f"{NAME}-{VERSION}.dist-info"
+ENTRY_POINTS = b"[console_scripts]\nstarling = starling.__main__:main\n"
+BINARY = "starling/engine_binary"
+EXECUTABLES = f"{BINARY}/starling", f"{BINARY}/createdump"
+# Most of a platform wheel is libtorch, for which the default level takes twice as long and saves 8 %.
+COMPRESSION = 3
 
 # A source distribution has the engine's sources inside it, and a checkout around it.
 PACKED = "engine_sources"
@@ -21,7 +37,7 @@ ROOT = HERE / PACKED if (HERE / PACKED).is_dir() else HERE.parent
 def engine() -> Iterator[Tuple[str, bytes]]:
     """What ./starling needs to build the command line."""
     entries = "starling", "starling.cmd", "starling.ps1"
-    for pattern in (*entries, "global.json", ".editorconfig", "Directory.*", "src/**/*", "examples/**/*.yaml", "python/starling/*.py"):
+    for pattern in (*entries, "LICENSE", "global.json", ".editorconfig", "Directory.*", "src/**/*", "examples/**/*.yaml", "python/starling/*.py"):
         for path in sorted(ROOT.glob(pattern)):
             if path.is_file() and not {"bin", "obj"} & set(path.relative_to(ROOT).parts):
                 yield path.relative_to(ROOT).as_posix(), path.read_bytes()
@@ -35,7 +51,7 @@ def package() -> Iterator[Tuple[str, bytes]]:
 
 
 def files() -> Iterator[Tuple[str, bytes]]:
-    """The names and contents of the files in the wheel."""
+    """The names and contents of the files in every wheel. A platform wheel needs the sources for StarlingDevice=cuda."""
     yield from package()
     stamp = hashlib.sha256()
     for name, data in engine():
@@ -45,8 +61,29 @@ def files() -> Iterator[Tuple[str, bytes]]:
 
 
 def build_wheel(wheel_directory: str, config_settings: Optional[Any] = None, metadata_directory: Optional[str] = None) -> str:
-    """The hook of `pip install` and `python -m build`."""
+    """The hook of `pip install`, `pip wheel` and `python -m build`."""
+    wanted = (config_settings or {}).get("engine", "auto")
+    if wanted not in ("auto", "binary", "source"):
+        sys.exit(f"starling: --config-settings engine={wanted} is unknown. Set it to auto, binary or source.")
+    if wanted != "source":
+        with tempfile.TemporaryDirectory(prefix="starling-wheel-") as scratch:
+            try:
+                built = ((f"{BINARY}/{name}", path.read_bytes()) for name, path in native_engine.build(ROOT, Path(scratch)))
+                return write_wheel(wheel_directory, itertools.chain(files(), built), native_engine.platform_tag())
+            except native_engine.BuildError as error:
+                if wanted == "binary":
+                    sys.exit(f"starling: cannot build the engine: {error}")
+                print(f"starling: this wheel will build the engine on first use, because {error}", file=sys.stderr)
     return write_wheel(wheel_directory, files())
+
+
+def prepare_metadata_for_build_wheel(metadata_directory: str, config_settings: Optional[Any] = None) -> str:
+    """The hook with which pip resolves dependencies. Without it, pip would build the engine to read them."""
+    folder = Path(metadata_directory, INFO)
+    folder.mkdir(exist_ok=True)
+    (folder / "METADATA").write_bytes(metadata())
+    (folder / "entry_points.txt").write_bytes(ENTRY_POINTS)
+    return INFO
 
 
 def build_editable(wheel_directory: str, config_settings: Optional[Any] = None, metadata_directory: Optional[str] = None) -> str:
@@ -56,7 +93,8 @@ def build_editable(wheel_directory: str, config_settings: Optional[Any] = None, 
 
 def build_sdist(sdist_directory: str, config_settings: Optional[Any] = None) -> str:
     """The hook with which `python -m build` creates a source distribution."""
-    own = [(name, (HERE / name).read_bytes()) for name in ("pyproject.toml", "README.md", f"build/{Path(__file__).name}")]
+    backend = [f"build/{path.name}" for path in sorted(HERE.glob("build/*.py"))]
+    own = [(name, (HERE / name).read_bytes()) for name in ("pyproject.toml", "README.md", *backend)]
     sources = [(f"{PACKED}/{name}", data) for name, data in engine()]
     sdist = f"{NAME}-{VERSION}.tar.gz"
     with tarfile.open(Path(sdist_directory, sdist), "w:gz", format=tarfile.PAX_FORMAT) as archive:
@@ -72,22 +110,31 @@ def metadata() -> bytes:
     return (
         f"Metadata-Version: 2.2\nName: starling-federated\nVersion: {VERSION}\nRequires-Python: >=3.9\nRequires-Dist: numpy\n"
         "Provides-Extra: torch\nRequires-Dist: torch>=1.13; extra == 'torch'\n"
+        "Provides-Extra: notebook\nRequires-Dist: cloudpickle; extra == 'notebook'\n"
         f"Description-Content-Type: text/markdown\n\n{(HERE / 'README.md').read_text(encoding='utf-8')}"
     ).encode()
 
 
-def write_wheel(folder: str, content: Iterable[Tuple[str, bytes]]) -> str:
+def write_wheel(folder: str, content: Iterable[Tuple[str, bytes]], platform: str = "any") -> str:
     """Write a wheel with these files, and return its name."""
-    info = f"{NAME}-{VERSION}.dist-info"
-    tag = "Wheel-Version: 1.0\nGenerator: wheel_of_checkout\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
-    parts = [*content, (f"{info}/METADATA", metadata()), (f"{info}/WHEEL", tag.encode())]
-    parts.append((f"{info}/entry_points.txt", b"[console_scripts]\nstarling = starling.__main__:main\n"))
-    record = "".join(f"{name},sha256={digest(data)},{len(data)}\n" for name, data in parts)
-    wheel = f"{NAME}-{VERSION}-py3-none-any.whl"
-    with zipfile.ZipFile(Path(folder, wheel), "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, data in [*parts, (f"{info}/RECORD", f"{record}{info}/RECORD,,\n".encode())]:
-            archive.writestr(name, data)
+    tag = f"py3-none-{platform}"
+    header = f"Wheel-Version: 1.0\nGenerator: wheel_of_checkout\nRoot-Is-Purelib: {str(platform == 'any').lower()}\nTag: {tag}\n"
+    info = [(f"{INFO}/METADATA", metadata()), (f"{INFO}/WHEEL", header.encode()), (f"{INFO}/entry_points.txt", ENTRY_POINTS)]
+    wheel, record = f"{NAME}-{VERSION}-{tag}.whl", ""
+    with zipfile.ZipFile(Path(folder, wheel), "w") as archive:
+        for name, data in itertools.chain(content, info):
+            add(archive, name, data)
+            record += f"{name},sha256={digest(data)},{len(data)}\n"
+        add(archive, f"{INFO}/RECORD", f"{record}{INFO}/RECORD,,\n".encode())
     return wheel
+
+
+def add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
+    """Add a file to a wheel."""
+    entry = zipfile.ZipInfo(name)
+    # pip keeps an executable bit only if the mode also says that this is a regular file.
+    entry.external_attr = (stat.S_IFREG | (0o755 if name in EXECUTABLES else 0o644)) << 16
+    archive.writestr(entry, data, zipfile.ZIP_DEFLATED, COMPRESSION)
 
 
 def digest(data: bytes) -> str:

@@ -10,12 +10,18 @@ from . import engine
 
 def main() -> None:
     """Replace this process with the engine, so that signals and the exit code pass through directly."""
-    line = [*engine.command(), *sys.argv[1:]]
+    try:
+        line = [*engine.command(), *sys.argv[1:]]
+    except RuntimeError as error:
+        sys.exit(f"starling: {error}")
     environment = {"STARLING_PYTHON": sys.executable, **os.environ}
     if os.name == "nt":     # Windows cannot replace a process. The engine receives Ctrl-C from the console.
         signal.signal(signal.SIGINT, lambda number, frame: None)
         sys.exit(subprocess.call(line, env=environment))
-    os.execvpe(line[0], line, environment)
+    try:
+        os.execvpe(line[0], line, environment)
+    except OSError as error:
+        sys.exit(f"starling: cannot start the engine {line[0]}: {error.strerror}. Check $STARLING, or install a wheel built for this system.")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Locates the Starling engine (the `starling` command), falling back to the bundled sources, which build themselves."""
+"""Locates the Starling engine (the `starling` command), falling back to the one in this package."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ IS_WORKER = False
 
 
 def command() -> List[str]:
-    """Returns the command that starts the engine: $STARLING if set, otherwise `starling` on the PATH, otherwise the bundled sources."""
+    """Returns the command that starts the engine: $STARLING if set, otherwise `starling` on the PATH, otherwise the package's own.
+
+    A platform wheel contains a self-contained engine for the CPU. Other wheels, and StarlingDevice=cuda, build the bundled sources.
+    """
     # shlex would remove the backslashes of a Windows path.
     if (named := shlex.split(os.environ.get("STARLING", "").replace(os.sep, "/"))) and not _leads_here(shutil.which(named[0])):
         return named
@@ -24,6 +27,12 @@ def command() -> List[str]:
     checkout = Path(__file__).parents[2]
     if (checkout / "starling").is_file() and (checkout / "src").is_dir():
         return _entry(checkout)
+    binary = Path(__file__).parent / "engine_binary" / ("starling.exe" if os.name == "nt" else "starling")
+    if binary.is_file() and (os.environ.get("StarlingDevice") or "cpu") == "cpu":
+        if not os.access(binary, os.X_OK):
+            raise RuntimeError(
+                f"the engine {binary} is not executable: run `chmod +x` on it, or install the package on a file system without noexec")
+        return [str(binary)]
     if not own.is_dir():
         raise RuntimeError("the Starling engine is not installed: add `starling` to your PATH, or set $STARLING to its path")
     return _entry(_copy(own))

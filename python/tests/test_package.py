@@ -1,10 +1,14 @@
-"""The package installs without an index, from a folder and from git, and finds its engine."""
+"""The platform wheel runs without .NET. The package also installs without an SDK, from a folder, from git and from an sdist."""
 
+import fcntl
+import importlib.metadata
+import importlib.util
 import os
 import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tarfile
 import zipfile
 from pathlib import Path
@@ -13,6 +17,10 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 SOURCES = ["python", "src", "examples", "starling", "global.json", ".editorconfig", *(path.name for path in ROOT.glob("Directory.*"))]
+PIP = "-m", "pip", "--disable-pip-version-check", "--no-cache-dir"
+QUICKSTART = ROOT / "examples" / "quickstart.yaml"
+HASH = re.search(r"final hash: +(\w{64})", (ROOT / "README.md").read_text())[1]
+FIND_ENGINE = "from starling import engine; print(*engine.command())"
 
 # Runs the class from the README, and prints the engine that the package uses.
 SCRIPT = """
@@ -25,6 +33,36 @@ if __name__ == "__main__":
     print(run["test_accuracy"][-1] > 0)
     print(*engine.command())
 """
+
+
+def run(*line, code=0, **options):
+    """Runs a command to its end, checks its exit code and returns its output."""
+    done = subprocess.run(line, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=900, **options)
+    assert done.returncode == code, done.stdout
+    return done.stdout
+
+
+class User:
+    """A new virtual environment and home directory, with the system's programs on the PATH except for dotnet."""
+
+    def __init__(self, home):
+        self.home = home
+        run(sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", home / "venv")
+        (home / "bin").mkdir()
+        for program in Path("/usr/bin").iterdir():
+            if program.name not in ("dotnet", "starling"):
+                (home / "bin" / program.name).symlink_to(program)
+        self.environment = {"HOME": str(home), "PATH": f"{home}/venv/bin:{home}/bin", "OMP_NUM_THREADS": "1"}
+
+    def run(self, *line, code=0, cwd=None, **variables):
+        return run(*line, code=code, cwd=cwd, env={**self.environment, **variables})
+
+    def install(self, *arguments, **options):
+        return self.run("python", *PIP, "install", "--no-index", *arguments, **options)
+
+    @property
+    def package(self):
+        return next(self.home.glob("venv/lib/*/site-packages/starling"))
 
 
 @pytest.fixture
@@ -42,40 +80,154 @@ def checkout(folder):
 
 
 @pytest.fixture(scope="session")
-def cache(tmp_path_factory):
-    """Where the package builds its engine. That takes a minute, so all tests of one `./starling test` share it."""
-    return Path(os.environ.get("STARLING_TEST_CACHE") or tmp_path_factory.mktemp("cache"))
+def wheel(tmp_path_factory):
+    """The platform wheel. It is built once for all Pythons of one `./starling test`, from what ./starling has compiled."""
+    cache = Path(os.environ.get("STARLING_TEST_CACHE") or tmp_path_factory.mktemp("cache"))
+    cache.mkdir(exist_ok=True)
+    with open(cache / "wheel.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not list(cache.glob("*.whl")):
+            output = run(sys.executable, *PIP, "wheel", "-v", "--no-deps", "--no-index", "-w", cache, ROOT / "python")
+            assert not list(cache.glob("*-any.whl")), output
+    return next(cache.glob("*.whl"))
 
 
-@pytest.mark.parametrize("source", ["{}/python", "git+file://{}#subdirectory=python"])
-def test_the_package_installs_and_runs_the_example(folder, checkout, cache, source):
-    subprocess.run([sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", "new"], check=True)
-    python = str(folder / "new" / "bin" / "python")
-    install = [python, "-m", "pip", "install", "-q", "--no-index", "--disable-pip-version-check", source.format(checkout)]
-    done = subprocess.run(install, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
-    assert done.returncode == 0, done.stdout
-    (folder / "mine.py").write_text((ROOT / "README.md").read_text().split("```python\n")[1].split("```")[0])
-    (folder / "script.py").write_text(SCRIPT)
-    # No engine is named or on the PATH, so the package builds its own, as it does for its users.
-    environment = {name: value for name, value in os.environ.items() if name not in ("STARLING", "STARLING_PYTHON")}
-    # Precompiling is half of that build, and the tool that all other tests run has it.
-    environment.update(PublishReadyToRun="false")
-    environment.update(XDG_CACHE_HOME=str(cache), PATH=f"{folder}/new/bin:{Path(shutil.which('dotnet')).resolve().parent}:/usr/bin:/bin")
+@pytest.fixture(scope="module")
+def user(wheel, tmp_path_factory):
+    """A user without .NET who has installed the wheel. No test may write to the installation, which could be read-only."""
+    def files():
+        return {path: path.stat().st_mtime_ns for path in user.package.rglob("*")}
+
+    user = User(tmp_path_factory.mktemp("user"))
+    user.install(wheel)
+    installed = files()
+    yield user
+    assert files() == installed
+    shutil.rmtree(user.home)
+
+
+def test_the_wheel_is_for_this_platform(wheel):
+    tag = f"py3-none-{sysconfig.get_platform().replace('-', '_')}"
+    with zipfile.ZipFile(wheel) as archive:
+        header = archive.read("starling_federated-0.1.0.dist-info/WHEEL").decode()
+        licences = {name.split("/")[3] for name in archive.namelist() if name.startswith("starling/engine_binary/licenses/")}
+    assert wheel.name.endswith(f"-{tag}.whl") and f"Root-Is-Purelib: false\nTag: {tag}\n" in header
+    assert "torchsharp" in licences and any(name.startswith("microsoft.netcore.app.runtime") for name in licences)
+
+
+def test_the_metadata_has_the_extras_of_the_project(user):
+    extras = (ROOT / "python" / "pyproject.toml").read_text().split("[project.optional-dependencies]")[1].split("\n\n")[0]
+    wanted = [f"{requirement}; extra == '{name}'" for name, requirement in re.findall(r'(\w+) = \["(.*)"\]', extras)]
+    assert importlib.metadata.Distribution.at(next(user.package.parent.glob("starling*.dist-info"))).requires == ["numpy", *wanted]
+
+
+def test_the_wheel_runs_the_quick_start(folder, user):
+    assert HASH in user.run("starling", "run", QUICKSTART)
+    assert not (user.home / ".cache" / "starling").exists()
+
+
+def test_the_wheel_runs_the_examples_of_the_readmes(folder, user):
     _, net, _, commands, _ = (ROOT / "python" / "README.md").read_text().split("```")
     (folder / "first").mkdir()
     (folder / "first" / "net.py").write_text(net.removeprefix("python"))
-    subprocess.run(["sh", "-ec", commands], cwd="first", env=environment, check=True, timeout=900)
+    user.run("sh", "-ec", commands, cwd="first")
     assert list(folder.glob("first/runs/*/*/model.npz"))
-    done = subprocess.run([python, "script.py"], env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
-    assert done.returncode == 0, done.stdout
-    accuracy, engine = done.stdout.split()[-2:]
-    assert accuracy == "True" and os.access(engine, os.X_OK)
-    built = Path(engine).parent
+    (folder / "mine.py").write_text((ROOT / "README.md").read_text().split("```python\n")[1].split("```")[0])
+    (folder / "script.py").write_text(SCRIPT)
+    assert user.run("python", "script.py").split()[-2:] == ["True", str(user.package / "engine_binary" / "starling")]
+
+
+def test_the_wheel_runs_the_lora_example(folder, user):
+    if importlib.util.find_spec("peft") is None:
+        pytest.skip("this Python has no PEFT")
+    shutil.copy(ROOT / "examples" / "tasks" / "lora.py", folder)
+    user.run("python", "lora.py")
+    assert list(folder.glob("runs/lora/*/adapter/adapter_model.safetensors"))
+
+
+def test_the_wheel_trains_with_libtorch(folder, user):
+    user.run("starling", "run", "digits.yaml", "--set", "rounds=1", "--set", "model.kind=resnet18-gn", "--set", "participation.count=1")
+    assert "TorchSharp" in next(folder.glob("runs/*/*/manifest.json")).read_text()
+
+
+def test_the_wheel_serves_with_its_own_runtime(folder, user):
+    line = ["starling", "serve", "--data", "served", "--urls", "http://127.0.0.1:0,http://127.0.0.1:0", "--log-level", "error"]
+    with subprocess.Popen(line, env=user.environment, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            address = server.stdout.readline().split()[1]
+            assert HASH in user.run("starling", "run", QUICKSTART, "--server", address)
+            assert f"{user.package}/engine_binary/libcoreclr.so" in Path(f"/proc/{server.pid}/maps").read_text()
+        finally:
+            server.terminate()
+    assert server.returncode == 0
+
+
+def test_a_csharp_plug_in_needs_the_sdk(folder, user):
+    user.run("starling", "new", "algorithm", "mine")
+    line = "starling", "run", "mine.cs", "mine.yaml", "--set", "rounds=1"
+    assert "mine.cs: a C# plug-in needs the .NET 10 SDK" in user.run(*line, code=2)
+    assert "final hash" in user.run(*line, DOTNET_ROOT=str(Path(shutil.which("dotnet")).resolve().parent))
+
+
+def test_other_engines_take_precedence_over_that_of_the_wheel(folder, user):
+    (folder / "starling").write_text("#!/bin/sh\n")
+    (folder / "starling").chmod(0o755)
+    find = "python", "-I", "-c", FIND_ENGINE
+    assert user.run(*find, STARLING="other engine") == "other engine\n"
+    assert user.run(*find, PATH=f"{user.environment['PATH']}:{folder}") == f"{folder}/starling\n"
+    assert user.run(*find, StarlingDevice="cuda", XDG_CACHE_HOME=f"{folder}/cache").startswith(f"{folder}/cache/starling/engine/")
+
+
+@pytest.mark.parametrize("source", ["{}/python", "git+file://{}#subdirectory=python"])
+def test_without_an_sdk_the_package_installs_and_builds_on_first_use(folder, checkout, source):
+    user = User(folder)
+    assert "will build the engine on first use, because the .NET 10 SDK was not found" in user.install("-v", source.format(checkout))
+    assert user.run("starling", "--version", STARLING=os.environ["STARLING"], PATH=f"{folder}/venv/bin:{os.environ['PATH']}").startswith("0.1.0")
+    assert "the .NET 10 SDK is missing" in user.run("starling", "--version", code=1)
+    built = Path(user.run("python", "-c", FIND_ENGINE).strip()).parent
     wanted = [str(path.relative_to(checkout)) for path in (checkout / "src").rglob("*") if path.is_file()]
     for project in (checkout / "src").glob("*/*.csproj"):       # what they take from elsewhere
         wanted += re.findall(r'\.\./\.\./([^;"]+)', project.read_text())
-    assert built.is_relative_to(cache) and (built / ".starling" / "tool" / "starling.dll").is_file() and len(wanted) > 500
+    assert built.is_relative_to(folder / ".cache") and len(wanted) > 500
     assert [path for path in wanted if not list(built.glob(path))] == []
+
+
+def test_a_failed_build_is_an_error_only_if_the_binary_was_requested(folder):
+    user = User(folder)
+    (folder / "bin" / "dotnet").write_text('#!/bin/sh\n[ "$1" = --list-sdks ] && echo 10.0.100 && exit\necho error NU1301\nexit 1\n')
+    (folder / "bin" / "dotnet").chmod(0o755)
+    line = "python", *PIP, "wheel", "-v", "--no-deps", "--no-index", ROOT / "python"
+    assert "NU1301" in user.run(*line, "--config-settings", "engine=binary", code=1)
+    assert "Set it to auto, binary or source" in user.run(*line, "--config-settings", "engine=other", code=1)
+    assert "NU1301" in user.run(*line)
+    assert [path.name for path in folder.glob("*.whl")] == ["starling_federated-0.1.0-py3-none-any.whl"]
+
+
+def test_compiled_output_is_reused_only_while_it_is_current(folder, monkeypatch):
+    monkeypatch.syspath_prepend(ROOT / "python" / "build")
+    from native_engine import _is_built
+
+    def stamp(device):
+        (folder / ".starling" / "built").write_text(f"{device}\n{source}\n")
+        os.utime(folder / ".starling" / "built", (2000, 2000))
+
+    def write(path, time):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.touch()
+        os.utime(path, (time, time))
+
+    source, added = folder / "src" / "A.cs", folder / "src" / "B.cs"
+    write(folder / ".starling" / "build" / "bin" / "A.dll", 2000)
+    write(source, 1000)
+    stamp("cuda")
+    assert not _is_built(folder)
+    stamp("cpu")
+    assert _is_built(folder)
+    write(source, 3000)
+    assert not _is_built(folder)
+    write(source, 1000)
+    write(added, 1000)
+    assert not _is_built(folder)
 
 
 def test_an_editable_installation_uses_the_checkout(folder):
@@ -90,7 +242,7 @@ def test_an_editable_installation_uses_the_checkout(folder):
 def test_the_source_distribution_builds_the_wheel_of_the_checkout(folder):
     def build(source, hook, into):
         (folder / into).mkdir()
-        code = f"import wheel_of_checkout as backend; backend.{hook}({str(folder / into)!r})"
+        code = f"import wheel_of_checkout as backend; backend.{hook}({str(folder / into)!r}, dict(engine='source'))"
         subprocess.run([sys.executable, "-B", "-c", code], cwd=source / "build", check=True)
         return next((folder / into).iterdir())
 
