@@ -1,14 +1,15 @@
 # Build Starling's server and client images from the root of the repository:
 #   docker build -f deploy/Dockerfile --target server -t starling/server .
 #   docker build -f deploy/Dockerfile --target client -t starling/client .
+#   docker build -f deploy/Dockerfile --target server-python -t starling/server-python .
 # Set the build argument StarlingDevice to cpu (the default), or to cuda for NVIDIA GPUs.
 # The official .NET 10 images are based on Ubuntu 24.04, whereas .NET 9 used Debian. When you upgrade .NET, check that the
-# apt packages in the `tool` stage still have the same names.
+# apt packages in the `tool` and `server-python` stages still have the same names.
 
 # This stage strips src down to its project files, so that editing the code does not invalidate the cached package restore.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS projects
 COPY . /source
-RUN find /source/src -type f ! -name '*.csproj' -delete
+RUN find /source/src -type f ! -name '*.csproj' -delete && rm -r /source/python
 
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 ENV DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
@@ -51,3 +52,22 @@ STOPSIGNAL SIGTERM
 # The health check connects to this same container, so it does not need to verify the certificate.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD curl --fail --silent --show-error --insecure "$STARLING_HEALTH_URL"
 CMD ["serve", "--json", "--data", "/data", "--urls", "https://0.0.0.0:5080,https://0.0.0.0:5081", "--cert", "/run/secrets/tls_certificate", "--key", "/run/secrets/tls_key"]
+
+# The server with Python and PyTorch, for Python plug-ins. TorchIndex selects the CPU or a CUDA build of PyTorch. Python workloads use
+# PyTorch's own CUDA libraries, so StarlingDevice can stay cpu. PythonPackages lists what else your plug-in imports.
+FROM server AS server-python
+USER root
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends python3 python3-venv \
+    && rm -rf /var/lib/apt/lists/* \
+    && python3 -m venv /opt/python
+ARG TorchIndex=https://download.pytorch.org/whl/cpu
+RUN /opt/python/bin/pip install --no-cache-dir --index-url "$TorchIndex" torch torchvision
+ARG PythonPackages=""
+RUN /opt/python/bin/pip install --no-cache-dir numpy $PythonPackages
+# Libraries cache downloads in the home directory, and the root file system is read-only.
+ENV STARLING_PYTHON=/opt/python/bin/python3 HOME=/data
+USER starling
+
+# Without --target, Docker builds the last stage.
+FROM server AS default

@@ -114,7 +114,7 @@ public sealed class ComposeTests
         Assert.Equal(silos, targets);
     }
 
-    private static SortedDictionary<string, YamlMappingNode> Services(string file) => new(
+    internal static SortedDictionary<string, YamlMappingNode> Services(string file) => new(
         ((YamlMappingNode)Yaml(file).Children["services"]).Children.ToDictionary(pair => $"{pair.Key}", pair => (YamlMappingNode)pair.Value),
         StringComparer.Ordinal);
 
@@ -123,7 +123,7 @@ public sealed class ComposeTests
         ? source.StartsWith("./deploy/secrets/", StringComparison.Ordinal) || Path.Exists(Path.Combine(folder, source))
         : Keys(root, "volumes").Contains(source);
 
-    private static YamlNode? Find(YamlNode node, params ReadOnlySpan<string> path)
+    internal static YamlNode? Find(YamlNode node, params ReadOnlySpan<string> path)
     {
         foreach (var key in path)
         {
@@ -135,11 +135,11 @@ public sealed class ComposeTests
         return node;
     }
 
-    private static string Text(YamlNode node, string key) => $"{Find(node, key)}";
+    internal static string Text(YamlNode node, string key) => $"{Find(node, key)}";
 
-    private static List<string> Items(YamlNode node, string key) => Find(node, key) is YamlSequenceNode items ? [.. items.Select(item => $"{item}")] : [];
+    internal static List<string> Items(YamlNode node, string key) => Find(node, key) is YamlSequenceNode items ? [.. items.Select(item => $"{item}")] : [];
 
-    private static List<string> Keys(YamlNode node, string key) => Find(node, key) is YamlMappingNode map ? [.. map.Children.Keys.Select(name => $"{name}")] : [];
+    internal static List<string> Keys(YamlNode node, string key) => Find(node, key) is YamlMappingNode map ? [.. map.Children.Keys.Select(name => $"{name}")] : [];
 
     private static YamlMappingNode Yaml(string path)
     {

@@ -12,7 +12,7 @@ public sealed class CompositionTests : IDisposable
     [InlineData("deploy/compose.single.yml")]
     public async Task Compositions_AreAccepted(params string[] files)
     {
-        var options = files.SelectMany(file => (string[])["-f", Copy(file)]);
+        var options = files.SelectMany(file => (string[])["-f", Copy(file, _folder)]);
 
         await Tool.Accepts("docker-compose", _folder, "", [.. options, "config", "--quiet"]);
     }
@@ -20,9 +20,9 @@ public sealed class CompositionTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     // Version 1 of docker-compose, which Debian 12 has, does not know the key `name`.
-    private string Copy(string file)
+    internal static string Copy(string file, string folder)
     {
-        var copy = Path.Combine(_folder, file);
+        var copy = Path.Combine(folder, file);
         Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
         File.WriteAllLines(copy, SourceTree.Read(file).Split('\n').Where(line => !line.StartsWith("name:", StringComparison.Ordinal)));
         return file;

@@ -46,7 +46,10 @@ public sealed class ImageTests
         var stages = Stages().ConvertAll(stage => stage[0].Split(' ')[1]);
 
         Assert.Equal(
-            ["mcr.microsoft.com/dotnet/sdk:10.0", "mcr.microsoft.com/dotnet/sdk:10.0", "mcr.microsoft.com/dotnet/aspnet:10.0", "tool", "tool"],
+            [
+                "mcr.microsoft.com/dotnet/sdk:10.0", "mcr.microsoft.com/dotnet/sdk:10.0", "mcr.microsoft.com/dotnet/aspnet:10.0",
+                "tool", "tool", "server", "server",
+            ],
             stages);
     }
 
@@ -71,16 +74,16 @@ public sealed class ImageTests
         Assert.Contains("ENV STARLING_HEALTH_URL=https://127.0.0.1:5081/alive", server);
     }
 
-    private static List<string> Kept() =>
+    internal static List<string> Kept() =>
         [.. SourceTree.Read(".dockerignore").Split('\n').Where(line => line.StartsWith('!')).Select(line => line[1..])];
 
     private static int LastAt(List<string> stage, string instruction) =>
         stage.FindLastIndex(line => line.StartsWith(instruction, StringComparison.Ordinal));
 
-    private static List<string> Stage(string name) => Stages().Single(stage => stage[0].EndsWith($" AS {name}", StringComparison.Ordinal));
+    internal static List<string> Stage(string name) => Stages().Single(stage => stage[0].EndsWith($" AS {name}", StringComparison.Ordinal));
 
     // The lines of each stage, without comments.
-    private static List<List<string>> Stages()
+    internal static List<List<string>> Stages()
     {
         List<List<string>> stages = [];
         foreach (var line in SourceTree.Read(Dockerfile).Split('\n').Where(line => line.Length > 0 && line[0] != '#'))

@@ -1,0 +1,90 @@
+using Xunit;
+using static Starling.Server.Tests.Deployment.ComposeTests;
+
+namespace Starling.Server.Tests.Deployment;
+
+public sealed class PythonSiloTests : IDisposable
+{
+    private const string Cluster = "docker-compose.yml";
+    private const string Python = "deploy/compose.python.yml";
+    private const string Gpu = "deploy/compose.python.gpu.yml";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("starling-compose-").FullName;
+
+    [Fact]
+    public void Context_HasThePackageThatWorkersRun()
+    {
+        Assert.Contains("../../python/starling/*.py", SourceTree.Read("src/Python/Starling.Python.csproj"));
+        Assert.Contains("python/starling", ImageTests.Kept());
+    }
+
+    [Fact]
+    public void Image_IsTheServerWithPyTorch()
+    {
+        var stage = ImageTests.Stage("server-python");
+
+        Assert.Equal("FROM server AS server-python", stage[0]);
+        Assert.Contains(stage, line => line.Contains("/opt/python/bin/pip install") && line.Contains(" torch "));
+        Assert.Contains(stage, line => line.Contains("STARLING_PYTHON=/opt/python/bin/python3"));
+        Assert.Equal("USER starling", stage[^1]);
+    }
+
+    [Fact]
+    public void DefaultTarget_IsTheServerWithoutPython() => Assert.Equal(["FROM server AS default"], ImageTests.Stages()[^1]);
+
+    [Theory]
+    [InlineData("silo-1")]
+    [InlineData("silo-2")]
+    public void Silos_ServeThePlugInWithTheOptionsOfTheCluster(string name)
+    {
+        var line = Items(Services(Python)[name], "entrypoint");
+
+        Assert.StartsWith("/plugin/${STARLING_PLUGIN:?", line[2]);
+        Assert.Equal(Items(Services(Cluster)[name], "entrypoint"), [.. line[..2], .. line[3..]]);
+    }
+
+    [Fact]
+    public void PlugIn_IsMountedReadOnly() => Assert.All(Services(Python).Values, service =>
+    {
+        var volume = Find(service, "volumes")![0];
+        Assert.Equal(("/plugin", "true"), (Text(volume, "target"), Text(volume, "read_only")));
+    });
+
+    [Theory]
+    [InlineData(Python)]
+    [InlineData(Gpu)]
+    public void Services_ShareOneImageWithArgumentsThatItDeclares(string file)
+    {
+        var services = Services(file);
+        var builder = Assert.Single(services.Values, service => Find(service, "build") is not null);
+        var declared = ImageTests.Stage("server-python").Select(line => line.Split('=')[0]);
+
+        Assert.Equal(["admin", "silo-1", "silo-2"], services.Keys);
+        Assert.All(services.Values, service => Assert.Equal(Text(builder, "image"), Text(service, "image")));
+        Assert.All(Keys(Find(builder, "build")!, "args"), argument => Assert.Contains($"ARG {argument}", declared));
+    }
+
+    [Theory]
+    [InlineData("silo-1")]
+    [InlineData("silo-2")]
+    public void Gpus_AreAssignedAsForOtherSilos(string name)
+    {
+        var (plain, python) = (Services("deploy/compose.gpu.yml")[name], Services(Gpu)[name]);
+
+        Assert.Equal(Items(plain, "command"), Items(python, "command"));
+        Assert.Equal(Text(plain, "deploy"), Text(python, "deploy"));
+    }
+
+    [ComposeTheory]
+    [InlineData(Cluster, Python)]
+    [InlineData(Cluster, Python, Gpu)]
+    public async Task Compositions_AreAccepted(params string[] files)
+    {
+        File.WriteAllText(Path.Combine(_folder, ".env"), "STARLING_PLUGIN_DIR=./project\nSTARLING_PLUGIN=net.py\n");
+        var options = files.SelectMany(file => (string[])["-f", CompositionTests.Copy(file, _folder)]);
+
+        await Tool.Accepts("docker-compose", _folder, "", [.. options, "config", "--quiet"]);
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+}
