@@ -72,10 +72,13 @@ class Buffers:
         for (key, tensor), shape in zip(tensors.items(), self._shapes):
             if tensor is None or tensor.shape != shape:
                 raise _resized(self._module, key)
-        return torch.cat([torch.empty(0), *(tensor.detach().reshape(-1).to("cpu", torch.float32) for tensor in tensors.values())])
+        parts = [tensor.detach().reshape(-1).float() for tensor in tensors.values()]
+        return torch.cat([part.to(parts[0].device) for part in parts]).cpu() if parts else torch.empty(0)
 
     def write(self, s: Tensor) -> None:
         """Set the buffers to s."""
+        # One transfer to a GPU is faster than one for each buffer.
+        s = s.to(next(iter(self.tensors.values()), s).device)
         for (owner, name), values, shape in zip(self._places.values(), s.split_with_sizes(self._sizes), self._shapes):
             tensor = getattr(owner, name)
             # A module that assigns to a buffer may have attached it to a graph.

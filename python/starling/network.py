@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import zlib
-from typing import List, NamedTuple, Optional, Sequence, Tuple
+from typing import List, NamedTuple, Optional, Sequence, Tuple, Union
 
 import torch
 from torch import Tensor, nn
@@ -14,6 +14,7 @@ from .buffers import Buffers, restore_changed
 from .losses import Loss
 from .placement import Placement
 from .task import logits_of
+from .trained_parameters import CopiedParameters
 
 _TASK = ". For other outputs, define the loss in a starling.Task"
 
@@ -40,9 +41,9 @@ class Network:
 
     def __init__(
         self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int, traits: Traits = Traits(), is_earlier: bool = False,
-        has_constant_buffers: bool = False,
+        has_constant_buffers: bool = False, device: Optional[torch.device] = None,
     ) -> None:
-        self.module, self.traits = module, traits
+        self.module, self.traits, self._device = module, traits, device
         self.shape, self.is_text = list(shape), loss == "next_token"
         self.has_own_loss = callable(getattr(module, "loss", None))
         self.loss: Loss = losses.scalar(getattr(module, "loss")) if self.has_own_loss else losses.LOSSES[loss]
@@ -52,11 +53,12 @@ class Network:
         self._check_parameters()
         changing = self._check_forward(outputs)
         self.changing = changing if traits.buffers is None else list(traits.buffers)
-        self.buffers = Buffers(module, self.changing, has_constant_buffers)
         self._is_random |= not torch.equal(before, torch.get_rng_state())       # F.dropout, attention, noise
         self.start = torch.cat([p.detach().reshape(-1) for p in module.parameters()])
         self.dim = len(self.start)
-        self.memory = Placement(module, is_earlier, self.buffers.tensors)
+        self.buffers = Buffers(module if device is None else module.to(device), self.changing, has_constant_buffers)
+        self.memory: Union[Placement, CopiedParameters] = (
+            Placement(module, is_earlier, self.buffers.tensors) if device is None else CopiedParameters(module, self.buffers.tensors))
 
     @property
     def layout(self) -> List[Tuple[str, List[int]]]:
@@ -65,6 +67,8 @@ class Network:
 
     def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
         """Convert samples for the module and the loss. Text becomes inputs and next tokens, both integers of shape (rows, context)."""
+        if self._device is not None:
+            inputs, labels = inputs.to(self._device), labels.to(self._device)
         if self.is_text:
             return inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()
         return inputs, losses.LABELS[self.traits.labels](labels)
@@ -128,7 +132,11 @@ class Network:
     # What a module draws is a pure function of parameters and samples, too.
     def _seed(self, inputs: Tensor) -> None:
         if self._is_random or self.traits.draws_python:
-            seed = zlib.crc32(self.memory.flat.numpy().tobytes() + inputs.numpy().tobytes())
+            parts = [self.memory.flat, inputs]
+            if self._device is not None:
+                # Only the sums of their bits leave the GPU.
+                parts = [part.float().contiguous().view(torch.int32).sum().cpu() for part in parts]
+            seed = zlib.crc32(b"".join(part.numpy().tobytes() for part in parts))
             torch.manual_seed(seed)
             if self.traits.draws_python:
                 seeds.seed_python(seed)
@@ -139,7 +147,7 @@ class Network:
             raise TypeError(f"{name} has no parameters to train")
         for key, tensor in [*self.module.named_parameters(), *self.module.named_buffers()]:
             if tensor.device.type != "cpu":
-                raise TypeError(f"{name}: {key} is on the device {tensor.device}, but Python models run on the CPU only; leave it on the CPU")
+                raise TypeError(f"{name}: {key} is on the device {tensor.device}; create the module on the CPU, and set device: cuda to move it")
         for key, p in self.module.named_parameters():
             if p.dtype != torch.float32:
                 raise TypeError(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, Iterator, List, Tuple
+from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 from torch import Tensor, nn
 
@@ -10,9 +10,7 @@ from . import seeds
 from .algorithm import Batch, Local
 from .task_data import references
 from .task_network import TaskNetwork, targets_of
-
-if TYPE_CHECKING:
-    from .worker import Worker
+from .worker import Worker
 
 GATHERED = 1 << 16      # numbers
 
@@ -20,7 +18,8 @@ GATHERED = 1 << 16      # numbers
 class Objective(Local):
     """The client's objective f. It is computed by the user's module in this process, or by a built-in model in the engine."""
 
-    def __init__(self, worker: Worker, call: Dict[str, Any]) -> None:
+    def __init__(self, worker: Worker, request: Callable[[Tensor, List[Any]], Tensor], call: Dict[str, Any]) -> None:
+        self._request = request
         self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
         self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
         # Only the first gradient of the call and of each step moves the buffers.
@@ -59,7 +58,7 @@ class Objective(Local):
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
         moves, self._moves_buffers = self._moves_buffers, False
         if batch.inputs is None:
-            return self._worker.request(y, "gradient", batch.number, moves)
+            return self._request(y, ["gradient", batch.number, moves])
         network = self._worker.own
         network.memory.load(y)
         before = None if moves else network.buffers.read()
@@ -73,7 +72,7 @@ class Objective(Local):
             network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
         if before is not None:
             network.buffers.write(before)
-        return network.memory.grad.clone()
+        return network.memory.grad.to(y.device, copy=True)
 
     def model(self, x: Tensor) -> nn.Module:
         self._worker.own.memory.load(x, lend=True)
@@ -83,4 +82,4 @@ class Objective(Local):
         return self._worker.own.memory.vector()
 
     def pack(self, v: Tensor) -> Tensor:
-        return self._worker.request(v, "pack")
+        return self._request(v, ["pack"])

@@ -13,7 +13,8 @@ from typing import Any, Dict, Iterator, List, Mapping, Optional
 import numpy as np
 
 from . import options
-from .task import Task
+from .client import Client
+from .task import Workload
 
 # An attribute with one of these names is not an option.
 _MODEL_KEYS = ("kind", "bias", "loss", "init", "regulariser", "parts", "buffers", "options", "has_classes", "base_sha256")
@@ -60,12 +61,17 @@ class Definitions:
         files = {_file_of(value) for value in self.by_name.values()}
         if None in files:
             with tempfile.TemporaryDirectory() as folder:
-                Path(folder, "notebook.py").write_text(_CELLS.format(self._pickled()), encoding="utf-8")
+                Path(folder, "notebook.py").write_text(_CELLS.format(self._pickled()) + self._hint(), encoding="utf-8")
                 yield [os.path.join(folder, "notebook.py")]
         elif len(files) > 1:
             raise ValueError(f"all classes of a run must be defined in one file, but these are in {', '.join(sorted(map(str, files)))}")
         else:
             yield list(map(str, files))
+
+    # A worker imports PyTorch unless the file's text names this class.
+    def _hint(self) -> str:
+        are_clients = all(isinstance(value, type) and issubclass(value, Client) for value in self.by_name.values())
+        return "# Each is a starling.Client.\n" if are_clients else ""
 
     def _pickled(self) -> str:
         try:
@@ -81,7 +87,7 @@ class Definitions:
 
 # Workers import a task's file again, and would not see what the script has assigned to its attributes.
 def _present_options(kind: Any) -> Dict[str, Any]:
-    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, Task) else []
+    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, Workload) else []
     return {option.name: option.default for option in found if option.default is not None and option.name not in _MODEL_KEYS}
 
 

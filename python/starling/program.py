@@ -11,15 +11,16 @@ import traceback
 from contextlib import suppress
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Callable, Dict, Iterator, List, Optional, Tuple, Type
-
-from torch import Tensor, nn
-from torch.utils.data import DataLoader, Dataset, IterableDataset
+from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Optional, Tuple, Type
 
 from . import options, seeds
 from .algorithm import Algorithm
-from .task import Task
+from .client import Client
+from .task import Task, Workload
 from .task_data import has_client_datasets
+
+if TYPE_CHECKING:
+    from torch import nn
 
 # Arguments of a module that follow from the data.
 TOLD = ("features", "classes", "image")
@@ -30,8 +31,8 @@ SPLIT = "train"
 # A required argument of this name gives each client its own dataset.
 CLIENT = "client"
 
-# A function that is annotated to return one of these creates neither a model nor a dataset.
-_OTHER_RESULTS = (None, bool, int, float, str, dict, Tensor)
+# These are only ever classes, not functions that create them.
+_BASES = (Algorithm, Task, Client)
 
 
 class Program:
@@ -61,10 +62,13 @@ class Program:
         """Create the model named `kind` from its options and what the data say."""
         return create_module(self.definition(kind), kind, values, told)
 
-    def task(self, kind: str, values: Dict[str, Any]) -> Task:
-        """Create the task named `kind`, and set its options."""
-        task: Task = options.with_attributes(self.definition(kind), values)
-        return task
+    def task(self, kind: str, values: Dict[str, Any]) -> Any:
+        """Create the task or client named `kind`, and set its options."""
+        return options.with_attributes(self.definition(kind), values)
+
+    def has_clients(self) -> bool:
+        """Whether the plug-in has a `starling.Client`."""
+        return any(_is_subclass(value, Client) for value in vars(self._module).values())
 
     def algorithm(self, kind: str, values: Dict[str, Any]) -> Algorithm:
         """Create the algorithm named `kind`, and set its options."""
@@ -76,6 +80,8 @@ class Program:
 
     def samples(self, kind: str, values: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
         """Return the training and test datasets, or the whole dataset and None if there is no test set."""
+        from torch.utils.data import DataLoader, Dataset
+
         target = self.definition(kind)
         if SPLIT in options.signature(target).parameters:
             return _dataset(kind, _make(target, values, {SPLIT: True})), _dataset(kind, _make(target, values, {SPLIT: False}))
@@ -90,14 +96,14 @@ class Program:
         return argument is not None and argument.default is options.EMPTY and values.get(CLIENT) is None
 
     def describe(self) -> Dict[str, Any]:
-        """Describe the plug-in's models, data sources, algorithms, tasks and local imports for the engine."""
+        """Describe the plug-in's models, data sources, algorithms, tasks, clients and local imports for the engine."""
         return {
-            "models": self._kinds(nn.Module, lambda name, kind: dict(options=options.of_callable(name, kind, _told(kind)))),
-            "sources": self._kinds(Dataset, lambda name, kind: dict(options=_source_options(name, kind))),
+            **(self._torch_kinds() if sys.modules.get("torch") else dict(models=[], sources=[])),
             "algorithms": self._kinds(
                 Algorithm, lambda name, kind: dict(options=options.of_attributes(name, kind), vectors=vectors(kind), passes=int(kind.passes))
             ),
             "tasks": self._kinds(Task, lambda name, kind: dict(options=options.of_attributes(name, kind))),
+            "clients": [*self._kinds(Client, lambda name, kind: dict(options=options.of_attributes(name, kind))), *self._flower_clients()],
             "imports": sorted(self._imports()),
         }
 
@@ -121,16 +127,36 @@ class Program:
         callers = "".join(f"\n  called from {self._name(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-2:-12:-1])
         return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}"
 
+    def _torch_kinds(self) -> Dict[str, Any]:
+        from torch import nn
+        from torch.utils.data import Dataset
+
+        return {
+            "models": self._kinds(nn.Module, lambda name, kind: dict(options=options.of_callable(name, kind, _told(kind)))),
+            "sources": self._kinds(Dataset, lambda name, kind: dict(options=_source_options(name, kind))),
+        }
+
+    # An experiment that names one is told how to port it.
+    def _flower_clients(self) -> Iterator[Dict[str, Any]]:
+        for name, value in list(vars(self._module).items()):
+            has_methods = _is_subclass(value, object) and all(hasattr(value, method) for method in ("get_parameters", "fit"))
+            if has_methods and not issubclass(value, _BASES) and not hasattr(value, "forward") and not hasattr(value, "__getitem__"):
+                fault = (
+                    f"{self.path.name}: {name} must derive from starling.Client; rename get_parameters to parameters, return the samples from "
+                    "data(self, train), and give fit and evaluate the arguments (self, parameters, samples, config)"
+                )
+                yield dict(name=name, summary=name, is_own_class=False, options=[], fault=fault, has_client_datasets=False, has_groups=False)
+
     # What is wrong with a class or function matters only if an experiment names it.
     def _kinds(self, base: Type[Any], details: Callable[[str, Any], Dict[str, Any]]) -> List[Dict[str, Any]]:
         kinds = []
         for name, value in list(vars(self._module).items()):
-            if not _is_subclass(value, base) and (base in (Algorithm, Task) or name.startswith("_") or not _may_create(value, base)):
+            if not _is_subclass(value, base) and (base in _BASES or name.startswith("_") or not _may_create(value, base)):
                 continue
             is_own = isinstance(value, type) and value.__module__ == self._module.__name__
             kind: Dict[str, Any] = dict(name=name, summary=_summary(name, value), is_own_class=is_own, options=[], fault=None)
-            if base is Task:
-                kind.update(has_client_datasets=has_client_datasets(value), has_groups=value.groups is not Task.groups)
+            if issubclass(base, Workload):
+                kind.update(has_client_datasets=has_client_datasets(value), has_groups=value.groups is not Workload.groups)
             try:
                 kinds.append({**kind, **details(name, value)})
             except Exception as failure:
@@ -153,6 +179,8 @@ class Program:
 
 def create_module(target: Any, name: str, values: Dict[str, Any], told: Dict[str, Any]) -> nn.Module:
     """Call a class or function with its options and what the data say."""
+    from torch import nn
+
     module = _make(target, values, {argument: told[argument] for argument in _told(target)})
     if not isinstance(module, nn.Module):
         raise TypeError(f"{name} returned a {type(module).__name__}, but a model must be a torch.nn.Module")
@@ -204,11 +232,14 @@ def vectors(kind: Type[Algorithm]) -> List[List[str]]:
 def _is_subclass(value: Any, base: Type[Any]) -> bool:
     # On Python 3.9 and 3.10, isinstance takes an alias such as list[int] for a class.
     is_class = issubclass(type(value), type)
-    return is_class and issubclass(value, base) and value not in (base, IterableDataset)
+    return is_class and issubclass(value, base) and value not in (base, getattr(sys.modules.get("torch.utils.data"), "IterableDataset", None))
 
 
 # Only a call could tell what a function without a return annotation creates.
 def _may_create(value: Any, base: Type[Any]) -> bool:
+    from torch import Tensor, nn
+    from torch.utils.data import Dataset
+
     if isinstance(value, functools.partial):
         return _is_subclass(value.func, base) or _may_create(value.func, base)
     try:
@@ -220,7 +251,7 @@ def _may_create(value: Any, base: Type[Any]) -> bool:
         return False
     if isinstance(result, type) and issubclass(result, (nn.Module, Dataset)):
         return issubclass(result, base)
-    return not any(result is other for other in _OTHER_RESULTS)
+    return not any(result is other for other in (None, bool, int, float, str, dict, Tensor))
 
 
 def _is_of_library(function: Any) -> bool:
@@ -242,6 +273,8 @@ def _told(kind: Any) -> List[str]:
 
 
 def _dataset(kind: str, data: Any) -> Any:
+    from torch.utils.data import DataLoader
+
     if isinstance(data, DataLoader):
         raise TypeError(f"{kind} returned a DataLoader; return its dataset, because Starling forms the batches")
     if not hasattr(data, "__iter__") and not hasattr(data, "__getitem__"):

@@ -131,20 +131,22 @@ def run(experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyP
 def join(
     server: str, kind: Optional[Callable[..., Any]] = None, *, client: int, state: AnyPath,
     data: Union[AnyPath, Dataset[Any], None] = None, experiment: str = "", token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
+    device: Optional[str] = None,
 ) -> str:
     """
     Join a server's experiment as an external client, and train until it ends. The samples are never sent to the server.
 
     Args:
         server: The server's address, such as "http://127.0.0.1:5080".
-        kind: Your model, task or algorithm class. If the experiment uses two, define them in one file and pass either. Omit it if it uses none.
+        kind: Your model, task, client or algorithm class, if the experiment uses one. If it uses two, define them in one file and pass either.
         client: This client's ID, starting at 0.
         data: This client's samples: a PyTorch Dataset of pairs (x, y), an .npz file with arrays X and y, or a .csv file with a "label" column.
-            Omit it for a task, which trains on all of its `data(True)`.
+            Omit it for a task or a `Client`, which trains on all of its `data(True)`.
         state: A directory for the client's state between rounds. If it is lost, the client cannot resume.
         experiment: The experiment's ID. By default, the client joins the only experiment that is waiting for clients.
         token_file: A file with this client's authentication token. By default, the token is read from $STARLING_TOKEN, if that is set.
         secure: Take part only in secure aggregation over at least this many clients (3 to 151). By default, the experiment decides.
+        device: Where to train: "cpu", "cuda" or "cuda:N". By default, a Python model trains on the CPU.
 
     Returns:
         The SHA-256 of the final parameters.
@@ -159,6 +161,8 @@ def join(
         line += ["--token-file", os.fspath(token_file)]
     if secure is not None:
         line += ["--secure", str(secure)]
+    if device is not None:
+        line += ["--device", device]
     definitions = Definitions()
     definitions.plain("kind", kind)
     with definitions.plug_in() as program, _stored(data) as samples_option:

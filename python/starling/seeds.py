@@ -1,29 +1,30 @@
-"""The three global random number generators that user code draws from: those of PyTorch, `random` and NumPy."""
+"""The three global random number generators that user code draws from: those of `random`, NumPy and, if it has been imported, PyTorch."""
 
 from __future__ import annotations
 
 import pickle
 import random
+import sys
 from contextlib import contextmanager
-from typing import Iterator
+from typing import Any, Iterator, List
 
 import numpy as np
-import torch
 
 
-def seed_all(seed: int) -> None:
+def seed_all(seed: int, torch_only: bool = False) -> None:
     """Seed all three generators with an integer from 0 to 2⁶³ − 1."""
-    torch.manual_seed(seed)
-    seed_python(seed)
+    if torch := sys.modules.get("torch"):
+        torch.manual_seed(seed)
+    if not torch_only:
+        seed_python(seed)
 
 
 def seed_step(seed: int, stage: int) -> None:
     """Seed all three generators for one of four stages of work on a sample or batch. It is faster than `seed_all`."""
     seed = 4 * seed + stage
-    # PyTorch's CPU generator uses only the lower 32 bits.
-    torch.default_generator.manual_seed(seed ^ (seed >> 32))
-    if torch.cuda.is_initialized():
-        torch.cuda.manual_seed(seed)
+    for generator in _torch_generators():
+        # PyTorch's CPU generator uses only the lower 32 bits.
+        generator.manual_seed(seed ^ (seed >> 32) if generator.device.type == "cpu" else seed)
     seed_python(seed)
 
 
@@ -38,17 +39,19 @@ class State:
     """The state of the generators at the time when this object was created."""
 
     def __init__(self) -> None:
-        self._torch, self._random, self._numpy = torch.get_rng_state(), random.getstate(), np.random.get_state()
+        self._torch = [(generator, generator.get_state()) for generator in _torch_generators()]
+        self._random, self._numpy = random.getstate(), np.random.get_state()
 
     def restore(self) -> None:
         """Return the generators to this state."""
-        torch.set_rng_state(self._torch)
+        for generator, state in self._torch:
+            generator.set_state(state)
         random.setstate(self._random)
         np.random.set_state(self._numpy)
 
     def torch_has_drawn(self) -> bool:
-        """Whether PyTorch's generator has been used since."""
-        return not torch.equal(self._torch, torch.get_rng_state())
+        """Whether a generator of PyTorch has been used since."""
+        return not all(state.equal(generator.get_state()) for generator, state in self._torch)
 
     def python_has_drawn(self) -> bool:
         """Whether `random` or NumPy's generator has been used since."""
@@ -63,3 +66,9 @@ def preserved() -> Iterator[None]:
         yield
     finally:
         state.restore()
+
+
+# Those of GPUs exist once CUDA has been initialised.
+def _torch_generators() -> List[Any]:
+    torch = sys.modules.get("torch")
+    return [torch.default_generator, *torch.cuda.default_generators] if torch else []

@@ -4,22 +4,31 @@ import gc
 import importlib
 import json
 import os
+import re
 import sys
 
+_NAMES_CLIENT = re.compile(rb"starling\.Client\b|from starling import [^\n]*\bClient\b")
 
-def _fault() -> str:
+
+def _fault(name: str, package: str) -> str:
     python = f"{sys.executable} (Python {sys.version.split()[0]})"
     if sys.hexversion < 0x03090000:
         return f"{python} is too old. Set STARLING_PYTHON to Python 3.9 or later."
-    for name, package in ("numpy", "NumPy"), ("torch", "PyTorch"):
-        try:
-            importlib.import_module(name)
-        except (ImportError, OSError) as error:
-            return (
-                f"{python} cannot import {package}: {error}. Run `{sys.executable} -m pip install numpy torch`, "
-                "or set STARLING_PYTHON to an interpreter that has both."
-            )
+    try:
+        importlib.import_module(name)
+    except (ImportError, OSError) as error:
+        return (
+            f"{python} cannot import {package}: {error}. Run `{sys.executable} -m pip install numpy torch`, "
+            "or set STARLING_PYTHON to an interpreter that has both."
+        )
     return ""
+
+
+# PyTorch must be seeded before a plug-in is loaded, so its text has to tell.
+def _may_use_torch(path: str) -> bool:
+    with open(path, "rb") as file:
+        text = file.read()
+    return b"torch" in text or not _NAMES_CLIENT.search(text)
 
 
 def _main() -> None:
@@ -29,15 +38,16 @@ def _main() -> None:
 
     # PyTorch's import creates many objects that never die. Garbage collections that scan them take a third of a worker's start.
     gc.disable()
-    fault = _fault()
+    fault = _fault("numpy", "NumPy")
     if fault:
         sys.stdin.readline()
         print(json.dumps(["error", f"{os.path.basename(sys.argv[1])}: {fault}"]))
         return
-    from starling.worker import main
+    torch_fault = _fault("torch", "PyTorch") if _may_use_torch(sys.argv[1]) else ""
+    from starling.serving import main
     gc.freeze()
     gc.enable()
-    main()
+    main(sys.argv[1], torch_fault)
 
 
 if __name__ == "__main__":

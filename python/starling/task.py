@@ -2,15 +2,38 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Dict, List, Optional
+from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Optional
 
 if TYPE_CHECKING:
     from torch import Tensor
     from torch.nn import Module
 
 
-class Task:
+class Workload:
+    """The samples of a `Task` or a `Client`. They stay in Python."""
+
+    def data(self, train: bool) -> Any:
+        """
+        Return the training or test samples, as anything with `len` and indexing. Return None for the test samples to hold some out.
+
+        If your method also has an argument `client`, it is called for each client's ID, and every client keeps its own dataset.
+        """
+        raise NotImplementedError(f"{type(self).__name__} must define data(self, train)")
+
+    def labels(self, data: Any) -> Any:
+        """Return each sample's class, for partitions by label, or None. The default is `data.targets` or a TensorDataset's second tensor."""
+        from .task_data import default_labels
+
+        return default_labels(data)
+
+    def groups(self, data: Any) -> Any:
+        """Return the name of each sample's client, or None to let `data.partition` decide."""
+        return None
+
+
+class Task(Workload):
     """
     A model together with its data, batches, loss and metrics. Override `model` and `data`, and whatever else differs from the defaults.
 
@@ -30,24 +53,6 @@ class Task:
     def model(self) -> Module:
         """Return the module. It is called once in each worker, with the random number generators seeded from the experiment's seed."""
         raise NotImplementedError(f"{type(self).__name__} must define model(self)")
-
-    def data(self, train: bool) -> Any:
-        """
-        Return the training or test samples, as anything with `len` and indexing. Return None for the test samples to hold some out.
-
-        If your method also has an argument `client`, it is called for each client's ID, and every client keeps its own dataset.
-        """
-        raise NotImplementedError(f"{type(self).__name__} must define data(self, train)")
-
-    def labels(self, data: Any) -> Any:
-        """Return each sample's class, for partitions by label, or None. The default is `data.targets` or a TensorDataset's second tensor."""
-        from .task_data import default_labels
-
-        return default_labels(data)
-
-    def groups(self, data: Any) -> Any:
-        """Return the name of each sample's client, or None to let `data.partition` decide."""
-        return None
 
     def collate(self, samples: List[Any]) -> Any:
         """Return the batch of a list of samples. The default is PyTorch's."""
@@ -126,3 +131,10 @@ def default_outputs(result: Any) -> Any:
     result = logits_of(result)
     parts = result if isinstance(result, tuple) and len(result) == 2 else (result,)
     return result if all(isinstance(part, torch.Tensor) and part.dim() == 2 for part in parts) else None
+
+
+def check_metric_names(method: str, names: Iterable[Any]) -> None:
+    """Raise TypeError if a name that a method has returned cannot be part of a column's name."""
+    for name in names:
+        if not isinstance(name, str) or not re.fullmatch("[a-z][a-z0-9_]*", name) or name == "loss":
+            raise TypeError(f"{method}: {name!r} cannot name a column; use lower-case letters, digits and _, and not 'loss'")

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import hashlib
+import sys
 from collections.abc import Mapping
 from typing import Any, Dict, List, NamedTuple, Optional, Sequence
 
 import numpy as np
-import torch
-from torch import Tensor
-from torch.utils.data import ConcatDataset, DataLoader, Subset, TensorDataset
 
 from . import options, seeds
-from .task import Task
+from .task import Workload
 
 FIELDS = 5
 """The float32 numbers of a reference: the dataset, then the row and the seed, each as its upper and lower 24 bits."""
@@ -29,9 +27,9 @@ class Reference(NamedTuple):
     seed: int
 
 
-def references(fields: Tensor) -> List[Reference]:
+def references(fields: Any) -> List[Reference]:
     """Decode the engine's references, shape (n, FIELDS)."""
-    return [Reference(dataset, (a << 24) | b, (c << 24) | d) for dataset, a, b, c, d in fields.long().tolist()]
+    return [Reference(dataset, (a << 24) | b, (c << 24) | d) for dataset, a, b, c, d in np.asarray(fields).astype(np.int64).tolist()]
 
 
 def has_client_datasets(task: Any) -> bool:
@@ -46,7 +44,7 @@ class TaskData:
     `fingerprints` are those that the engine was told, by dataset. Reading from a dataset with another one raises ValueError.
     """
 
-    def __init__(self, task: Task, fingerprints: Mapping[str, str]) -> None:
+    def __init__(self, task: Workload, fingerprints: Mapping[str, str]) -> None:
         self._task, self._name, self._expected = task, type(task).__name__, dict(fingerprints)
         self._datasets: Dict[int, Any] = {}
         self._is_repeatable = True
@@ -58,7 +56,7 @@ class TaskData:
             # With one seed for all splits and clients, the parts of a dataset that the task divides at random do not overlap.
             seeds.seed_all(0)
             data = self._task.data(not is_test, **({"client": client} if has_client_datasets(self._task) else {}))
-            if isinstance(data, DataLoader) or not (is_test and data is None or hasattr(data, "__len__") and hasattr(data, "__getitem__")):
+            if not (is_test and data is None or hasattr(data, "__len__") and hasattr(data, "__getitem__")):
                 raise TypeError(
                     f"{self._name}.data returned a {type(data).__name__}; return a dataset with len and indexing, because Starling forms "
                     "the batches"
@@ -66,13 +64,11 @@ class TaskData:
             self._datasets[number] = data
         return self._datasets[number]
 
-    def batch(self, samples: Sequence[Reference]) -> Any:
-        """Read and collate samples. Their seeds determine every random transform."""
+    def samples(self, samples: Sequence[Reference]) -> List[Any]:
+        """Read samples. Their seeds determine every random transform."""
         for number in {sample.dataset for sample in samples}:
             self._verify(number)
-        read = [self._read(sample) for sample in samples]
-        seeds.seed_step(samples[0].seed, 1)
-        return self._task.collate(read)
+        return [self._read(sample) for sample in samples]
 
     def describe(self, train: Sequence[int], test: Sequence[int]) -> Dict[str, Any]:
         """Return what the engine needs to partition the datasets of the given clients: their sizes, fingerprints, labels and groups."""
@@ -140,13 +136,13 @@ class TaskData:
 
 def default_labels(data: Any) -> Any:
     """Return the classes that a dataset has without reading its samples, or None."""
-    if isinstance(data, Subset):
+    if _is_instance(data, "torch.utils.data", "Subset"):
         whole = default_labels(data.dataset)
         return None if whole is None else whole[_array(data.indices).astype(int)]
-    if isinstance(data, ConcatDataset):
+    if _is_instance(data, "torch.utils.data", "ConcatDataset"):
         parts = [default_labels(part) for part in data.datasets]
         return None if any(part is None for part in parts) else np.concatenate(parts)
-    values = data.tensors[1] if isinstance(data, TensorDataset) and len(data.tensors) == 2 else getattr(data, "targets", None)
+    values = data.tensors[1] if _is_instance(data, "torch.utils.data", "TensorDataset") and len(data.tensors) == 2 else getattr(data, "targets", None)
     try:
         labels = _array(values)
     except (TypeError, ValueError, RuntimeError):       # masks or boxes of several sizes
@@ -157,7 +153,9 @@ def default_labels(data: Any) -> Any:
 def feed(digest: Any, value: Any) -> None:
     """Add a value to a hash. Of an object that is neither data nor a container, only the type counts."""
     digest.update(type(value).__name__.encode())
-    if isinstance(value, Tensor):
+    if _is_instance(value, "torch", "Tensor"):
+        import torch
+
         dense = value.dequantize() if value.is_quantized else value if value.layout == torch.strided else value.to_dense()
         digest.update(f"{value.dtype}{tuple(value.shape)}".encode())
         if dense.numel():
@@ -178,6 +176,11 @@ def _digest(value: Any) -> str:
 
 
 def _array(values: Any) -> Any:
-    if isinstance(values, Tensor):
+    if _is_instance(values, "torch", "Tensor"):
         return values.cpu().numpy()
     return np.asarray(values if isinstance(values, np.ndarray) else [getattr(value, "tolist", lambda: value)() for value in values])
+
+
+# The worker of a starling.Client need not have PyTorch.
+def _is_instance(value: Any, module: str, name: str) -> bool:
+    return isinstance(value, getattr(sys.modules.get(module), name, ()))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 from collections.abc import Mapping
 from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
@@ -16,6 +17,7 @@ from .losses import Loss
 from .placement import Constants
 from .task import Task, default_loss, default_outputs, forward
 from .task_data import FIELDS, Reference, TaskData, feed, references
+from .trained_parameters import TrainedParameters
 
 _MICRO_BATCH = 64
 
@@ -45,67 +47,27 @@ class Piece(NamedTuple):
     weight: float
 
 
-class TrainedParameters:
-    """Copies the parameters that require a gradient to and from float32 vectors of shape (d), whatever their own type."""
-
-    def __init__(self, module: nn.Module) -> None:
-        self.named = {name: p for name, p in module.named_parameters() if p.requires_grad}
-        self._module, self._types = module, [p.dtype for p in module.parameters()]
-        self._sizes = [p.numel() for p in self.named.values()]
-
-    def place(self, flat: Tensor, gradient: Tensor) -> None:
-        """Use these two vectors from now on."""
-        self.flat, self.grad = flat, gradient
-
-    def load(self, x: Tensor, lend: bool = False) -> None:
-        """Set `flat` to `x`. With `lend`, user code gets the module, so its parameters are set at once."""
-        self.flat.copy_(x)
-        if lend:
-            self.push()
-
-    def push(self) -> None:
-        """Set the parameters to `flat`, and clear their gradients."""
-        for p, values in zip(self.named.values(), self.flat.split_with_sizes(self._sizes)):
-            p.grad = None
-            p.data.copy_(values.view(p.shape))
-
-    def collect(self, is_first: bool) -> None:
-        """Add the parameters' gradients to `grad`, or replace it if `is_first`, and clear them."""
-        for p, into in zip(self.named.values(), self.grad.split_with_sizes(self._sizes)):
-            if p.grad is not None:
-                (into.copy_ if is_first else into.add_)((p.grad.to_dense() if p.grad.is_sparse else p.grad).reshape(-1).to(into))
-            elif is_first:
-                into.zero_()
-            p.grad = None
-
-    def vector(self) -> Tensor:
-        """Return a copy of the parameters."""
-        return torch.cat([p.detach().reshape(-1).to("cpu", torch.float32) for p in self.named.values()])
-
-    def take_back(self) -> None:
-        """End the use of the module by user code. There is no copy of the frozen tensors from which a conversion could be undone."""
-        trained = [id(p) for p in self._module.parameters() if p.requires_grad]
-        if [p.dtype for p in self._module.parameters()] != self._types or trained != list(map(id, self.named.values())):
-            raise TypeError("an algorithm must not convert, replace or freeze the parameters of a task's model; do that in model(self)")
-
-
 class TaskNetwork:
-    """A task with its module. `description` is the engine's."""
+    """A task with its module. `description` is the engine's. Without a `device`, the module stays where the task has put it."""
 
     shape = [FIELDS]
 
-    def __init__(self, task: Task, description: Dict[str, Any]) -> None:
+    def __init__(self, task: Task, description: Dict[str, Any], device: Optional[torch.device] = None) -> None:
         self.task, self.name, self.seed = task, type(task).__name__, description["task"]["seed"]
         self.data = TaskData(task, description["task"]["fingerprints"])
         self.has_labels = description["told"]["classes"] > 0
         self._mode, task._loss_name = description["buffers"], description["loss"]
         self.module = create_module(task, self.seed)
-        self.memory = TrainedParameters(self.module)
-        if not self.memory.named:
+        if not any(p.requires_grad for p in self.module.parameters()):
             raise TypeError(f"{self.name}.model has no parameter that requires a gradient")
         if task.micro_batch is not None and task.micro_batch < 1:
             raise ValueError(f"model.micro_batch: {task.micro_batch} is out of range; use an integer >= 1")
-        self.start, self.untrained = self.memory.vector(), untrained_hashes(self.module)
+        self.untrained = untrained_hashes(self.module)
+        # Quantised models are loaded onto their device, and reject `to`.
+        if device is not None and any(tensor.device != device for tensor in [*self.module.parameters(), *self.module.buffers()]):
+            self.module.to(device)
+        self.memory = TrainedParameters(self.module)
+        self.start = self.memory.vector()
         self.dim, self._device = len(self.start), next(iter(self.memory.named.values())).device
         self._shares_forward = not self.defines("loss") and not self.defines("outputs")
 
@@ -126,9 +88,15 @@ class TaskNetwork:
         """References need no conversion."""
         return inputs, labels
 
+    def collated(self, samples: Sequence[Reference]) -> Any:
+        """Read samples, and return their batch on the module's device."""
+        read = self.data.samples(samples)
+        seeds.seed_step(samples[0].seed, 1)
+        return _moved(self.task.collate(read), self._device)
+
     def piece(self, samples: Sequence[Reference], batch: Any = None) -> Piece:
         """Read samples, unless their batch is given, and weigh them."""
-        batch = _moved(self.data.batch(samples), self._device) if batch is None else batch
+        batch = self.collated(samples) if batch is None else batch
         weight = self.task.weight(batch)
         weight = float(len(samples) if weight is None else weight)
         if not 0 <= weight < float("inf"):
@@ -237,7 +205,7 @@ class TaskNetwork:
             # Only the first forward pass moves the buffers.
             moved, outputs = self.buffers.read(), self.outputs(piece)
             self.buffers.write(moved)
-        return loss + term(*split_outputs(outputs)) / len(piece.samples)
+        return loss + term(*split_outputs(outputs)).to(loss.device) / len(piece.samples)
 
     def _targets(self, piece: Piece, labels: Tensor, must_match: bool) -> Tensor:
         targets = targets_of(piece)
@@ -294,4 +262,8 @@ def _moved(value: Any, device: torch.device) -> Any:
         return value.to(device)
     if isinstance(value, Mapping):
         return {key: _moved(item, device) for key, item in value.items()}
-    return type(value)(_moved(item, device) for item in value) if type(value) in (list, tuple) else value
+    if dataclasses.is_dataclass(value):
+        return dataclasses.replace(value, **{field.name: _moved(getattr(value, field.name), device) for field in dataclasses.fields(value)})
+    if isinstance(value, (list, tuple)):
+        return getattr(value, "_make", type(value))(_moved(item, device) for item in value)
+    return value

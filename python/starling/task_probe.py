@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import re
 import warnings
 from collections.abc import Mapping
 from typing import Any, Dict, List, Sequence
@@ -14,6 +13,7 @@ from torch.nn.modules.batchnorm import _BatchNorm
 
 from . import seeds
 from .buffers import restore_changed
+from .task import check_metric_names
 from .task_data import Reference
 from .task_network import Piece, TaskNetwork, TaskTraits, base_hash, targets_of
 
@@ -75,6 +75,8 @@ class TaskProbe:
             raise TypeError(f"{self._name}.loss does not depend on any parameter that requires a gradient")
         loss.backward()  # type: ignore[no-untyped-call]
         self._unused = [name for name, p in trained.items() if p.grad is None]
+        if len(self._unused) == len(trained):
+            raise TypeError(f"{self._name}.loss does not depend on the module that it is given; call its argument, not a global model")
         module.zero_grad(set_to_none=True)
         return restore_changed(module, before)
 
@@ -116,6 +118,8 @@ class TaskProbe:
             raise TypeError(f"{self._name}.loss returns a sum over the batch; return the mean")
         # A loss or a collate function that draws random numbers cannot be compared across batches.
         if self._draws(samples):
+            if first > 0 and 1.8 < twice / first < 2.2 and math.isclose(whole, first + second, rel_tol=0.1):
+                self._notes.append(f"{self._name}.loss seems to return a sum over the batch; return the mean.")
             return True
         is_precise = all(p.dtype in (torch.float32, torch.float64) for p in network.module.parameters())
         weighted = (parts[0].weight * first + parts[1].weight * second) / (parts[0].weight + parts[1].weight or 1)
@@ -125,7 +129,7 @@ class TaskProbe:
         network = self._network
         piece, drawn = network.piece(samples), []
         # Each stage starts by seeding the generators, so it has drawn if they are no longer as seeded.
-        for stage, call in (1, lambda: network.data.batch(samples)), (2, lambda: network.compute(piece)):
+        for stage, call in (1, lambda: network.collated(samples)), (2, lambda: network.compute(piece)):
             seeds.seed_step(samples[0].seed, stage)
             seeded = seeds.State()
             call()  # type: ignore[no-untyped-call]
@@ -143,9 +147,7 @@ class TaskProbe:
 
     def _metrics(self, piece: Piece) -> List[str]:
         names = list(self._network.metrics(piece, is_trial=True))
-        for name in names:
-            if not isinstance(name, str) or not re.fullmatch("[a-z][a-z0-9_]*", name) or name == "loss":
-                raise TypeError(f"{self._name}.metrics: {name!r} cannot name a column; use lower-case letters, digits and _, and not 'loss'")
+        check_metric_names(f"{self._name}.metrics", names)
         return names
 
     def _outputs(self, piece: Piece) -> Dict[str, Any]:

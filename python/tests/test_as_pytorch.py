@@ -185,7 +185,7 @@ def test_what_would_give_a_wrong_result_is_rejected(home, runs):
         "lacks the buffers 'norm.running_mean', 'norm.running_var'": starting("Whole", "lacking.pt"),
         "'b.weight' and 'a.weight' differ, but the module ties them": starting("Whole", "untied.pt"),
         "has no buffers, but that run trained with another 'turn'": {**KEYS, "model": {"kind": "Whole", "init": {"run": str(runs["Whole"].path)}}},
-        "device: Plain is a Python model, which runs on the CPU only": starting("Plain", device="cuda"),
+        "device: 'cuda:99' is not available: PyTorch": starting("Plain", device="cuda:99"),
         "model.kind: net.py: Block requires config": {**KEYS, "model": {"kind": "Block"}},
     }
     files = write_all(home, {f"bad{number}": keys for number, keys in enumerate(experiments.values())})

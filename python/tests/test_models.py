@@ -188,7 +188,7 @@ def test_a_loss_of_its_own_trains_and_is_measured(runs):
         (("classes))", "classes + 1))"), "returned shape (2, 11) for a batch of two samples; expected (2, 10)"),
         (("classes))", "classes).bfloat16())"), "6.weight is torch.bfloat16, but parameters must be float32; call .float() on the module, and"),
         (("classes))", "classes).requires_grad_(False))"), "freeze it with model.parts.frozen"),
-        (("classes))", "classes, device='meta'))"), "6.weight is on the device meta, but Python models run on the CPU only"),
+        (("classes))", "classes, device='meta'))"), "6.weight is on the device meta; create the module on the CPU"),
         (("nn.ReLU()", "nn.Embedding(2, 2)"), "A plain module gets its inputs as float32; call .long() on them, or use a starling.Task"),
         (("import nn", "import nn\nimport nowhere"), "No module named 'nowhere'"),
         (("import nn", "import nn\nimport sys; sys.exit(0)"), "net.py:3: sys.exit(0) was called, but a plug-in must not exit"),

@@ -107,6 +107,9 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The names of the algorithms that the plug-in imports rather than defines.</summary>
     internal IReadOnlyList<string> ImportedAlgorithms { get; init; } = [];
 
+    /// <summary>Throws an <see cref="InputException"/> unless its Python workers can use these GPUs. Null if it has no workers.</summary>
+    internal Action<IReadOnlyList<int>>? RequireGpus { get; init; }
+
     /// <summary>The version of the behaviour of its Python workers, for the manifest. Null if there is none to record.</summary>
     internal int? WorkerVersion { get; init; }
 

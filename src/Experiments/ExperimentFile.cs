@@ -114,7 +114,7 @@ public static class ExperimentFile
         if (root is not MapNode map)
             throw new InputException(faults.Messages);
         map = SearchedKey.Without(overrides.Aggregate(map, (node, set) => Overrides.Apply(node, set, faults)), faults);
-        var file = Read(map, values, faults, catalogue);
+        var file = Read(WithOwnTraining(map, catalogue), values, faults, catalogue);
         var experiment = (Experiment)RecordBinder.Bind(typeof(Experiment), file) with
         {
             Catalogue = catalogue,
@@ -127,6 +127,18 @@ public static class ExperimentFile
         if (experiment.SecureAggregation is not null && !file.Has("federation.min_clients"))
             experiment = experiment with { Federation = experiment.Federation with { MinClients = SecureAggregationSection.LeastClients } };
         return experiment.Name is null ? experiment with { Name = NameOf(path) } : experiment;
+    }
+
+    // For a model that trains by itself, a round is one step on all of a client's samples, and the learning rate is optional.
+    private static MapNode WithOwnTraining(MapNode map, Catalogue catalogue)
+    {
+        var name = (map.Find("model", "kind") as ScalarNode)?.Text;
+        if (!catalogue.Models.Any(kind => kind.Name == name && kind.HasOwnTraining)
+            || map.Find("local") is not (null or MapNode or ScalarNode { IsNull: true }))
+            return map;
+        (string Key, string Value)[] defaults = [("steps", "1"), ("batch_size", "full"), ("learning_rate", "1")];
+        return defaults.Skip(map.Find("local", "epochs") is null ? 0 : 1).Where(pair => map.Find("local", pair.Key) is null)
+            .Aggregate(map, (root, pair) => Overrides.Put(root, ["local", pair.Key], new ScalarNode(map.Place, pair.Value, Plain: true)));
     }
 
     private static SectionValues Read(MapNode map, ValueReader values, ErrorList faults, Catalogue catalogue)

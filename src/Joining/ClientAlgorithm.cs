@@ -121,6 +121,8 @@ internal sealed class CountedObjective(IObjective inner, Action<int> progress) :
         progress(++_count);
     }
 
+    public Vector? Fit(Vector x, LocalContext ctx) => inner.Fit(x, ctx);
+
     public double Loss(Vector x, Batch batch) => inner.Loss(x, batch);
 
     void IObjective.Gradient(Vector x, Batch batch, Perturbation how, RandomStream random, Vector into)

@@ -23,6 +23,12 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     public string? ModelFile { get; init; }
 
     /// <summary>
+    /// Where the client trains: cpu, cuda or cuda:N. With the default, null, a built-in model uses a GPU if there is one, and a Python
+    /// model the CPU.
+    /// </summary>
+    public string? Device { get; init; }
+
+    /// <summary>
     /// How long to retry while the server is unavailable or, if <see cref="Experiment"/> is empty, while no experiment is waiting for
     /// clients. The default is 300 seconds.
     /// </summary>

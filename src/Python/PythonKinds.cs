@@ -14,6 +14,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
     private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [_weighting]);
     private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), [TaskModel.BaseHash]);
+    private readonly PythonDefinition[] _clients = Read(content, "clients", typeof(ModelSection), []);
 
     /// <summary>The functions and imported classes that cannot be selected, because built-in kinds have their names.</summary>
     public IReadOnlyList<(string Key, string Name)> Shadowed =>
@@ -30,11 +31,13 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     public Catalogue AddTo(Catalogue catalogue) => catalogue with
     {
         Models = Joined(
-            Joined(catalogue.Models, _tasks, kind => new TaskModel(program, kind).Kind), _models,
-            kind => new PythonModule(program, kind, isEarlier).Kind),
+            Joined(
+                Joined(catalogue.Models, _clients, kind => new ClientModel(program, kind).Kind), _tasks,
+                kind => new TaskModel(program, kind).Kind),
+            _models, kind => new PythonModule(program, kind, isEarlier).Kind),
         Algorithms = Joined(catalogue.Algorithms, _algorithms, AlgorithmOf),
         Sources = Joined(
-            Joined(catalogue.Sources, _tasks, kind => new TaskSource(program, kind).Kind), _sources,
+            Joined(catalogue.Sources, [.. _tasks, .. _clients], kind => new TaskSource(program, kind).Kind), _sources,
             kind => new PythonSource(program, kind).Kind),
     };
 

@@ -11,8 +11,17 @@ namespace Starling.Python;
 internal sealed class PythonModel(string kind, Dictionary<string, object?> options, ModelTask task, bool isEarlier)
     : IEquatable<PythonModel>
 {
-    /// <summary>Whether it is a <c>starling.Task</c>.</summary>
-    public bool IsTask { get; init; }
+    /// <summary>The kind of class.</summary>
+    public ModelForm Form { get; init; }
+
+    /// <summary>Whether it has its own samples, as a task or a client does.</summary>
+    public bool IsTask => Form != ModelForm.Module;
+
+    /// <summary>The indices of the GPUs that compute it, or none for the CPU.</summary>
+    public IReadOnlyList<int> Gpus => field ??= task.Target.Gpus;
+
+    /// <summary>Whether the engine's vectors are on its GPU. With several GPUs, they stay in host memory.</summary>
+    public bool KeepsVectorsOnGpu => Gpus.Count == 1 && !task.Context.NeedsHostVectors;
 
     /// <summary>The most processes that may hold it, if it is a task.</summary>
     public int Workers => task.Context.Workers;
@@ -24,6 +33,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         fingerprints = task.Input.Task?.Fingerprints ?? new Dictionary<int, string>(),
         trial = task.Input.Task?.Trial ?? 0,
         has_label_indices = task.Input.Task?.HasLabelIndices == true,
+        is_evaluated = task.Input.Task?.IsEvaluated != false,
     });
 
     /// <summary>As JSON, what creates the module again after the run.</summary>
@@ -90,7 +100,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
             + string.Concat(buffers.Select(buffer => buffer.Name + Convert.ToHexString(SHA256.HashData(buffer.Raw!.Bytes.Value)))),
         Traits = findings.GetProperty("traits"),
         GivenBuffers = buffers,
-        IsTask = IsTask,
+        Form = Form,
         BufferDim = findings.GetProperty("changing").EnumerateArray()
             .Sum(buffer => buffer[1].EnumerateArray().Aggregate(1, (length, size) => length * size.GetInt32())),
         Width = findings.GetProperty("width").GetInt32(),
@@ -120,4 +130,17 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         buffers = task.Context.Buffers.ToString().ToLowerInvariant(),
         task = ofTask,
     };
+}
+
+/// <summary>The kinds of classes that <c>model.kind</c> can name.</summary>
+internal enum ModelForm
+{
+    /// <summary>A <c>torch.nn.Module</c>, whose samples the engine holds.</summary>
+    Module,
+
+    /// <summary>A <c>starling.Task</c>.</summary>
+    Task,
+
+    /// <summary>A <c>starling.Client</c>.</summary>
+    Client,
 }

@@ -55,11 +55,11 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         if (hasBatchNorm || (version >= Corrected && corrections.Length > 0))
             options = options.With(Semantics.Name, hasBatchNorm ? ForBatchNorm : Corrected);
         program.Register(layout, model);
-        return new(layout, Start(program, model, layout), "python", () => new PythonNetwork(program, model, parameters.Dim))
+        var start = Start(program, model, layout);
+        return program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim))
         {
             HasInputGradients = !model.IsText,
             Layers = model.Width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
-            Dependencies = program.Signature,
             Buffers = changing,
             HasBatchNorm = hasBatchNorm,
             Module = new(options, tied, [.. given.UnionBy(buffers, buffer => buffer.Name).Where(state.IsConstant)], state.Read)
@@ -72,7 +72,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                 Unused = PythonDefinition.Texts(found.GetProperty("unused")),
                 Recipe = model.Recipe,
             },
-        };
+        });
     }
 
     /// <summary>Reads a worker's findings: the parameters, the parameters followed by the changing buffers, and those buffers.</summary>
@@ -110,7 +110,10 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                 program.Checked(process =>
                 {
                     process.Prepare(model, dim, vectors: 2, others: 0);
-                    process.Ask("start", model.Description, seed);
+                    if (model.Form == ModelForm.Client)
+                        process.Ask("client_start", model.Description);
+                    else
+                        process.Ask("start", model.Description, seed);
                     process.Read(0, start.AsSpan(0, dim));
                     process.Read(process.Buffers, start.AsSpan(dim));
                     return true;

@@ -44,8 +44,14 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             return false;
         using var scope = new VectorScope();
         var g = accumulate ? into.Empty() : into;
-        process.Read(dim, g.Writable[..dim]);
-        process.Read(process.Buffers, g.Writable[dim..]);
+        if (process.GpuVectors is { } vectors)
+            process.Ask("store", [vectors.NameOf(g.Storage)]);
+        if (g.Storage is FlatStorage)
+        {
+            process.Read(dim, g.Writable[..dim]);
+            process.Read(process.Buffers, g.Writable[dim..]);
+        }
+
         if (accumulate)
             into.Add(g);
         return true;
@@ -61,13 +67,14 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     public void FreezeBuffers(bool areFrozen) => _areBuffersFrozen = areFrozen;
 
     /// <inheritdoc/>
-    public void UpdateStatistics(Vector x, bool isFirst) => program.With(model, process =>
+    public void UpdateStatistics(Vector x, bool isFirst) => x.Storage.Slice(dim, model.BufferDim).CopyFromHost(program.With(model, process =>
     {
+        var buffers = new float[model.BufferDim];
         Send(process, x, _samples, outputs: 0);
         process.Ask("statistics", _samples.Count, isFirst);
-        process.Read(process.Buffers, x.Writable[dim..]);
-        return true;
-    });
+        process.Read(process.Buffers, buffers);
+        return buffers;
+    }));
 
     /// <inheritdoc/>
     public ReadOnlySpan<float> Read(Vector x, Layer layer) => program.With(model, process =>
@@ -164,8 +171,15 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private long Send(PythonProcess process, Vector x, LoadedSamples samples, int outputs)
     {
         process.Prepare(model, dim, vectors: 2, (samples.Count * (model.Features + 1L)) + outputs);
-        process.Write(0, x.Values[..dim]);
-        process.Write(process.Buffers, x.Values[dim..]);
+        if (x.Storage is FlatStorage)
+        {
+            process.Write(0, x.Values[..dim]);
+            process.Write(process.Buffers, x.Values[dim..]);
+        }
+
+        if (process.GpuVectors is { } vectors)
+            process.Ask("load", [vectors.NameOf(x.Storage)]);
+        GC.KeepAlive(x);
         process.Write(process.Samples, samples.Inputs);
         process.Write(process.Samples + samples.Inputs.Length, samples.Batch.Targets);
         return process.Samples + samples.Inputs.Length + samples.Count;

@@ -1,6 +1,4 @@
-using System.ComponentModel;
 using System.Diagnostics;
-using System.IO.MemoryMappedFiles;
 using System.Text.Json;
 
 namespace Starling.Python;
@@ -12,8 +10,7 @@ namespace Starling.Python;
 internal sealed class PythonProcess : IDisposable
 {
     private readonly Process _process;
-    private MemoryMappedFile? _file;
-    private MemoryMappedViewAccessor? _view;
+    private SharedMemory? _arena;
     private long _size;
     private int _dim;
     private bool _hasAnswered;
@@ -23,38 +20,18 @@ internal sealed class PythonProcess : IDisposable
 
     /// <summary>Starts one. The first call tells what is wrong with the file.</summary>
     /// <param name="path">The user's file.</param>
+    /// <param name="gpu">The index of its GPU, or null for the CPU.</param>
     /// <exception cref="InputException">There is no Python.</exception>
-    public PythonProcess(string path)
-    {
-        var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named
-            : OperatingSystem.IsWindows() ? "python" : "python3";
-        var start = new ProcessStartInfo(python, [Path.Combine(AppContext.BaseDirectory, "python", "starling", "start.py"), path])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            Environment =
-            {
-                // Large temporaries stay in the heap: else the system clears their pages anew in every step.
-                ["MALLOC_MMAP_MAX_"] = "0",
-                ["MALLOC_TRIM_THRESHOLD_"] = $"{long.MaxValue}",
-                // torch.set_num_threads does not reach a BLAS with threads of its own.
-                ["OPENBLAS_NUM_THREADS"] = "1",
-                ["PYTHONDONTWRITEBYTECODE"] = "1",
-                // Otherwise the order of a set of strings, such as class names, differs from worker to worker.
-                ["PYTHONHASHSEED"] = Environment.GetEnvironmentVariable("PYTHONHASHSEED") ?? "0",
-                ["STARLING_HAS_TERMINAL"] = Console.IsInputRedirected ? "0" : "1",
-            },
-        };
-        try
-        {
-            _process = Process.Start(start)!;
-        }
-        catch (Win32Exception e)
-        {
-            throw new InputException(
-                $"{path}: cannot start '{python}': {e.Message}. Install Python, or set STARLING_PYTHON to a Python interpreter.");
-        }
-    }
+    public PythonProcess(string path, int? gpu = null) => (_process, Gpu) = (WorkerStart.Run(path, gpu), gpu);
+
+    /// <summary>The index of its GPU, or null if it computes on the CPU.</summary>
+    public int? Gpu { get; }
+
+    /// <summary>The description of its GPU, once that has been opened.</summary>
+    public string? GpuName { get; set; }
+
+    /// <summary>The vectors on its GPU, once that has been opened.</summary>
+    public WorkerVectors? GpuVectors { get; set; }
 
     /// <summary>Whether it waits for a call.</summary>
     public bool IsIdle { get; private set; } = true;
@@ -89,6 +66,13 @@ internal sealed class PythonProcess : IDisposable
     /// <param name="serve">Does it.</param>
     public JsonElement Ask(Action<JsonElement> serve, string name, params object?[] arguments)
     {
+        GpuVectors?.Flush();
+        return Exchange(serve, name, arguments);
+    }
+
+    /// <summary>Makes a call without sending the queued vector operations first.</summary>
+    public JsonElement Exchange(Action<JsonElement> serve, string name, object?[] arguments)
+    {
         IsIdle = false;
         Say(JsonSerializer.Serialize<object?[]>([name, .. arguments]));
         while (true)
@@ -104,8 +88,19 @@ internal sealed class PythonProcess : IDisposable
         }
     }
 
-    /// <summary>Ends it within a call, which fails then. Python may be the child of a wrapper script.</summary>
-    public void Kill() => _process.Kill(entireProcessTree: true);
+    /// <summary>Makes a call that runs a client's whole local training. Cancellation ends the process.</summary>
+    public void Train(Action call, CancellationToken cancellation)
+    {
+        using var registration = cancellation.Register(Kill);
+        try
+        {
+            call();
+        }
+        catch (StarlingException) when (cancellation.IsCancellationRequested)
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
+    }
 
     /// <summary>Makes room, and sees that the process has the algorithm and the model.</summary>
     /// <param name="algorithm">The algorithm.</param>
@@ -143,14 +138,22 @@ internal sealed class PythonProcess : IDisposable
             return;
         vectors = dim == _dim ? Math.Max(vectors, Vectors) : vectors;
         var size = Math.Max(_size, ((long)vectors * dim) + (Model?.BufferDim ?? 0) + others);
-        var path = Ask("arena", size, vectors).GetString()!;
-        Release();
+        var arena = Map("arena", size, vectors);
+        _arena?.Dispose();
+
+        // Set last, so that after a failure the next call tries again and reports the same error.
+        (_arena, Vectors, _dim, _size) = (arena, vectors, dim, size);
+    }
+
+    /// <summary>Makes a call that creates shared memory, and maps that memory.</summary>
+    public SharedMemory Map(string name, params object?[] arguments)
+    {
+        var path = Ask(name, arguments).GetString()!;
         try
         {
-            var memory = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, 0);
-            _file = MemoryMappedFile.CreateFromFile(
-                memory, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
-            _view = _file.CreateViewAccessor();
+            var memory = new SharedMemory(path);
+            Ask("close");
+            return memory;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -159,11 +162,6 @@ internal sealed class PythonProcess : IDisposable
                 $"Cannot open the memory that '{_process.StartInfo.FileName}' shares: {e.Message} STARLING_PYTHON must start Python on "
                 + "this machine, as the same user and not in a container.", e);
         }
-
-        Ask("close");
-
-        // Set last, so that after a failure the next call tries again and reports the same error.
-        (Vectors, _dim, _size) = (vectors, dim, size);
     }
 
     /// <summary>Makes a call that replaces the process's model, and returns its answer.</summary>
@@ -183,7 +181,7 @@ internal sealed class PythonProcess : IDisposable
 
     /// <summary>Writes numbers of 4 bytes each.</summary>
     public void Write<T>(long place, ReadOnlySpan<T> numbers)
-        where T : unmanaged => _view!.SafeMemoryMappedViewHandle.WriteSpan((ulong)(4 * place), numbers);
+        where T : unmanaged => _arena!.Write(place, numbers);
 
     /// <summary>Writes a vector at its number.</summary>
     public void Write(int vector, Vector x) => Write((long)vector * _dim, x.Storage is FlatStorage ? x.Values : x.ToArray());
@@ -204,7 +202,8 @@ internal sealed class PythonProcess : IDisposable
     }
 
     /// <summary>Reads numbers.</summary>
-    public void Read(long place, Span<float> numbers) => _view!.SafeMemoryMappedViewHandle.ReadSpan((ulong)(4 * place), numbers);
+    public void Read<T>(long place, Span<T> numbers)
+        where T : unmanaged => _arena!.Read(place, numbers);
 
     /// <summary>Ends it: at once where it is at work.</summary>
     public void Dispose()
@@ -212,7 +211,8 @@ internal sealed class PythonProcess : IDisposable
         if (!IsIdle && !_process.HasExited)
             Kill();
         _process.StandardInput.Dispose();
-        Release();
+        _arena?.Dispose();
+        GpuVectors?.Dispose();
         _process.Dispose();
     }
 
@@ -222,7 +222,11 @@ internal sealed class PythonProcess : IDisposable
         using var file = model.GivenBuffers.Count > 0 ? new ExchangeFile() : null;
         if (file is not null)
             SafeTensorsWriter.Write(file.Path, model.GivenBuffers);
-        Create(() => Ask("model", model.Description, model.Traits, file?.Path), _ => model);
+        Create(
+            () => model.Form == ModelForm.Client
+                ? Ask("client_model", model.Description)
+                : Ask("model", model.Description, model.Traits, file?.Path),
+            _ => model);
     }
 
     // A wrapper script or the interpreter may print something before the worker takes over the standard output.
@@ -240,11 +244,8 @@ internal sealed class PythonProcess : IDisposable
         throw Ended();
     }
 
-    private void Release()
-    {
-        _view?.Dispose();
-        _file?.Dispose();
-    }
+    // Python may be the child of a wrapper script.
+    private void Kill() => _process.Kill(entireProcessTree: true);
 
     private void Say(string line)
     {

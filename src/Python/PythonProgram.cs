@@ -16,14 +16,16 @@ internal sealed class PythonProgram : IDisposable
     private readonly List<PythonProcess> _idle = [];
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
     private readonly PythonKinds _kinds;
-    private readonly TaskWorkers _tasks;
+    private readonly ModelWorkers _workers;
+    private readonly PythonGpus _gpus;
 
     /// <summary>Starts a first process, which runs the file.</summary>
     /// <param name="path">Full path of the file.</param>
     /// <exception cref="InputException">There is no Python with PyTorch, or the file has a fault.</exception>
     public PythonProgram(string path)
     {
-        (_path, _tasks) = (path, new(() => Take(null)));
+        (_path, _workers) = (path, new(gpu => gpu is null ? Take(null) : new(path, gpu)));
+        _gpus = new(_workers);
         (var content, Signature) = Checked(process => (process.Ask("describe"), process.Ask("signature").GetString()!));
         _kinds = new(this, content, isEarlier: false);
         var folder = Path.GetDirectoryName(path)!;
@@ -34,6 +36,7 @@ internal sealed class PythonProgram : IDisposable
             Imports = imports,
             Shadowed = _kinds.Shadowed,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
+            RequireGpus = gpus => _gpus.Describe(gpus),
         };
         Source = source with
         {
@@ -51,6 +54,16 @@ internal sealed class PythonProgram : IDisposable
     /// <summary>Adds the file's classes and functions to what experiment files may name.</summary>
     public Catalogue AddTo(Catalogue catalogue) => _kinds.AddTo(catalogue);
 
+    /// <summary>Completes a model with what its results depend on, and with the place of its vectors.</summary>
+    /// <exception cref="InputException">One of its GPUs cannot be used.</exception>
+    public Architecture OnDevices(PythonModel model, Architecture architecture) => architecture with
+    {
+        // Norms and inner products are summed in another order on a GPU.
+        Dependencies = model.Gpus.Count == 0 ? Signature
+            : $"{Signature}; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}",
+        Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model.Gpus[0], values) : null,
+    };
+
     /// <summary>Records that a layout is that of one of the file's modules.</summary>
     public void Register(ParameterLayout layout, PythonModel model) => _models.Add(layout, model);
 
@@ -64,16 +77,19 @@ internal sealed class PythonProgram : IDisposable
     /// <exception cref="StarlingException">The user's code failed, or the process ended.</exception>
     public T With<T>(PythonModel? model, Func<PythonProcess, T> work)
     {
-        var process = model is { IsTask: true } ? _tasks.Take(model) : Take(model);
+        var isLimited = model is { IsTask: true } or { Gpus.Count: > 0 };
+        var process = isLimited ? _workers.Take(model!) : Take(model);
         try
         {
+            if (process.Gpu is not null)
+                _gpus.Open(process);
             return work(process);
         }
         finally
         {
-            if (model is { IsTask: true })
+            if (isLimited)
             {
-                _tasks.Return(process);
+                _workers.Return(process);
             }
             else if (process.IsIdle)
             {
@@ -90,7 +106,7 @@ internal sealed class PythonProgram : IDisposable
     public void Dispose()
     {
         _idle.ForEach(process => process.Dispose());
-        _tasks.Dispose();
+        _workers.Dispose();
     }
 
     private PythonProcess Take(PythonModel? model)

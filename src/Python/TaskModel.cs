@@ -21,26 +21,32 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         DefaultText = "not checked",
     };
 
-    public ModelKind Kind => new(definition.Name, definition.Summary, [.. definition.Options, BaseHash], Create)
-    {
-        HasOwnStart = true,
-        StaysOnHost = true,
-        IsInPython = true,
-        IsTask = true,
-        ReadsText = true,
-        Traits = [Trait.ContinuousFeatures.RuledOut(InPython), Trait.FlippableLabels.RuledOut(InPython)],
-        Validate = v =>
+    public ModelKind Kind => KindOf(definition, [.. definition.Options, BaseHash], Create, _ => { });
+
+    /// <summary>Returns the kind of a class that has its own samples.</summary>
+    public static ModelKind KindOf(
+        PythonDefinition definition, IReadOnlyList<Option> options, Func<OptionValues, ModelTask, Architecture> create,
+        Action<Validation> validate) => new(definition.Name, definition.Summary, options, create)
         {
-            if (v.Get<string>("data.source") is { } source && source != definition.Name && source != ExternalSource.Kind.Name)
-                v.Reject("data.source", $"the task {definition.Name} has its own samples; use source: {definition.Name}");
-            v.Forbid($"{definition.Name} {InPython}; normalise them in its data method", "data.normalise");
-        },
-    };
+            HasOwnStart = true,
+            StaysOnHost = true,
+            IsInPython = true,
+            IsTask = true,
+            ReadsText = true,
+            Traits = [Trait.ContinuousFeatures.RuledOut(InPython), Trait.FlippableLabels.RuledOut(InPython)],
+            Validate = v =>
+            {
+                if (v.Get<string>("data.source") is { } source && source != definition.Name && source != ExternalSource.Kind.Name)
+                    v.Reject("data.source", $"the task {definition.Name} has its own samples; use source: {definition.Name}");
+                v.Forbid($"{definition.Name} {InPython}; normalise them in its data method", "data.normalise");
+                validate(v);
+            },
+        };
 
     private Architecture Create(OptionValues options, ModelTask task)
     {
         task.RequireBias(definition.Name);
-        var (found, model) = Probe(new(definition.Name, definition.Arguments(options), task, isEarlier: false) { IsTask = true });
+        var (found, model) = Probe(new(definition.Name, definition.Arguments(options), task, isEarlier: false) { Form = ModelForm.Task });
         var traits = found.GetProperty("traits");
         var hash = traits.GetProperty("base").GetString();
         if (options.TextOrNull(BaseHash.Name) is { } expected && expected != hash)
@@ -57,10 +63,9 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         var scoresClasses = hasScores && Math.Max(outputs, 2) == task.Input.Classes;
         var report = new TaskReport(hasScores, scoresClasses, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
         var start = PythonModule.Start(program, model, layout);
-        return new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
+        return program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
         {
             Layers = [.. model.Width > 0 ? [Layer.Representation] : (Layer[])[], .. scoresClasses ? [Layer.Outputs] : (Layer[])[]],
-            Dependencies = program.Signature,
             Buffers = [.. changing.Select(buffer => buffer with { IsSaved = true })],
             HasBatchNorm = found.GetProperty("batch_norm").GetBoolean(),
             Task = report,
@@ -70,13 +75,13 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
                 Unused = PythonDefinition.Texts(found.GetProperty("unused")),
                 Recipe = model.Recipe,
             },
-        };
+        });
     }
 
     // The worker that tries the task keeps its model.
     private (JsonElement Found, PythonModel Model) Probe(PythonModel plain)
     {
-        var text = JsonSerializer.Serialize(plain.Description);
+        var text = JsonSerializer.Serialize(plain.Description) + plain.Gpus.Count;
         if (_last is { } last && last.Text == text)
             return (last.Report, Complete(last.Report));
         var found = program.Checked(process => process.Create(() => process.Ask("probe_task", plain.Description), Complete), plain);

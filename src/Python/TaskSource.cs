@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Starling.Python;
 
-/// <summary>A <c>starling.Task</c> as a data source. The engine gets the numbers of its samples, their labels and their groups.</summary>
+/// <summary>A task or client as a data source. The engine gets the numbers of its samples, their labels and their groups.</summary>
 /// <param name="program">Lends the process that reads it.</param>
 /// <param name="definition">The class.</param>
 internal sealed class TaskSource(PythonProgram program, PythonDefinition definition)
@@ -46,12 +46,12 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
         lock (_lock)
         {
             if (_last?.Text != text)
-                _last = (text, Convert(program.Checked(process => process.Ask("task_samples", arguments)), train.Length));
+                _last = (text, Convert(program.Checked(process => process.Ask("task_samples", arguments)), train.Length, context));
             return _last.Value.Data;
         }
     }
 
-    private SourceData Convert(JsonElement found, int clients)
+    private SourceData Convert(JsonElement found, int clients, TaskContext context)
     {
         var parts = found.GetProperty("parts").Deserialize<Part[]>(JsonSerializerOptions.Web)!;
         var names = found.GetProperty("class_names").Deserialize<string[]>();
@@ -59,7 +59,8 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
         var source = new TaskDatasets(
             parts.ToDictionary(part => part.Dataset, part => part.Fingerprint),
             Array.Find(parts, part => part.Count > 0)?.Dataset ?? 0,
-            HasLabelIndices: classes > 0 && names is null);
+            HasLabelIndices: classes > 0 && names is null,
+            IsEvaluated: context.OwnClient is null);
         Part[] train = Array.FindAll(parts, part => part.Dataset % 2 == 0), test = Array.FindAll(parts, part => part.Dataset % 2 == 1);
         if (Array.Find(train, part => part.Count == 0) is { } empty)
         {

@@ -87,7 +87,7 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
         var tuned = new ModelParts(_parts.Layout.ForFineTuning(), all);
         var buffers = _parts.Layout.Buffers is { } layout ? new LocalBuffers(layout, all, round) { MovesAlways = true } : null;
         var whole = tuned.Whole(steps(tuned.Layout.Shared.Extract(all), new PartedObjective(tuned, f, null, buffers)));
-        buffers?.Values.CopyTo(buffers.Layout.In(whole));
+        buffers?.Layout.Write(buffers.Values, whole);
         return whole;
     }
 
@@ -103,10 +103,12 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
     {
         if (_parts.Layout.Buffers is not { } buffers)
             return model;
+        var s = buffers.Read(model);
         if (own is not null)
-            buffers.Personal.Put(own.AsSpan(_parts.Layout.Personal.Dim), buffers.In(model));
+            buffers.Personal.Put(own.AsSpan(_parts.Layout.Personal.Dim), s);
         if (buffers.Averaged.Dim is > 0 and var count)
-            buffers.Averaged.Put(setup.IsGossip && own is not null ? own.AsSpan(^count) : averaged(), buffers.In(model));
+            buffers.Averaged.Put(setup.IsGossip && own is not null ? own.AsSpan(^count) : averaged(), s);
+        buffers.Write(s, model);
         return model;
     }
 

@@ -76,6 +76,9 @@ public interface IObjective
     /// <see cref="SampleArrays.None"/> if nothing should be computed, and null if gradients depend on more than the samples.
     /// </summary>
     internal SampleArrays? SamplesOf(Batch batch) => null;
+
+    /// <summary>Returns the parameters after the model's own local training from x, or null if it is trained by its gradients.</summary>
+    internal Vector? Fit(Vector x, LocalContext ctx) => null;
 }
 
 /// <summary>A copy of the samples of a batch.</summary>

@@ -14,7 +14,7 @@ internal sealed class LocalBuffers(ModelBuffers layout, Vector model, int round)
     public ModelBuffers Layout => layout;
 
     /// <summary>s, shape (b).</summary>
-    public float[] Values { get; } = layout.In(model).ToArray();
+    public float[] Values { get; } = layout.Read(model);
 
     /// <summary>s before the first gradient.</summary>
     public float[] First => _first ?? Values;
@@ -42,7 +42,7 @@ internal sealed class LocalBuffers(ModelBuffers layout, Vector model, int round)
         if (MovesNext && !AreFrozen)
         {
             _first ??= [.. Values];
-            layout.In(gradient).CopyTo(Values);
+            layout.Read(gradient).CopyTo(Values, 0);
         }
 
         MovesNext = MovesAlways;

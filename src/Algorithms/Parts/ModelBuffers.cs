@@ -79,6 +79,14 @@ internal sealed class ModelBuffers
 
     public bool AreFrozenIn(int round) => round > LastMovingRound;
 
-    /// <summary>Returns s, shape (b), within a whole model or its gradient in host memory.</summary>
-    public Span<float> In(Vector model) => model.Writable.Slice(_offset, Dim);
+    /// <summary>Returns a copy of s, shape (b), from a whole model or its gradient.</summary>
+    public float[] Read(Vector model)
+    {
+        var s = new float[Dim];
+        model.Storage.Slice(_offset, Dim).CopyToHost(s);
+        return s;
+    }
+
+    /// <summary>Sets the buffers of a whole model to s, shape (b).</summary>
+    public void Write(ReadOnlySpan<float> s, Vector model) => model.Storage.Slice(_offset, Dim).CopyFromHost(s);
 }

@@ -126,8 +126,7 @@ internal sealed class PartedObjective : IObjective, ILayers
         Layout.Shared.Put(x, _all);
         if (_personal is not null)
             Layout.Personal.Put(v ?? _personal.V, _all);
-        if (_buffers is not null)
-            (s ?? _buffers.Values).CopyTo(_buffers.Layout.In(_all));
+        _buffers?.Layout.Write(s ?? _buffers.Values, _all);
         if (_parts.HasAdapters)
             _parts.Merge(_all, _whole);
         return _whole;

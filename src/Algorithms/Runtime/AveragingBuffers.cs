@@ -17,7 +17,7 @@ internal sealed class AveragingBuffers<TServer, TClient, TDown, TUp, TPart>(
         inner.StateNames is { } names ? $"buffers, {names}" : null;
 
     public WithBuffers<TServer> Init(Problem problem) =>
-        new(inner.Init(problem), buffers.Averaged.Extract(buffers.In(problem.Parts!.Start)));
+        new(inner.Init(problem), buffers.Averaged.Extract(buffers.Read(problem.Parts!.Start)));
 
     public TClient InitClient(Problem problem, int client) => inner.InitClient(problem, client);
 

@@ -110,7 +110,7 @@ internal sealed class PersonalSlot(ModelParts parts) : ClientSlot("Personal", ty
 
 /// <summary>A group of the module's buffers.</summary>
 internal sealed class BufferSlot(string name, BufferGroup group, ModelParts parts)
-    : ClientSlot(name, typeof(float[]), group.Extract(parts.Layout.Buffers!.In(parts.Start)))
+    : ClientSlot(name, typeof(float[]), group.Extract(parts.Layout.Buffers!.Read(parts.Start)))
 {
     public override void Load(object? value, LocalContext ctx) => group.Put((float[])value!, ctx.Buffers!.Values);
 

@@ -16,7 +16,7 @@ internal static class LocalProblem
         {
             var x = received ?? throw new UnreachableException("The message to clients has no model.");
             var whole = parts?.Whole(x, ctx.Personal?.V.ToArray()) ?? x;
-            ctx.Buffers?.Values.CopyTo(ctx.Buffers.Layout.In(whole));
+            ctx.Buffers?.Layout.Write(ctx.Buffers.Values, whole);
             f = curriculum.Select(f, whole, ctx);
         }
 

@@ -19,7 +19,8 @@ internal static class Overrides
         return Put(root, keys, value);
     }
 
-    private static MapNode Put(MapNode map, ReadOnlySpan<string> keys, Node value)
+    /// <summary>The mapping with the value at a path of keys.</summary>
+    public static MapNode Put(MapNode map, ReadOnlySpan<string> keys, Node value)
     {
         var name = keys[0];
         var old = map.Entries.FirstOrDefault(e => e.Key == name);

@@ -53,9 +53,11 @@ internal static class ExperimentSchema
         },
         new("seed", OptionKind.Seed, "The random seed, from which all random choices are derived.") { Default = 0UL },
         new("rounds", OptionKind.Integer, "Number of communication rounds.") { Required = true, Min = 1 },
-        new("device", OptionKind.Text, "The device for training: the CPU or a CUDA GPU.")
+        new("device", OptionKind.Text, "The device for training: the CPU or a CUDA GPU. A Python model can use several GPUs.")
         {
-            Pattern = "^(auto|cpu|cuda|cuda:[0-9]{1,3})$", PatternText = "auto, cpu, cuda or cuda:N", Default = "auto",
+            Pattern = "^(auto|cpu|cuda|cuda:[0-9]{1,3}(,cuda:[0-9]{1,3})*)$",
+            PatternText = "auto, cpu, cuda, cuda:N or a list such as cuda:0,cuda:1",
+            Default = "auto",
         },
         new("parallelism", OptionKind.Integer, "Number of clients trained in parallel in this process; auto: one per core.")
         {

@@ -36,9 +36,8 @@ internal static class ModelSchema
             v.Reject("model.init", $"{name} has no stored parameters; use kaiming_uniform");
         if (start == "kaiming_uniform" && kind.HasOwnStart)
             v.Reject("model.init", $"Starling cannot initialise the layers of {name}; use stored, which loads them from the model file");
-        const string remedy = "use cpu or auto, or export it for model.kind: torchscript";
-        if (kind.IsInPython && v.Get<string>("device") is not (null or "auto" or "cpu"))
-            v.RejectIfNew("device", $"{name} is a Python model, which runs on the CPU only; {remedy}");
+        if (!kind.IsInPython && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
+            v.Reject("device", $"{name} runs on one GPU here; name one, or give several to a server with `serve --device`");
         if (!kind.IsInPython && kind != ExternalModel.Kind)
             v.Forbid($"this section is for Python models, not for {name}; remove it (torchscript has frozen_buffers)", "model.buffers");
         if (v.Get<string>("model.buffers.kind") == "frozen")

@@ -43,10 +43,8 @@ public static class ExperimentSetup
 
     private static RunSetup Make(Experiment experiment, ComputeTarget? target)
     {
-        target = TargetOf(experiment, target);
-
-        // Each worker of a task holds a copy of its frozen tensors.
-        var threads = experiment.Parallelism ?? (TaskSetup.IsTask(experiment) ? 1 : Environment.ProcessorCount);
+        target = DeviceSetup.TargetOf(experiment, target);
+        var threads = experiment.Parallelism ?? DeviceSetup.ThreadsOf(experiment, target);
         experiment = experiment with { Device = target.Device, Parallelism = threads };
         var stored = StoredModel.From(experiment);
         (experiment, var read) = InputAlignment.Align(experiment, stored);
@@ -76,7 +74,7 @@ public static class ExperimentSetup
         var population = PopulationOf(experiment, data, clients) with { Graph = graph };
         var (kind, options) = experiment.Participation;
         var participation = experiment.Catalogue.Participation.Named(kind).Create(options, population);
-        var problem = new Problem(target.Place(x0), architecture.Layout, clients, SurveyOf(data.Train))
+        var problem = new Problem((architecture.Place ?? target.Place)(x0), architecture.Layout, clients, SurveyOf(data.Train))
         {
             Rounds = experiment.Rounds,
             SamplingRate = RateOf(kind, participation, clients),
@@ -123,12 +121,6 @@ public static class ExperimentSetup
         Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(
             $"{data.Train.Sha256} {data.Test?.Sha256}{(data.JoinsClients ? " joined clients" : "")}"
             + (data.Upper is { } upper ? $" upper {upper.Samples.Sha256}" : ""))));
-
-    /// <summary>Chooses the device: the caller's target if there is one, otherwise the experiment's.</summary>
-    /// <exception cref="InputException">There is no such device.</exception>
-    internal static ComputeTarget TargetOf(Experiment experiment, ComputeTarget? target) =>
-        experiment.Catalogue.Models.Named(experiment.Model.Kind).StaysOnHost ? ComputeTarget.Host
-        : target ?? ComputeTarget.Of(experiment.Device);
 
     /// <summary>Builds the model for samples of the given shape.</summary>
     /// <exception cref="InputException">The model does not support that shape.</exception>

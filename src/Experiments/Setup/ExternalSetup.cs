@@ -35,10 +35,10 @@ public sealed record ExternalSetup(
 
     /// <summary>Prepares a client. If <paramref name="data"/> is empty, the experiment's Python task provides its samples.</summary>
     internal static ExternalSetup ForClient(
-        string configuration, float[] x0, Dataset data, int? client, ComputeTarget? target, Catalogue? catalogue)
+        string configuration, float[] x0, Dataset data, int? client, ComputeTarget? target, Catalogue? catalogue, string? device = null)
     {
         var experiment = Read(configuration, ClientCatalogue.Create(catalogue ?? Catalogue.BuiltIn, file: null));
-        target = ExperimentSetup.TargetOf(experiment, target);
+        target = DeviceSetup.TargetOf(experiment with { Device = device ?? experiment.Device }, target);
         var input = ExternalSource.ShapeOf(experiment.Data.Options);
         var samples = (TaskSetup.IsTask(experiment), data.Count) switch
         {
@@ -62,7 +62,7 @@ public sealed record ExternalSetup(
         var parts = PartsSetup.LayoutOf(experiment, architecture, experiment.Data.ExternalClients);
         BufferSetup.CheckSamples(experiment, parts?.Buffers, count: 1, _ => ("this client", samples.Count));
         RequireParameters(x0, parts?.Dim ?? architecture.Layout.Dim);
-        var problem = new Problem(target.Place(x0), architecture.Layout, experiment.Data.ExternalClients, Survey.None)
+        var problem = new Problem((architecture.Place ?? target.Place)(x0), architecture.Layout, experiment.Data.ExternalClients, Survey.None)
         {
             Rounds = experiment.Rounds,
         }.SharedPart(experiment, parts);

@@ -24,6 +24,9 @@ public sealed record RunSetup
     /// </summary>
     public Vector Start => Problem.Parts?.Start ?? Problem.X0;
 
+    /// <summary>Whether its vectors are libtorch's tensors, which belong to one device of this process.</summary>
+    internal bool UsesTensors => Start.Storage is not FlatStorage && Architecture.Place is null;
+
     /// <summary>Whether clients keep a personal part of the model (<c>model.parts</c> or <c>model.buffers</c>).</summary>
     public bool HasPersonalPart => Problem.Parts is { HasPersonal: true } or { Layout.Buffers.Personal.Dim: > 0 };
 

@@ -14,7 +14,12 @@ internal sealed record ScalarNode(Place Place, string Text, bool Plain) : Node(P
 internal sealed record ListNode(Place Place, IReadOnlyList<Node> Items) : Node(Place);
 
 /// <summary>A mapping with its entries in the order of the file; keys are distinct.</summary>
-internal sealed record MapNode(Place Place, IReadOnlyList<MapEntry> Entries) : Node(Place);
+internal sealed record MapNode(Place Place, IReadOnlyList<MapEntry> Entries) : Node(Place)
+{
+    /// <summary>Returns the value at a path of keys, or null if there is none.</summary>
+    public Node? Find(params string[] keys) =>
+        keys.Aggregate<string, Node?>(this, (node, key) => (node as MapNode)?.Entries.FirstOrDefault(entry => entry.Key == key)?.Value);
+}
 
 /// <summary>One entry of a mapping; <paramref name="Place"/> is where its key stands.</summary>
 internal sealed record MapEntry(string Key, Place Place, Node Value);

@@ -39,8 +39,10 @@ internal static class SubmissionRules
     public static void Check(Experiment experiment, ComputeTarget target)
     {
         List<string> faults = [];
-        if (experiment.Device != "auto" && Kind(experiment.Device) != Kind(target.Device))
-            faults.Add($"device: this server runs on {target.Device}; use auto or {Kind(target.Device)}.");
+        var isInPython = experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython;
+        var device = isInPython ? DeviceSetup.TargetOf(experiment, target).Device : target.Device;
+        if (experiment.Device != "auto" && Kind(experiment.Device) != Kind(device))
+            faults.Add($"device: this server runs on {device}; use auto or {Kind(device)}.");
         var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
         var hasExternalClients = experiment.Data.ExternalClients > 0;
         if (hasExternalClients && experiment.Output.State && algorithm.Kind != AlgorithmKind.Gossip)

@@ -9,15 +9,7 @@ internal sealed class DeviceTrainers : IDisposable
     private readonly Trainers[] _devices;
     private readonly Trainers[] _host;
 
-    /// <summary>Starts the threads: one per core on the CPU, one on a GPU.</summary>
-    /// <param name="devices">cpu, cuda or cuda:N, separated by commas.</param>
-    /// <exception cref="InputException">One of the devices does not exist on this machine.</exception>
-    public DeviceTrainers(string devices)
-        : this([.. devices.Split(',', StringSplitOptions.TrimEntries).Select(ComputeTarget.Of)])
-    {
-    }
-
-    /// <summary>Starts the threads of at least one device.</summary>
+    /// <summary>Starts the threads of at least one device: one per core on the CPU, and one on a GPU.</summary>
     public DeviceTrainers(ComputeTarget[] targets)
     {
         _devices = Array.ConvertAll(targets, Start);
@@ -52,6 +44,6 @@ internal sealed class DeviceTrainers : IDisposable
             device.Dispose();
     }
 
-    // A model that was loaded for a GPU but has its parameters in host memory does not use the GPU.
-    private Trainers[] DevicesOf(RunSetup setup) => First.Target.UsesTensors && setup.Start.Storage is FlatStorage ? _host : _devices;
+    // A model that was loaded for a GPU may stay on the CPU, or leave the GPUs to its Python workers.
+    private Trainers[] DevicesOf(RunSetup setup) => First.Target.UsesTensors && !setup.UsesTensors ? _host : _devices;
 }

@@ -62,6 +62,10 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FileChunk
         var hash = DataHash().Match(submission.Resolved);
         if (hash.Success)
             experiment = experiment with { Data = experiment.Data with { Sha256 = hash.Groups[1].Value } };
+
+        // A Python model stays on the kind of device on which it was submitted. Earlier versions ran it on the CPU, whatever it asked for.
+        if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
+            experiment = experiment with { Device = OnGpu().IsMatch(submission.Resolved) ? "cuda" : "cpu" };
         return new(id, ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target), store);
     }
 
@@ -76,6 +80,9 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FileChunk
 
     [GeneratedRegex("^  (python_semantics): ([0-9])$", RegexOptions.Multiline)]
     private static partial Regex Semantics();
+
+    [GeneratedRegex("^device: \"?cuda", RegexOptions.Multiline)]
+    private static partial Regex OnGpu();
 
     [GeneratedRegex("^  sha256: \"?([0-9a-f]{64})", RegexOptions.Multiline)]
     private static partial Regex DataHash();

@@ -18,7 +18,7 @@ internal sealed record SiloResources(
 
     /// <summary>Loads an experiment for the device of some threads. A model that stays on the CPU is loaded only once.</summary>
     public async ValueTask<LoadedExperiment> LoadAsync(LoadedExperiment first, Trainers trainers) =>
-        trainers == Trainers.First || (!trainers.Target.UsesTensors && first.Setup.Start.Storage is FlatStorage)
+        trainers == Trainers.First || (!trainers.Target.UsesTensors && !first.Setup.UsesTensors)
             ? first
             : await Experiments.Get(first.Id, trainers.Target);
 

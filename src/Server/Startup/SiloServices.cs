@@ -44,7 +44,7 @@ internal static class SiloServices
         services.AddSingleton(provider => new LoadedExperiments(
             provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
             catalogue ?? Catalogue.BuiltIn));
-        services.AddSingleton(_ => new DeviceTrainers(devices));
+        services.AddSingleton(_ => new DeviceTrainers(DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn)));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
         services.AddSingleton<ClusterView>();
         services.AddSingleton<Transfers>();

@@ -36,8 +36,7 @@ public sealed class StarlingServer : IAsyncDisposable
     public static async Task<StarlingServer> StartAsync(ServerOptions options, CancellationToken cancellation = default)
     {
         options = options with { Data = Path.GetFullPath(options.Data) };
-        foreach (var device in options.Devices.Split(',', StringSplitOptions.TrimEntries))
-            ComputeTarget.Of(device);
+        DeviceSetup.OfServer(options.Devices, options.Catalogue);
         if (options.Cluster is not null && options.Database is null)
             throw new InputException("--cluster: silos discover each other through a database; specify it with --database.");
         var identity = ServerIdentity.Load(options, TimeProvider.System.GetUtcNow());

@@ -50,7 +50,8 @@ internal sealed class SampleReferences((int Dataset, int Row)[] samples, TaskDat
 /// <param name="Fingerprints">By dataset, a hash of its size, its groups and some of its samples.</param>
 /// <param name="Trial">A dataset on which the task can be tried.</param>
 /// <param name="HasLabelIndices">Whether the task's labels are class indices.</param>
-internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprints, int Trial, bool HasLabelIndices);
+/// <param name="IsEvaluated">False at an external client, which only trains.</param>
+internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprints, int Trial, bool HasLabelIndices, bool IsEvaluated);
 
 /// <summary>What the data source of a Python task needs to know beyond its own options.</summary>
 /// <param name="Model">The options of the <c>model</c> section, which are the task's.</param>

@@ -12,6 +12,12 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
     /// </summary>
     public bool UsesAutograd { get; init; } = UsesTensors;
 
+    /// <summary>On a server, the devices that its operator has given to Python models: auto, cpu or GPUs. Null elsewhere.</summary>
+    internal string? WorkerDevices { get; init; }
+
+    /// <summary>The indices of its GPUs. Only the target of a Python model can have several.</summary>
+    internal IReadOnlyList<int> Gpus => GpusOf(Device);
+
     /// <summary>The CPU with vectors in host memory.</summary>
     public static ComputeTarget Host { get; } = new("cpu", false);
 
@@ -37,6 +43,10 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
 
     /// <summary>A vector of the given numbers where this target keeps its vectors.</summary>
     public Vector Place(float[] values) => UsesTensors ? new(TorchStorage.From(values, torch.device(Device))) : Vector.Of(values);
+
+    /// <summary>Returns the indices of the GPUs that a list such as cuda:0,cuda:1 names.</summary>
+    internal static int[] GpusOf(string devices) =>
+        [.. devices.Split(',', StringSplitOptions.TrimEntries).Except(["auto"]).Select(IndexOf).OfType<int>().Distinct()];
 
     private static int? IndexOf(string device) =>
         device is "auto" or "cuda" ? 0

@@ -40,6 +40,9 @@ public sealed record Architecture(
     /// </summary>
     internal string? Dependencies { get; init; }
 
+    /// <summary>Creates a vector on the GPU of the model's Python worker. Null if the target decides where vectors are.</summary>
+    internal Func<float[], Vector>? Place { get; init; }
+
     /// <summary>The <c>model</c> section sent to external clients if they know the model by another name; otherwise null.</summary>
     internal string? ClientSection { get; init; }
 
@@ -136,11 +139,14 @@ public sealed record ModelKind(
     /// <summary>Whether vectors stay in host memory regardless of <c>device</c>. The default is false.</summary>
     internal bool StaysOnHost { get; init; }
 
-    /// <summary>Whether Python workers compute it, which use no GPU. The default is false.</summary>
+    /// <summary>Whether Python workers compute it, on their own devices. The default is false.</summary>
     internal bool IsInPython { get; init; }
 
-    /// <summary>Whether it is a Python task, which has its own samples and loss. The default is false.</summary>
+    /// <summary>Whether it is a Python task or client, which has its own samples and loss. The default is false.</summary>
     internal bool IsTask { get; init; }
+
+    /// <summary>Whether it runs local training itself, so that section <c>local</c> is optional. The default is false.</summary>
+    internal bool HasOwnTraining { get; init; }
 
     /// <summary>
     /// Whether the model defines its own loss. If so, <c>model.loss</c> is ignored and no accuracy is reported. The default is false.

@@ -87,6 +87,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 
     /// <summary>The most worker processes that may hold a task's model.</summary>
     public int Workers { get; init; } = 1;
+
+    /// <summary>Whether vectors must stay in host memory, because the algorithm runs in Python too.</summary>
+    public bool NeedsHostVectors { get; init; }
 }
 
 /// <summary>How a module treats the buffers that training would change.</summary>

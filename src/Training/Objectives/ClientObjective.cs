@@ -117,6 +117,14 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         return new MeanLoss(network, samples, rows).Value(x) + (_regulariser?.Value(x) ?? 0);
     }
 
+    Vector? IObjective.Fit(Vector x, LocalContext ctx)
+    {
+        if (network is not IOwnTraining own || SampleCount == 0)
+            return null;
+        network.Load(SamplesOf(ctx.Batches(this).First(), out var rows), rows);
+        return own.Fit(x, ctx);
+    }
+
     // What is beside the loss of the samples is known here alone.
     SampleArrays? IObjective.SamplesOf(Batch batch)
     {

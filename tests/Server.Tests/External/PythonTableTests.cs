@@ -123,7 +123,7 @@ public sealed class PythonTableTests : IDisposable
         if (buffers is not null)
         {
             var models = Enumerable.Range(0, Clients).Select(i => setup.HasPersonalPart ? rounds.Models.PersonalModel(i)! : rounds.Models.Model);
-            var haveMoved = models.Any(model => !buffers.In(model).SequenceEqual(buffers.In(setup.Start)));
+            var haveMoved = models.Any(model => !buffers.Read(model).SequenceEqual(buffers.Read(setup.Start)));
             Assert.True(haveMoved == buffers.LastMovingRound > 0, setup.File.Text);
         }
 

@@ -1,3 +1,5 @@
+using Starling.Training.Devices;
+
 namespace Starling.Client.Commands.Remote;
 
 /// <summary><c>starling join</c>: takes part in a server's experiment with data that stay here.</summary>
@@ -31,6 +33,10 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         Description = "The model file, if the experiment's model is loaded from one (for example a TorchScript module).",
         HelpName = "FILE",
     };
+    private readonly Option<string?> _device = new("--device")
+    {
+        Description = "Where to train: auto, cpu, cuda or cuda:N. With auto, a Python model trains on the CPU.",
+    };
     private readonly Option<string> _state = new("--state")
     {
         Description = "Directory for the client state between rounds. The client cannot resume without it.",
@@ -58,7 +64,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
             "starling join --server https://example.org:5080 --token-file token --client-id 5 --data mine.npz --state state",
             "starling join net.py --client-id 5 --data mine.npz --state state")
         {
-            _experiment, _client, _data, _label, _model, _state, _secure, _retry, _server.All,
+            _experiment, _client, _data, _label, _model, _device, _state, _secure, _retry, _server.All,
         }.Does(ExecuteAsync);
     }
 
@@ -80,6 +86,9 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_secure) is { } least and (< 3 or > 151))
             throw new InputException(
                 $"--secure: {least} is not from 3 to 151. Fewer than 3 clients give no privacy, and a client sees at most 151.");
+        var device = parsed.GetValue(_device);
+        if (device is not (null or "auto" or "cpu") && (ComputeTarget.GpusOf(device).Length != 1 || device.Contains(',')))
+            throw new InputException($"--device: '{device}' is not a device; use auto, cpu, cuda or cuda:N.");
         var path = parsed.GetValue(_data);
         if (path is null && !catalogue.Models.Any(kind => kind.IsTask))
             throw new InputException("Option '--data' is required. Give this client's samples, as an .npz or .csv file.");
@@ -96,6 +105,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
             Token = _server.Token(parsed),
             Catalogue = catalogue,
             ModelFile = model is null ? null : Path.GetFullPath(model),
+            Device = device,
             Retry = TimeSpan.FromSeconds(parsed.GetValue(_retry)),
             Secure = parsed.GetValue(_secure),
             Report = terminal.Error.WriteLine,

@@ -1,0 +1,88 @@
+"""
+The worker's end of its connection to the engine. It reads one JSON call per line, [name, argument, …], and replies with one line. Vectors and
+samples are exchanged through shared memory. The process exits when its standard input is closed.
+"""
+
+from __future__ import annotations
+
+import json
+import mmap
+import os
+import signal
+import sys
+from contextlib import suppress
+from typing import Any, Callable, Optional, Sequence
+
+from . import terminal
+from .shared_memory import SharedFile
+
+
+class _EngineGone(BaseException):
+    """The engine has ended while this process was waiting for its reply."""
+
+
+class Connection:
+    """Takes over the standard streams. What user code prints then goes to the terminal."""
+
+    def __init__(self) -> None:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)        # Ctrl-C is the engine's
+        self._answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
+        os.dup2(2, 1)
+        getattr(sys.stdout, "reconfigure")(line_buffering=True)
+        self._calls = terminal.take_over_input()
+
+    def serve(self, handlers: Sequence[object], explain: Callable[[BaseException], str]) -> None:
+        """Answer each call with the method of the same name, until the engine ends."""
+        methods = {name: getattr(handler, name) for handler in handlers for name, value in vars(type(handler)).items() if callable(value)}
+        with suppress(_EngineGone, BrokenPipeError):
+            for line in iter(self._calls.readline, ""):
+                name, *arguments = json.loads(line)
+                try:
+                    self._say(["ok", methods[name](*arguments)])
+                except (Exception, SystemExit) as failure:
+                    self._say(["error", explain(failure)])
+
+    def reject(self, reason: str) -> None:
+        """Answer the first call with an error."""
+        self._calls.readline()
+        self._say(["error", reason])
+
+    def ask(self, *request: Any) -> None:
+        """Send a request while the engine is waiting for the reply to its own call, and wait until it has been served."""
+        self._say(request)
+        if not self._calls.readline():
+            raise _EngineGone
+
+    def _say(self, line: Any) -> None:
+        self._answers.write(json.dumps(line) + "\n")
+        self._answers.flush()
+
+
+class Arena:
+    """The shared memory of the calls. It holds the model's parameters, its gradient, other vectors, its changing buffers, and then samples."""
+
+    memory: mmap.mmap
+
+    def __init__(self) -> None:
+        self.vectors, self.size = 2, 0
+        self.on_resize: Callable[[], None] = lambda: None
+        self._file: Optional[SharedFile] = None
+
+    def arena(self, numbers: int, vectors: int) -> str:
+        """Allocate room for so many 4-byte numbers, and return its path."""
+        file = SharedFile()
+        self.memory, self.vectors, self.size = file.map(4 * numbers), vectors, numbers
+        path = self.offer(file)
+        self.on_resize()
+        return path
+
+    def offer(self, file: SharedFile) -> str:
+        """Return the path of a file, which the engine opens before it calls `close`."""
+        self._file = file
+        return file.path
+
+    def close(self) -> None:
+        """Remove the file that was last offered."""
+        if self._file is not None:
+            self._file.close()
+        self._file = None

@@ -1,0 +1,74 @@
+"""The main function of a worker process, and the calls that need no PyTorch. No state that could affect a result is kept between calls."""
+
+from __future__ import annotations
+
+import os
+import sys
+from pathlib import Path
+from typing import Any, Dict, List
+
+import numpy as np
+
+from . import engine
+from .client_worker import ClientWorker
+from .connection import Arena, Connection
+from .program import Program
+from .task_data import TaskData
+
+
+class PlugInCalls:
+    """Answers the engine's questions about the plug-in."""
+
+    def __init__(self, program: Program) -> None:
+        self._program = program
+
+    def describe(self) -> Dict[str, Any]:
+        return self._program.describe()
+
+    def signature(self) -> str:
+        """Return the versions and the CPU instruction set, which must match for results to be bit-identical."""
+        python = f"python {sys.version.split()[0]}"
+        if (torch := sys.modules.get("torch")) is None:
+            return f"{python}; numpy {np.__version__}"
+        instructions = torch.__config__.show().split("CPU capability usage: ")[-1].split()[0].lower()
+        return f"{python}; torch {torch.__version__}; {instructions}"
+
+    def task_samples(self, kind: str, options: Dict[str, Any], train: List[int], test: List[int]) -> Dict[str, Any]:
+        return TaskData(self._program.task(kind, options), {}).describe(train, test)
+
+
+def main(path: str, torch_fault: str) -> None:
+    """Load a plug-in and serve the engine. `torch_fault` says why PyTorch cannot be imported, which only a `starling.Client` can do without."""
+    connection, arena, program = Connection(), Arena(), Program(Path(path))
+    engine.IS_WORKER = True
+    lacks_torch = torch_fault and f"{program.path.name}: {torch_fault}"
+    handlers = _torch_handlers(program, connection, arena)
+    try:
+        program.load()
+    except (Exception, SystemExit) as failure:
+        connection.reject((isinstance(failure, (ImportError, OSError)) and lacks_torch) or program.explain(failure))
+        return
+    if lacks_torch and not program.has_clients():
+        connection.reject(lacks_torch)
+        return
+    # The plug-in may have imported PyTorch through another module.
+    handlers = handlers or _torch_handlers(program, connection, arena)
+    connection.serve([arena, PlugInCalls(program), ClientWorker(program, arena), *handlers], program.explain)
+    arena.close()
+
+
+def _torch_handlers(program: Program, connection: Connection, arena: Arena) -> List[object]:
+    if sys.modules.get("torch") is None:
+        return []
+    import torch
+
+    from .algorithm_worker import AlgorithmWorker
+    from .worker import Worker
+
+    torch.set_num_threads(1)
+    # In PyTorch 2 the public function imports the compiler, for one flag, which takes a second. The variable sets that flag too.
+    os.environ["TORCHINDUCTOR_DETERMINISTIC"] = "1"
+    getattr(torch._C, "_set_deterministic_algorithms", torch.use_deterministic_algorithms)(True, warn_only=True)
+    worker = Worker(program, connection, arena)
+    arena.on_resize = worker.place
+    return [worker, worker.gpu, AlgorithmWorker(program, connection, worker)]

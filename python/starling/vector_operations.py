@@ -1,0 +1,94 @@
+"""
+The operations of the engine's `VectorStorage`, on float32 tensors of shape (d). The first argument receives the result.
+
+Products and sums are separate kernels, because a fused multiply-add would round differently from vectors in host memory.
+"""
+
+from __future__ import annotations
+
+from typing import Optional
+
+import torch
+from torch import Tensor
+
+
+def copy(z: Tensor, x: Tensor) -> None:
+    z.copy_(x)
+
+
+def fill(z: Tensor, value: float) -> None:
+    z.fill_(value)
+
+
+def add_scaled(z: Tensor, a: float, x: Tensor) -> None:
+    z.add_(_scaled(a, x))
+
+
+def combine(z: Tensor, a: float, x: Tensor, b: float, y: Tensor) -> None:
+    torch.add(_scaled(a, x), _scaled(b, y), out=z)
+
+
+def affine(z: Tensor, a: float, x: Tensor, b: float) -> None:
+    torch.add(_scaled(a, x), b, out=z)
+
+
+def multiply(z: Tensor, x: Tensor, y: Tensor) -> None:
+    torch.mul(x, y, out=z)
+
+
+def divide(z: Tensor, x: Tensor, y: Tensor) -> None:
+    torch.div(x, y, out=z)
+
+
+def maximum(z: Tensor, x: Tensor, y: Tensor) -> None:
+    torch.maximum(x, y, out=z)
+
+
+def sqrt(z: Tensor, x: Tensor) -> None:
+    torch.sqrt(x, out=z)
+
+
+def sign(z: Tensor, scale: float, x: Tensor) -> None:
+    is_positive = x >= 0
+    z.fill_(-scale).masked_fill_(is_positive, scale)
+
+
+def floor(z: Tensor, x: Tensor) -> None:
+    torch.floor(x, out=z)
+
+
+def power_of_two(z: Tensor, x: Tensor) -> None:
+    z.copy_((x.view(torch.int32) & 0x7F800000).view(torch.float32))
+
+
+def keep_largest(z: Tensor, k: int, x: Tensor) -> None:
+    # The sort is stable, so of equal magnitudes the lower index stays.
+    dropped = x.abs().sort(descending=True, stable=True).indices[k:]
+    z.copy_(x).index_fill_(0, dropped, 0)
+
+
+def step(y: Tensor, rate: float, g: Optional[Tensor], decay: float, mu: float, anchor: Optional[Tensor], drift: Optional[Tensor]) -> None:
+    direction = torch.zeros_like(y) if g is None else g
+    if decay:
+        direction = direction + y * decay
+    if anchor is not None:
+        direction = direction + (y - anchor) * mu
+    if drift is not None:
+        direction = direction + drift
+    y.sub_(direction * rate)
+
+
+def dot(x: Tensor, y: Tensor) -> Tensor:
+    return x.double().mul_(y).sum()
+
+
+def norm1(x: Tensor) -> Tensor:
+    return x.abs().sum(dtype=torch.float64)
+
+
+def all_finite(x: Tensor) -> Tensor:
+    return x.isfinite().all()
+
+
+def _scaled(a: float, x: Tensor) -> Tensor:
+    return x if a == 1 else x * a

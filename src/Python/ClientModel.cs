@@ -1,0 +1,53 @@
+using System.Text.Json;
+
+namespace Starling.Python;
+
+/// <summary>A <c>starling.Client</c> as a kind of section <c>model</c>. It has no gradient, and trains with its own <c>fit</c>.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="definition">The class.</param>
+internal sealed class ClientModel(PythonProgram program, PythonDefinition definition)
+{
+    // These use a client's data only through FedAvg.Update, and do not count its steps.
+    private static readonly string[] _algorithms =
+        ["fedavg", "fedavgm", "fedopt", "fedadam", "fedyogi", "fedadagrad", "fedau", "mifa", "fedvarp", "dp_fedavg", "noloco"];
+
+    public ModelKind Kind => TaskModel.KindOf(definition, definition.Options, Create, Validate) with
+    {
+        HasOwnTraining = true,
+    };
+
+    private void Validate(Validation v)
+    {
+        var cause = $"{definition.Name} is a starling.Client, which trains with its own fit";
+        if (v.Algorithm is { } algorithm && !_algorithms.Contains(algorithm.Name))
+            v.Reject("algorithm.name", $"{algorithm.Name} needs gradients, but {cause}; use one of {string.Join(", ", _algorithms)}");
+        const string remedy = "remove this key, and make it an option of the class if fit needs it";
+        if (v.Integer("local.steps") > 1)
+            v.Reject("local.steps", $"{cause}; {remedy}");
+        v.Forbid(
+            $"{cause}; {remedy}", "local.epochs", "local.batch_size", "local.momentum", "local.weight_decay", "local.clip_norm",
+            "local.optimizer", "local.curriculum", "local.adversarial", "local.privacy", "local.schedule.clock", "model.loss",
+            "model.regulariser", "model.buffers");
+        v.Forbid($"this needs gradients, but {cause}; remove it", "model.parts", "bilevel", "evaluation.fine_tune");
+        v.Forbid($"{definition.Name} has no outputs that Starling can see; return the metrics from its evaluate", "evaluation.metrics");
+        if (v.Get<string>("device") != "cpu")
+            v.Forbid($"{cause}; use cpu or auto, and choose the device in fit", "device");
+    }
+
+    private Architecture Create(OptionValues options, ModelTask task)
+    {
+        task.RequireBias(definition.Name);
+        var plain = new PythonModel(definition.Name, definition.Arguments(options), task, isEarlier: false) { Form = ModelForm.Client };
+        var found = program.Checked(process => process.Create(() => process.Ask("probe_client", plain.Description), Complete), plain);
+        var (model, layout) = (Complete(found), PythonModule.TensorsOf(found).Parameters);
+        var metrics = PythonDefinition.Texts(model.Traits.GetProperty("metrics"));
+        var report = new TaskReport(HasScores: false, ScoresClasses: false, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
+        return new(layout, PythonModule.Start(program, model, layout), "python", () => new ClientNetwork(program, model, layout.Dim, report))
+        {
+            Dependencies = program.Signature,
+            Task = report,
+        };
+
+        PythonModel Complete(JsonElement findings) => plain.With(findings, []);
+    }
+}

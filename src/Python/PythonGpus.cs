@@ -1,0 +1,58 @@
+namespace Starling.Python;
+
+/// <summary>The GPUs as the workers' PyTorch sees them. The engine's own libtorch need not support CUDA.</summary>
+/// <param name="workers">Lends the process of each GPU.</param>
+internal sealed class PythonGpus(ModelWorkers workers)
+{
+    /// <summary>Returns the model of some GPUs and the version of CUDA, on which results depend.</summary>
+    /// <param name="gpus">At least one index, as in cuda:N.</param>
+    /// <exception cref="InputException">One cannot be used, or they are of different models.</exception>
+    public string Describe(IReadOnlyList<int> gpus) => gpus.Select(gpu => With(gpu, Open)).Distinct().ToArray() switch
+    {
+        [var name] => name,
+        var names => throw new InputException(
+            $"device: results would depend on which GPU trains a client ({string.Join("; ", names)}); use GPUs of one model."),
+    };
+
+    /// <summary>Copies numbers to a new vector on a GPU.</summary>
+    public Vector Place(int gpu, float[] values) => With(gpu, process =>
+    {
+        Open(process);
+        return process.GpuVectors!;
+    }).Place(values);
+
+    /// <summary>Makes a process use its GPU, unless it does already, and returns the GPU's description.</summary>
+    /// <exception cref="InputException">The GPU cannot be used.</exception>
+    public string Open(PythonProcess process)
+    {
+        if (process.GpuName is { } known)
+            return known;
+        var answer = process.Ask("open_gpu");
+        if (answer[0].GetString() is not { } name)
+        {
+            process.Retire();
+            throw new InputException($"device: 'cuda:{process.Gpu}' is not available: {answer[1].GetString()}, or use cpu.");
+        }
+
+        process.GpuVectors = new(process, workers);
+        return process.GpuName = name;
+    }
+
+    private T With<T>(int gpu, Func<PythonProcess, T> work)
+    {
+        var process = workers.Take(gpu);
+        try
+        {
+            return work(process);
+        }
+        catch (StarlingException e) when (e is not InputException)
+        {
+            process.Retire();
+            throw new InputException(e.Message);
+        }
+        finally
+        {
+            workers.Return(process);
+        }
+    }
+}

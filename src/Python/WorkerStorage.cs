@@ -1,0 +1,97 @@
+namespace Starling.Python;
+
+/// <summary>Numbers in a tensor on a Python worker's GPU. Only operations that return something wait for the worker.</summary>
+internal sealed class WorkerStorage : VectorStorage
+{
+    private readonly Allocation _tensor;
+    private readonly int _offset;
+    private readonly bool _isView;
+
+    /// <summary>Allocates a tensor with undefined content.</summary>
+    public WorkerStorage(WorkerVectors vectors, int length) => (_tensor, Length) = (new(vectors, vectors.Allocate(length)), length);
+
+    private WorkerStorage(Allocation tensor, int offset, int length) => (_tensor, _offset, Length, _isView) = (tensor, offset, length, true);
+
+    public override int Length { get; }
+
+    public WorkerVectors Vectors => _tensor.Vectors;
+
+    /// <summary>How the worker finds the numbers: the ID of the tensor, the offset and the length.</summary>
+    public long[] Name => [_tensor.Id, _offset, Length];
+
+    public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length);
+
+    public override void Recycle()
+    {
+        if (!_isView)
+            _tensor.Dispose();
+    }
+
+    public override VectorStorage Slice(int offset, int length) => offset >= 0 && length >= 0 && length <= Length - offset
+        ? new WorkerStorage(_tensor, _offset + offset, length)
+        : throw new ArgumentOutOfRangeException(nameof(length));
+
+    public override void CopyFromHost(ReadOnlySpan<float> values) => Vectors.Upload(this, values);
+
+    public override void CopyToHost(Span<float> values) => Vectors.Download(this, values[..Length]);
+
+    public override void Copy(VectorStorage x) => Vectors.Queue("copy", this, x);
+
+    public override void Fill(float value) => Vectors.Queue("fill", this, value);
+
+    public override void AddScaled(float a, VectorStorage x) => Vectors.Queue("add_scaled", this, a, x);
+
+    public override void Combine(float a, VectorStorage x, float b, VectorStorage y) => Vectors.Queue("combine", this, a, x, b, y);
+
+    public override void Affine(float a, VectorStorage x, float b) => Vectors.Queue("affine", this, a, x, b);
+
+    public override void Multiply(VectorStorage x, VectorStorage y) => Vectors.Queue("multiply", this, x, y);
+
+    public override void Divide(VectorStorage x, VectorStorage y) => Vectors.Queue("divide", this, x, y);
+
+    public override void Max(VectorStorage x, VectorStorage y) => Vectors.Queue("maximum", this, x, y);
+
+    public override void Sqrt(VectorStorage x) => Vectors.Queue("sqrt", this, x);
+
+    public override void Sign(float scale, VectorStorage x) => Vectors.Queue("sign", this, scale, x);
+
+    public override void Floor(VectorStorage x) => Vectors.Queue("floor", this, x);
+
+    public override void PowerOfTwo(VectorStorage x) => Vectors.Queue("power_of_two", this, x);
+
+    public override void KeepLargest(int k, VectorStorage x) => Vectors.Queue("keep_largest", this, k, x);
+
+    public override void Step(
+        float rate, VectorStorage? gradient, float weightDecay, float mu, VectorStorage? anchor, VectorStorage? drift) =>
+        Vectors.Queue("step", this, rate, gradient, weightDecay, mu, anchor, drift);
+
+    public override double Dot(VectorStorage x) => Vectors.Compute("dot", this, x);
+
+    public override double Norm1() => Vectors.Compute("norm1", this);
+
+    public override bool AllFinite() => Vectors.Compute("all_finite", this) != 0;
+
+    // Vectors that belong to no scope, such as x₀ of a finished run, are never recycled.
+    private sealed class Allocation(WorkerVectors vectors, long id) : IDisposable
+    {
+        private int _isFreed;
+
+        ~Allocation() => Free();
+
+        public WorkerVectors Vectors => vectors;
+
+        public long Id => id;
+
+        public void Dispose()
+        {
+            Free();
+            GC.SuppressFinalize(this);
+        }
+
+        private void Free()
+        {
+            if (Interlocked.Exchange(ref _isFreed, 1) == 0)
+                vectors.Queue("free", id);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+using System.Globalization;
+
+namespace Starling.Python;
+
+/// <summary>
+/// The vectors on the GPU of one worker. Their operations are queued by any thread, and are sent before the next call of that worker.
+/// </summary>
+/// <param name="process">The worker.</param>
+/// <param name="workers">Lends it.</param>
+internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers) : IDisposable
+{
+    private const int TransferLength = 1 << 22;
+
+    private readonly Lock _lock = new();
+    private List<object?[]> _queue = [];
+    private SharedMemory? _transfer;
+    private long _lastId;
+
+    /// <summary>The error for a vector whose worker has ended.</summary>
+    public static StarlingException Lost => new(
+        "The Python worker that kept this run's vectors on its GPU has ended. Resume the run to continue from its last checkpoint.");
+
+    /// <summary>Copies numbers to a new vector on the GPU.</summary>
+    public Vector Place(float[] values)
+    {
+        var vector = new Vector(new WorkerStorage(this, values.Length));
+        vector.Storage.CopyFromHost(values);
+        return vector;
+    }
+
+    /// <summary>Queues the allocation of a tensor, and returns its ID.</summary>
+    public long Allocate(int length)
+    {
+        var id = Interlocked.Increment(ref _lastId);
+        Queue("allocate", id, length);
+        return id;
+    }
+
+    /// <summary>Queues a function of vector_operations.py.</summary>
+    public void Queue(string name, params object?[] arguments)
+    {
+        object?[] operation = [name, .. arguments.Select(Encoded)];
+        lock (_lock)
+            _queue.Add(operation);
+
+        // Otherwise a finaliser could queue the release of an operand first.
+        GC.KeepAlive(arguments);
+    }
+
+    /// <summary>Runs an operation that returns a number, and waits for it.</summary>
+    public double Compute(string name, params object?[] arguments)
+    {
+        using var lease = Lease();
+        return BitConverter.Int64BitsToDouble(Flush([name, .. arguments.Select(Encoded)], arguments)!.Value);
+    }
+
+    public void Upload(WorkerStorage into, ReadOnlySpan<float> values)
+    {
+        using var lease = Lease();
+        for (var start = 0; start < values.Length; start += TransferLength)
+        {
+            var count = Math.Min(TransferLength, values.Length - start);
+            Transfer.Write(0, values.Slice(start, count));
+            Flush(["upload", Encoded(into.Slice(start, count))], into);
+        }
+    }
+
+    public void Download(WorkerStorage from, Span<float> values)
+    {
+        using var lease = Lease();
+        for (var start = 0; start < values.Length; start += TransferLength)
+        {
+            var (count, area) = (Math.Min(TransferLength, values.Length - start), Transfer);
+            Flush(["download", Encoded(from.Slice(start, count))], from);
+            area.Read(0, values.Slice(start, count));
+        }
+    }
+
+    /// <summary>Sends the queue. The caller must hold the worker.</summary>
+    public void Flush() => Flush(last: null, operands: null);
+
+    /// <summary>Returns the name by which the worker knows a vector, or null for one in host memory.</summary>
+    /// <exception cref="StarlingException">The vector belongs to a worker that has ended.</exception>
+    public long[]? NameOf(VectorStorage storage) => storage switch
+    {
+        WorkerStorage own => own.Vectors == this ? own.Name : throw Lost,
+        _ => null,
+    };
+
+    public void Dispose() => _transfer?.Dispose();
+
+    private SharedMemory Transfer => _transfer ??= process.Map("transfer_area", TransferLength);
+
+    private long? Flush(object?[]? last, object? operands)
+    {
+        List<object?[]> queue;
+        lock (_lock)
+            (queue, _queue) = (_queue, []);
+        if (last is not null)
+            queue.Add(last);
+        try
+        {
+            var answer = queue.Count == 0 ? default : process.Exchange(_ => { }, "operations", [queue]);
+            GC.KeepAlive(operands);
+            return answer.ValueKind == System.Text.Json.JsonValueKind.Number ? answer.GetInt64() : null;
+        }
+        catch (StarlingException e)
+        {
+            // The rest of the queue was not executed, so no vector of this worker can be trusted.
+            process.Retire();
+            throw new StarlingException($"{e.Message} The states of clients are on the GPU too; max_memory limits them.", e);
+        }
+    }
+
+    private object? Encoded(object? argument) => argument switch
+    {
+        VectorStorage storage => NameOf(storage)
+            ?? throw new InvalidOperationException("A vector on a device and one in host memory cannot be combined."),
+        float number => ((double)number).ToString("R", CultureInfo.InvariantCulture),
+        _ => argument,
+    };
+
+    private Loan Lease()
+    {
+        var taken = workers.Take(process.Gpu!.Value);
+        if (taken == process)
+            return new(workers, taken);
+        workers.Return(taken);
+        throw Lost;
+    }
+
+    private readonly struct Loan(ModelWorkers workers, PythonProcess process) : IDisposable
+    {
+        public void Dispose() => workers.Return(process);
+    }
+}
