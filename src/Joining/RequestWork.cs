@@ -54,7 +54,8 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
         initial.Recycle();
         var catalogue = ClientCatalogue.Create(request.Catalogue, request.ModelFile);
-        _setup = ExternalSetup.ForClient(welcome.Configuration, x0, request.Samples, request.Client, target: null, catalogue, request.Device);
+        _setup = ExternalSetup.ForClient(
+            welcome.Configuration, x0, request.Samples, request.Client, target: null, catalogue, request.Device);
         _secure = SecureWork.Create(_setup, request, Experiment, Folder);
         _algorithm = new ClientAlgorithm(_setup, request.Client);
     }

@@ -23,6 +23,9 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     /// <summary>Whether the engine's vectors are on its GPU. With several GPUs, they stay in host memory.</summary>
     public bool KeepsVectorsOnGpu => Gpus.Count == 1 && !task.Context.NeedsHostVectors;
 
+    /// <summary>How busy its GPUs are in one experiment.</summary>
+    public GpuLoad Load { get; } = new(task.Target.Gpus.Count);
+
     /// <summary>The most processes that may hold it, if it is a task.</summary>
     public int Workers => task.Context.Workers;
 

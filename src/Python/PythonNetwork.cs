@@ -67,14 +67,18 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     public void FreezeBuffers(bool areFrozen) => _areBuffersFrozen = areFrozen;
 
     /// <inheritdoc/>
-    public void UpdateStatistics(Vector x, bool isFirst) => x.Storage.Slice(dim, model.BufferDim).CopyFromHost(program.With(model, process =>
+    public void UpdateStatistics(Vector x, bool isFirst)
     {
         var buffers = new float[model.BufferDim];
-        Send(process, x, _samples, outputs: 0);
-        process.Ask("statistics", _samples.Count, isFirst);
-        process.Read(process.Buffers, buffers);
-        return buffers;
-    }));
+        program.With(model, process =>
+        {
+            Send(process, x, _samples, outputs: 0);
+            process.Ask("statistics", _samples.Count, isFirst);
+            process.Read(process.Buffers, buffers);
+            return true;
+        });
+        x.Storage.Slice(dim, buffers.Length).CopyFromHost(buffers);
+    }
 
     /// <inheritdoc/>
     public ReadOnlySpan<float> Read(Vector x, Layer layer) => program.With(model, process =>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 
@@ -62,6 +63,7 @@ internal sealed class PythonProgram : IDisposable
         Dependencies = model.Gpus.Count == 0 ? Signature
             : $"{Signature}; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}",
         Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model.Gpus[0], values) : null,
+        GpuIdleShare = model is { Gpus.Count: > 0, KeepsVectorsOnGpu: false } ? model.Load.IdleShare : null,
     };
 
     /// <summary>Records that a layout is that of one of the file's modules.</summary>
@@ -81,9 +83,13 @@ internal sealed class PythonProgram : IDisposable
         var process = isLimited ? _workers.Take(model!) : Take(model);
         try
         {
-            if (process.Gpu is not null)
-                _gpus.Open(process);
-            return work(process);
+            if (process.Gpu is null)
+                return work(process);
+            _gpus.Open(process);
+            var start = Stopwatch.GetTimestamp();
+            var result = work(process);
+            model!.Load.Add(start);
+            return result;
         }
         finally
         {

@@ -10,7 +10,8 @@ internal sealed class WorkerStorage : VectorStorage
     /// <summary>Allocates a tensor with undefined content.</summary>
     public WorkerStorage(WorkerVectors vectors, int length) => (_tensor, Length) = (new(vectors, vectors.Allocate(length)), length);
 
-    private WorkerStorage(Allocation tensor, int offset, int length) => (_tensor, _offset, Length, _isView) = (tensor, offset, length, true);
+    private WorkerStorage(Allocation tensor, int offset, int length) =>
+        (_tensor, _offset, Length, _isView) = (tensor, offset, length, true);
 
     public override int Length { get; }
 

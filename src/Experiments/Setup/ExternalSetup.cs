@@ -62,7 +62,8 @@ public sealed record ExternalSetup(
         var parts = PartsSetup.LayoutOf(experiment, architecture, experiment.Data.ExternalClients);
         BufferSetup.CheckSamples(experiment, parts?.Buffers, count: 1, _ => ("this client", samples.Count));
         RequireParameters(x0, parts?.Dim ?? architecture.Layout.Dim);
-        var problem = new Problem((architecture.Place ?? target.Place)(x0), architecture.Layout, experiment.Data.ExternalClients, Survey.None)
+        var start = (architecture.Place ?? target.Place)(x0);
+        var problem = new Problem(start, architecture.Layout, experiment.Data.ExternalClients, Survey.None)
         {
             Rounds = experiment.Rounds,
         }.SharedPart(experiment, parts);

@@ -2,7 +2,7 @@ using static Starling.Runs.Formatting.NumberFormat;
 
 namespace Starling.Runs.Observations;
 
-/// <summary>What simulated time and bytes went into.</summary>
+/// <summary>What time and bytes went into.</summary>
 internal static class CostObservations
 {
     // More than half: no other cause can take as much.
@@ -33,6 +33,12 @@ internal static class CostObservations
                 ? ""
                 : " Set schedule.wait_for to end a round before the slowest clients reply.");
     });
+
+    /// <summary>The engine takes more than a third of the real time of a run on GPUs.</summary>
+    public static Observation GpusWait { get; } = new("gpus_wait", run => run.GpuIdleShare is > 1.0 / 3 and var idle
+        ? $"The GPUs were idle for {Percent(idle)} of the time, waiting for each other or for the engine, which keeps the vectors on "
+            + "the host. With one GPU and a built-in algorithm, they stay on the GPU."
+        : null);
 
     /// <summary>Messages take longer than the clients' work.</summary>
     public static Observation Transfers { get; } = new("transfers", run =>

@@ -24,6 +24,7 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
         CostObservations.Waiting,
         CostObservations.Transfers,
         CostObservations.OneDirectionCompressed,
+        CostObservations.GpusWait,
     ];
 
     /// <summary>The sentences of all observations that hold.</summary>

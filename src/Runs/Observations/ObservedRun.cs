@@ -7,6 +7,9 @@ namespace Starling.Runs.Observations;
 /// <param name="Totals">What each client has done.</param>
 internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnlyList<RoundRecord> Records, ClientTotals Totals)
 {
+    /// <summary>The share of the real time in which the GPUs of Python workers waited, or null if that was not measured.</summary>
+    public double? GpuIdleShare { get; init; }
+
     /// <summary>Number of test samples.</summary>
     public int TestSamples { get; init; }
 
@@ -45,6 +48,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     public static ObservedRun From(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records, ClientTotals totals) =>
         new(setup.Experiment, setup.Clients, records, totals)
         {
+            GpuIdleShare = setup.Architecture.GpuIdleShare?.Invoke(),
             CanResume = File.Exists(folder.Checkpoint) && Simulator.KeyOfAllRounds(setup.Experiment) is null
                 && setup is { TargetEpsilon: null } and not { NeedsProbabilities: true, Time.IsInRounds: false },
             Privacy = setup.Privacy,

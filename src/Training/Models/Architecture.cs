@@ -43,6 +43,9 @@ public sealed record Architecture(
     /// <summary>Creates a vector on the GPU of the model's Python worker. Null if the target decides where vectors are.</summary>
     internal Func<float[], Vector>? Place { get; init; }
 
+    /// <summary>If Python workers on GPUs use host vectors, returns the share of the time in which they wait, once it is known.</summary>
+    internal Func<double?>? GpuIdleShare { get; init; }
+
     /// <summary>The <c>model</c> section sent to external clients if they know the model by another name; otherwise null.</summary>
     internal string? ClientSection { get; init; }
 

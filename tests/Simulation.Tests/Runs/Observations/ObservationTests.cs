@@ -91,6 +91,11 @@ public sealed class ObservationTests
             "Clients spend 66.7 % of their simulated time on communication and the rest on computation. Set compression to reduce "
                 + "the message size.",
             Run(_ => _round) with { Times = [new(Down: 20, Work: 90, Up: 60, Late: 0, Lost: 0)] }),
+        ["gpus_wait"] = (
+            Run(_ => _round) with { GpuIdleShare = 0.34 },
+            "The GPUs were idle for 34.0 % of the time, waiting for each other or for the engine, which keeps the vectors on the host. "
+                + "With one GPU and a built-in algorithm, they stay on the GPU.",
+            Run(_ => _round) with { GpuIdleShare = 0.33 }),
         ["one_direction_compressed"] = (
             Run(_ => _round with { BytesDown = 400 }, sets: "compression.up={ kind: top_k, fraction: 0.1 }"),
             "Only uploads are compressed, and downloads from the server account for 80.0 % of all bytes. Set compression.down to "
