@@ -17,8 +17,8 @@ from conftest import call, run_all, write_all
 import starling
 from starling import vector_operations
 
-pytestmark = pytest.mark.skipif(
-    not hasattr(torch.utils.backend_registration, "_setup_privateuseone_for_python_backend"), reason="the second device needs PyTorch 2.10")
+if torch.__version__ < (2, 10):
+    pytest.skip("the second device needs PyTorch 2.10 or later", allow_module_level=True)
 
 PLUG_IN = """
 import os
