@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from contextlib import suppress
 from itertools import islice
 from typing import IO, Any, Dict, Iterable, List, Optional, Tuple
@@ -16,6 +17,11 @@ Datasets = Dict[str, Tuple[Any, Optional[Any]]]
 
 # So many samples are read a second time. A transform that changes one sample in ten is then missed once in a thousand times.
 _REREAD = 64
+
+# Samples of more bytes than this get a note about memory.
+_LARGE = 1 << 28
+
+_LAZY = "use a starling.Task, which reads samples when a batch needs them"
 
 
 def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
@@ -33,10 +39,13 @@ def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
 
 
 def random_notes(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
-    """Read the first samples again, and return a note if they differ from the arrays that `write` returned."""
+    """Return notes if the arrays that `write` returned are large, or differ from a second reading of the first samples."""
+    size = sum(array.nbytes for array in arrays.values())
+    notes = [f"{name} takes {size / 1e6:,.0f} MB as float32, and is held in memory several times; to avoid that, {_LAZY}."] * (size > _LARGE)
     if not any(_differs(data, arrays[f"{prefix}X"]) for prefix, data in islice(_splits(datasets).items(), 2)):
-        return []
+        return notes
     return [
+        *notes,
         f"{name} returns different samples each time it is read, as with random transforms, but it is read only once, so every epoch "
         "sees the same samples. To augment images in every step, use a starling.Task, or data.augment without the transforms."
     ]
@@ -58,6 +67,17 @@ def _each(data: Any) -> Iterable[Any]:
     yield from data if hasattr(data, "__iter__") else (data[i] for i in range(len(data)))
 
 
+# Otherwise the system would end the worker, after a long time and without a remedy. The length of a stream may be an estimate.
+def _check_memory(data: Any, sample_bytes: int) -> None:
+    if hasattr(data, "__iter__"):
+        return
+    with suppress(AttributeError, ValueError, OSError):     # a system without these values
+        size, memory = len(data) * sample_bytes, os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+        if size > memory > 0:
+            raise TypeError(
+                f"{type(data).__name__} would take {size / 1e9:,.1f} GB as float32, but this machine has {memory / 1e9:,.1f} GB of memory; {_LAZY}")
+
+
 def _arrays(data: Any) -> Tuple[Array, Array]:
     name = type(data).__name__
     inputs: List[Array] = []
@@ -70,6 +90,8 @@ def _arrays(data: Any) -> Tuple[Array, Array]:
             )
         inputs.append(np.asarray(sample[0], dtype=np.float32))
         labels.append(np.asarray(sample[1]).item())
+        if number == 0:
+            _check_memory(data, inputs[0].nbytes)
         if inputs[-1].shape != inputs[0].shape:
             raise TypeError(
                 f"{name}: sample {number} has shape {inputs[-1].shape}, but sample 0 has {inputs[0].shape}; resize them to one shape, or pad "
