@@ -46,12 +46,16 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
         : (string?)Fault(
             scalar, path, $"'{Clip(scalar.Text)}' is unknown; allowed: {Allowed.Values(key)}{Hint(key, scalar.Text, path)}");
 
-    // FedBuff is published as an algorithm, but here it is a schedule.
-    private static string Hint(Option key, string word, string path) =>
-        path == "algorithm.name" && word.Equals("fedbuff", StringComparison.OrdinalIgnoreCase)
-            ? "; FedBuff is a schedule: use algorithm: { name: fedavg, weighting: uniform } with schedule: { kind: buffered, size: 5 } "
-                + "and a devices section, as in examples/asynchrony/fedbuff.yaml"
-            : Spelling.Suggest(word, key.Words);
+    private static string Hint(Option key, string word, string path) => Spelling.Suggest(word, key.Words) switch
+    {
+        // FedBuff is published as an algorithm, but here it is a schedule.
+        _ when path == "algorithm.name" && word.Equals("fedbuff", StringComparison.OrdinalIgnoreCase) =>
+            "; FedBuff is a schedule: use algorithm: { name: fedavg, weighting: uniform } with schedule: { kind: buffered, size: 5 } "
+                + "and a devices section, as in examples/asynchrony/fedbuff.yaml",
+        "" when path.StartsWith("evaluation.metrics", StringComparison.Ordinal) =>
+            "; for a metric of your own, define metrics(self, model, batch) in a starling.Task",
+        var suggestion => suggestion,
+    };
 
     private object? FullPath(Option key, ScalarNode scalar, string path)
     {
