@@ -11,8 +11,10 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "flexlora", "FlexLoRA", "Bai et al., 2024", AlgorithmKind.Federated, CompressionUse.None, [Option.Weighting("uniform")],
-        (o, s) => FederatedRuntime.Of(
-            new FlexLora(o.Choice<Weighting>("weighting"), SharedAdapters(s.Problem.Parts?.Layout)), s, dampsItself: true))
+        (o, s) => s.Problem.Parts is { HasAdapters: true } parts
+            ? FederatedRuntime.Of(new FlexLora(o.Choice<Weighting>("weighting"), SharedAdapters(parts.Layout)), s, dampsItself: true)
+            : FederatedRuntime.Of(
+                new FlexLoraOfModule(o.Choice<Weighting>("weighting"), LoraFactors.Find(s.Problem.Layout)), s, dampsItself: true))
     {
         NeedsAdapters = true,
         NeedsRounds = true,
@@ -34,6 +36,11 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
             "If the mean product has a rank below r, the remaining columns of B are set to 0 and the matching rows of A are kept, so that "
                 + "they can still be trained.",
             "If the weights p_i of a round do not sum to 1, the server's previous value gets the remaining weight.",
+            "A task with PEFT's LoRA layers needs no `model.parts.adapters`. Its factors are found by the names `lora_A` and `lora_B` "
+                + "(`lora_embedding_A` and `lora_embedding_B` for embeddings). The server keeps the round's uploads, and computes the SVD "
+                + "from the factors without forming their products.",
+            "PEFT's update must be a multiple of BA, with both factors trained and shared. AdaLoRA, grouped convolutions and stacked "
+                + "experts are rejected. Starling recognises stacked experts only in a module named `experts`.",
         ],
     };
 
@@ -63,14 +70,7 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
         foreach (var adapter in adapters)
         {
             double[][] rows = [.. m[start..(start += adapter.W.Length)].Chunk(adapter.Inputs)];
-            Array.Clear(x, adapter.B.Offset, adapter.B.Length);
-            foreach (var (k, (s, u, v)) in Svd.Largest(rows, adapter.Rank).Index())         // M ≈ U_r S_r V_rᵀ
-            {
-                for (var i = 0; i < u.Length; i++)
-                    x[adapter.OfB(i, k)] = (float)(u[i] * Math.Sqrt(s));                    // B = U_r √S_r
-                for (var j = 0; j < v.Length; j++)
-                    x[adapter.OfA(k, j)] = (float)(Math.Sqrt(s) * v[j]);                    // A = √S_r V_rᵀ
-            }
+            Split(Svd.Largest(rows, adapter.Rank), adapter, x);         // M ≈ U_r S_r V_rᵀ
         }
 
         return new(server.X.Like(x));
@@ -78,10 +78,23 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
 
     public Vector Model(ModelState server) => server.X;
 
-    private static Adapter[] SharedAdapters(PartLayout? parts) =>
+    /// <summary>Writes the factors of a truncated SVD into x. Rows of A for which there is no term keep their values.</summary>
+    internal static void Split(SvdTerm[] terms, LoraFactors factors, float[] x)
+    {
+        Array.Clear(x, factors.B.Offset, factors.B.Length);
+        foreach (var (k, (s, u, v)) in terms.Index())
+        {
+            for (var i = 0; i < u.Length; i++)
+                x[factors.OfB(i, k)] = (float)(u[i] * Math.Sqrt(s));    // B = U_r √S_r
+            for (var j = 0; j < v.Length; j++)
+                x[factors.OfA(k, j)] = (float)(Math.Sqrt(s) * v[j]);    // A = √S_r V_rᵀ
+        }
+    }
+
+    private static Adapter[] SharedAdapters(PartLayout parts) =>
     [
-        .. from adapter in parts?.Adapters ?? []
-           let factors = (A: parts!.Shared.Find(adapter.A), B: parts.Shared.Find(adapter.B))
+        .. from adapter in parts.Adapters
+           let factors = (A: parts.Shared.Find(adapter.A), B: parts.Shared.Find(adapter.B))
            where factors is not (null, null)
            select factors is ({ } a, { } b) ? adapter with { A = a, B = b } : throw new InputException(
                $"model.parts: flexlora needs both {adapter.A.Name} and {adapter.B.Name} to be shared; share them, or use fedavg."),

@@ -27,6 +27,44 @@ internal static class Svd
         return Oriented(terms, isWide ? Times(m, m[0]) : columns[0], x => Times(m, Times(columns, x)));
     }
 
+    /// <summary>As <see cref="Largest"/>, for M = Σ_k left_k right_kᵀ, which is never formed.</summary>
+    /// <param name="left">K vectors with a number for each row of M.</param>
+    /// <param name="right">K vectors with a number for each column.</param>
+    /// <param name="most">The largest number of terms to return.</param>
+    public static SvdTerm[] LargestOfProduct(double[][] left, double[][] right, int most)
+    {
+        var (p, q) = (Basis(left), Basis(right));
+        if (p.Length == 0 || q.Length == 0)
+            return [];
+        var inQ = Array.ConvertAll(right, vector => Times(q, vector));
+        var core = Array.ConvertAll(p, axis => Combination(inQ, Times(left, axis)));        // M = Pᵀ·core·Q
+        return Array.ConvertAll(Largest(core, most), term => new SvdTerm(term.S, Combination(p, term.U), Combination(q, term.V)));
+    }
+
+    // Orthonormal rows that span the vectors, which may be dependent: Gram–Schmidt with two passes.
+    private static double[][] Basis(double[][] vectors)
+    {
+        var basis = new List<double[]>();
+        foreach (var vector in vectors)
+        {
+            var rest = (double[])vector.Clone();
+            foreach (var axis in basis.Concat(basis))
+                Qr.Add(rest, -Qr.Dot(rest, axis), axis);
+            if (Square(rest) > Precision * Precision * Square(vector))
+                basis.Add(Unit(rest));
+        }
+
+        return [.. basis];
+    }
+
+    private static double[] Combination(double[][] rows, double[] weights)
+    {
+        var sum = new double[rows[0].Length];
+        for (var k = 0; k < rows.Length; k++)
+            Qr.Add(sum, weights[k], rows[k]);
+        return sum;
+    }
+
     private static double[][] Orthogonal(double[][] given, double noise)
     {
         var lines = Array.ConvertAll(given, line => (double[])line.Clone());

@@ -8,14 +8,8 @@ namespace Starling.Algorithms.Parts;
 /// <param name="A">Shape (rank, in).</param>
 /// <param name="B">Shape (out, rank).</param>
 /// <param name="Scale">Factor of the product.</param>
-internal sealed record Adapter(TensorSlot W, TensorSlot A, TensorSlot B, float Scale)
+internal sealed record Adapter(TensorSlot W, TensorSlot A, TensorSlot B, float Scale) : LoraFactors(A, B)
 {
-    public int Outputs { get; } = B.Shape[0];
-
-    public int Rank { get; } = A.Shape[0];
-
-    public int Inputs { get; } = A.Shape[1];
-
     /// <summary>Appends the factors of a weight to all tensors, under the names that PEFT saves them by.</summary>
     public static Adapter Append(ParameterLayout all, TensorSlot weight, int rank, double scale)
     {
@@ -24,12 +18,6 @@ internal sealed record Adapter(TensorSlot W, TensorSlot A, TensorSlot B, float S
         all.Add($"{layer}.lora_A{ending}", rank, weight.Length / weight.Shape[0]).Add($"{layer}.lora_B{ending}", weight.Shape[0], rank);
         return new(weight, all.Slots[^2], all.Slots[^1], (float)scale);
     }
-
-    /// <summary>The place of a number of A.</summary>
-    public int OfA(int row, int column) => A.Offset + (row * Inputs) + column;
-
-    /// <summary>The place of a number of B.</summary>
-    public int OfB(int row, int column) => B.Offset + (row * Rank) + column;
 
     /// <summary>W of the whole model ← W + scale·B·A.</summary>
     public void Merge(ReadOnlySpan<float> all, Span<float> whole)

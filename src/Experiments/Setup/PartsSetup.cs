@@ -10,8 +10,12 @@ internal static class PartsSetup
         if (model.Frozen.Count > 0)
             experiment = experiment with { Model = experiment.Model with { Parts = WithMarks(experiment.Model.Parts, model) } };
         var algorithm = AlgorithmSetup.EntryOf(experiment);
-        if (algorithm.NeedsAdapters && experiment.Model.Parts?["adapters"] is null)
-            throw new InputException($"model.parts.adapters: missing; {algorithm.Name} needs LoRA adapters, such as {{ rank: 4 }}.");
+        if (algorithm.NeedsAdapters && experiment.Model.Parts?["adapters"] is null && !LoraFactors.AreIn(model.Parameters))
+        {
+            throw new InputException(
+                $"model.parts.adapters: missing; {algorithm.Name} needs LoRA adapters, such as {{ rank: 4 }}, or a task with PEFT's.");
+        }
+
         if (experiment.Model.Parts is { } section)
             Reject(FaultsOfAny(experiment, algorithm, section));
         return BufferSetup.Resolved(AdapterSetup.Resolved(experiment, model.Parameters), model);
