@@ -28,6 +28,7 @@ benchmarks.Add(ProductBenchmark.Name, ProductBenchmark.RunAsync);
 benchmarks.Add(TorchBenchmark.Name, TorchBenchmark.RunAsync);
 benchmarks.Add(GptBenchmark.Name, GptBenchmark.RunAsync);
 benchmarks.Add(PythonBenchmark.Name, PythonBenchmark.RunAsync);
+benchmarks.Add(TaskBenchmark.Name, TaskBenchmark.RunAsync);
 benchmarks.Add(PageBenchmark.Name, PageBenchmark.RunAsync);
 benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);

@@ -69,12 +69,12 @@ internal static class PythonBenchmark
     // The bare loop in both forms, then each way with a worker of its own, as in a run.
     private static double[][] Alone(string[] hidden, int runs, CancellationToken cancellation)
     {
-        using var bare = new BareLoop(hidden);
+        using var bare = BareLoop(hidden);
         var programs = Array.ConvertAll(_ways, _ => new PythonProgram(_file));
         try
         {
             var clients = _ways.Zip(programs, (way, program) => ClientOf(program.AddTo(Catalogue.BuiltIn), way.Algorithm, hidden, cancellation));
-            return InTurn(runs, [bare.Round, bare.RoundOfOneBatch, .. clients]);
+            return InTurn(runs, [RoundOf(bare), RoundOf(bare, takesBatches: false), .. clients]);
         }
         finally
         {
@@ -86,10 +86,10 @@ internal static class PythonBenchmark
     private static double[][] SideBySide(string[] hidden, int runs, CancellationToken cancellation)
     {
         using var program = new PythonProgram(_file);
-        using BareLoop first = new(hidden), second = new(hidden);
+        using PythonLoop first = BareLoop(hidden), second = BareLoop(hidden);
         var catalogue = program.AddTo(Catalogue.BuiltIn);
         Action[] clients = [.. Enumerable.Range(0, 2).Select(_ => ClientOf(catalogue, "Loop", hidden, cancellation))];
-        return InTurn(runs, [first.Round, () => Both(first.Round, second.Round), clients[0], () => Both(clients[0], clients[1])]);
+        return InTurn(runs, [RoundOf(first), () => Both(RoundOf(first), RoundOf(second)), clients[0], () => Both(clients[0], clients[1])]);
 
         static void Both(Action one, Action other)
         {
@@ -99,13 +99,20 @@ internal static class PythonBenchmark
         }
     }
 
-    // Seconds of a step, shape (runs, rounds), in alternating order. A first turn starts processes.
-    private static double[][] InTurn(int runs, Action[] rounds)
+    /// <summary>Seconds of a step, shape (runs, rounds), in alternating order. A first turn starts processes.</summary>
+    internal static double[][] InTurn(int runs, Action[] rounds, int steps = Steps)
     {
         Array.ForEach(rounds, round => round());
         return [.. Enumerable.Range(0, runs).Select(run => run % 2 == 0
             ? Array.ConvertAll(rounds, Seconds)
             : [.. Enumerable.Reverse(rounds).Select(Seconds).Reverse()])];
+
+        double Seconds(Action round)
+        {
+            var start = Stopwatch.GetTimestamp();
+            round();
+            return Stopwatch.GetElapsedTime(start).TotalSeconds / steps;
+        }
     }
 
     private static double Median(double[][] times, Func<double[], double> of) => Score.Median(times.Select(of));
@@ -119,45 +126,19 @@ internal static class PythonBenchmark
             local: { steps: {{Steps}}, batch_size: {{Batch}}, learning_rate: 0.01 }
             algorithm: { name: {{algorithm}} }
             """;
+        return RoundOfClient(catalogue, text, cancellation);
+    }
+
+    /// <summary>The local training of client 0 in the first round of an experiment.</summary>
+    internal static Action RoundOfClient(Catalogue catalogue, string text, CancellationToken cancellation)
+    {
         var setup = ExperimentSetup.Load(ExperimentFile.Parse(text, "steps.yaml", catalogue: catalogue), ComputeTarget.Host);
         var f = setup.ObjectiveOf(new(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train), 0);
         var (broadcast, _) = setup.Federated.Broadcast(setup.Federated.InitServer(), 1, [0]);
         return () => setup.Federated.Local(null, broadcast, 0, f, cancellation).Message.Recycle();
     }
 
-    private static double Seconds(Action round)
-    {
-        var start = Stopwatch.GetTimestamp();
-        round();
-        return Stopwatch.GetElapsedTime(start).TotalSeconds / Steps;
-    }
+    private static PythonLoop BareLoop(string[] hidden) => new(_file, hidden);
 
-    // It keeps its memory as workers do, without which a large model takes several times as long.
-    private sealed class BareLoop(string[] hidden) : IDisposable
-    {
-        private readonly Process _process = Process.Start(new ProcessStartInfo(
-            Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named : "python3", ["-B", _file, .. hidden])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            Environment = { ["MALLOC_MMAP_MAX_"] = "0", ["MALLOC_TRIM_THRESHOLD_"] = $"{long.MaxValue}", ["OPENBLAS_NUM_THREADS"] = "1" },
-        })!;
-
-        public void Round() => Ask($"{Steps} {Batch} 1");
-
-        public void RoundOfOneBatch() => Ask($"{Steps} {Batch} 0");
-
-        public void Dispose()
-        {
-            _process.StandardInput.Dispose();
-            _process.WaitForExit();
-            _process.Dispose();
-        }
-
-        private void Ask(string line)
-        {
-            _process.StandardInput.WriteLine(line);
-            _ = _process.StandardOutput.ReadLine() ?? throw new StarlingException($"{_file} failed; see above.");
-        }
-    }
+    private static Action RoundOf(PythonLoop loop, bool takesBatches = true) => () => loop.Ask($"{Steps} {Batch} {(takesBatches ? 1 : 0)}");
 }
