@@ -11,10 +11,11 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
 {
     public static AlgorithmEntry Entry { get; } = new(
         "flexlora", "FlexLoRA", "Bai et al., 2024", AlgorithmKind.Federated, CompressionUse.None, [Option.Weighting("uniform")],
-        (o, s) => s.Problem.Parts is { HasAdapters: true } parts
-            ? FederatedRuntime.Of(new FlexLora(o.Choice<Weighting>("weighting"), SharedAdapters(parts.Layout)), s, dampsItself: true)
+        (o, s) => s.Problem.Parts is not { HasAdapters: true } && LoraFactors.AreIn(s.Problem.Parts?.Layout.Model ?? s.Problem.Layout)
+            ? FederatedRuntime.Of(
+                new FlexLoraOfModule(o.Choice<Weighting>("weighting"), LoraFactors.Find(s.Problem.Layout)), s, dampsItself: true)
             : FederatedRuntime.Of(
-                new FlexLoraOfModule(o.Choice<Weighting>("weighting"), LoraFactors.Find(s.Problem.Layout)), s, dampsItself: true))
+                new FlexLora(o.Choice<Weighting>("weighting"), SharedAdapters(s.Problem.Parts?.Layout)), s, dampsItself: true))
     {
         NeedsAdapters = true,
         NeedsRounds = true,
@@ -91,10 +92,10 @@ internal sealed class FlexLora(Weighting weighting, Adapter[] adapters)
         }
     }
 
-    private static Adapter[] SharedAdapters(PartLayout parts) =>
+    private static Adapter[] SharedAdapters(PartLayout? parts) =>
     [
-        .. from adapter in parts.Adapters
-           let factors = (A: parts.Shared.Find(adapter.A), B: parts.Shared.Find(adapter.B))
+        .. from adapter in parts?.Adapters ?? []
+           let factors = (A: parts!.Shared.Find(adapter.A), B: parts.Shared.Find(adapter.B))
            where factors is not (null, null)
            select factors is ({ } a, { } b) ? adapter with { A = a, B = b } : throw new InputException(
                $"model.parts: flexlora needs both {adapter.A.Name} and {adapter.B.Name} to be shared; share them, or use fedavg."),

@@ -60,13 +60,3 @@ internal sealed class Gathering<TServer, TClient, TDown, TPart>(
 /// <summary>An algorithm's server, and the last aggregate where the next one starts from it.</summary>
 internal sealed record GatheringServer<TServer>(TServer State, Vector? Last)
     where TServer : class;
-
-/// <summary>The updates of several clients, not added up. A sum of two is both, one behind the other.</summary>
-/// <param name="clients">The clients, ascending.</param>
-/// <param name="vectors">Their updates, each of shape (d).</param>
-internal sealed class Gathered(int[] clients, Vector[] vectors)
-{
-    public int[] Clients => clients;
-
-    public Vector[] Vectors => vectors;
-}
