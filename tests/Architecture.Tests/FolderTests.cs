@@ -7,7 +7,7 @@ public sealed class FolderTests
     // Lower a number when you remove a cycle. A project that is not listed has none.
     private static readonly Dictionary<string, int> _mutualPairs = new()
     {
-        ["Algorithms"] = 18,
+        ["Algorithms"] = 17,
         ["Client"] = 5,
         ["Experiments"] = 6,
         ["Rounds"] = 3,
