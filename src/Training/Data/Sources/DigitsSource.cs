@@ -10,6 +10,9 @@ internal static class DigitsSource
     private const string Resource = "Starling.Training.Data.Resources.digits.csv.gz";
     private const int Images = 1797, Pixels = 64;
 
+    // A study or a server loads the digits once for each run. Each load gets a copy.
+    private static readonly Lazy<(byte[] Pixels, int[] Labels)> _parsed = new(Parse);
+
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "digits",
         "1,797 handwritten digits, 8x8 pixels, included with Starling.",
@@ -17,7 +20,10 @@ internal static class DigitsSource
         (_, _) => Load())
     { Traits = SourceOptions.Labelled };
 
-    private static SourceData Load()
+    private static SourceData Load() =>
+        new(Dataset.OfBytes([.. _parsed.Value.Pixels], Pixels, divisor: 16, [.. _parsed.Value.Labels], classes: 10, new(1, 8, 8)));
+
+    private static (byte[] Pixels, int[] Labels) Parse()
     {
         using var file = typeof(DigitsSource).Assembly.GetManifestResourceStream(Resource)!;
         using var text = new StreamReader(new GZipStream(file, CompressionMode.Decompress));
@@ -30,7 +36,7 @@ internal static class DigitsSource
             labels[image] = Next(text);
         }
 
-        return new SourceData(Dataset.OfBytes(pixels, Pixels, divisor: 16, labels, classes: 10, new ImageShape(1, 8, 8)));
+        return (pixels, labels);
     }
 
     // The file is ours, whole numbers with one character between them: the reader of people's tables would take megabytes for it.
