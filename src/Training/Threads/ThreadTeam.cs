@@ -127,11 +127,15 @@ internal sealed class Signal
     // Between two looks lies about 1 µs, on every machine.
     private const int Pause = 30, LooksBetweenYields = 16;
 
-    private static readonly TimeSpan _patience = TimeSpan.FromMilliseconds(Environment.ProcessorCount > 1 ? 5 : 0);
+    private static readonly TimeSpan _patience = TimeSpan.FromMilliseconds(Environment.ProcessorCount > 1 && !IsPassive ? 5 : 0);
 
     private readonly object _gate = new();
     private volatile bool _set;
     private bool _asleep;
+
+    // OpenMP's variable, which libtorch follows too. On a machine whose cores are all busy, spinning takes time from other processes.
+    private static bool IsPassive =>
+        "passive".Equals(Environment.GetEnvironmentVariable("OMP_WAIT_POLICY"), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Wakes the thread that waits, or lets the next wait pass.</summary>
     public void Set()
