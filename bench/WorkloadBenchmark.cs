@@ -29,9 +29,11 @@ internal sealed class WorkloadBenchmark(Workload workload)
     public async Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
         new LoopData(Path.Combine(Checkout.Data, "bin")).Write(workload.LoopName, ExperimentSetup.Load(ExperimentFile.Load(Experiment)));
-        var (free, products) = (await Cores.FreeAsync(cancellation), Cores.ProductScaling());
+        var free = await Cores.FreeAsync(cancellation);
         var (contenders, scaling) = (await OneCoreAsync(cancellation), new List<double>());
-        var two = free >= Cores.EnoughScaling;
+        var two = free >= Cores.EnoughScaling && Environment.ProcessorCount > 1;
+        // This takes half a minute, and only results on two cores quote it.
+        var products = two ? Cores.ProductScaling() : double.NaN;
         if (two)
             contenders.AddRange(await TwoCoresAsync(cancellation));
         var scores = await Contest.RunAsync(contenders, runs, cancellation, two ? WaitAsync : null);
