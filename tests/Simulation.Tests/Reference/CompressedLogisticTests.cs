@@ -11,7 +11,7 @@ public sealed class CompressedLogisticTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [NumPyTheory]
+    [NumPyTheory(OnEveryPython = false)]
     [InlineData("a9a", 123, 0.11)]
     [InlineData("w8a", 300, 0.04)]
     [InlineData("mushrooms", 112, 0.19)]

@@ -15,7 +15,7 @@ public sealed class ReferenceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [NumPyTheory]
+    [NumPyTheory(OnEveryPython = false)]
     [InlineData("{ kind: median }")]
     [InlineData("{ kind: trimmed_mean, trim: 0.3 }")]
     [InlineData("{ kind: krum, attackers: 2 }", false)]
@@ -29,7 +29,7 @@ public sealed class ReferenceTests : IDisposable
             AssertNear(data, "{ name: fedavg, weighting: uniform }", withTrace, aggregation, attack: "{ kind: sign_flip, count: 1, scale: 2.0 }");
     }
 
-    [NumPyTheory]
+    [NumPyTheory(OnEveryPython = false)]
     [InlineData("{ kind: label_flip, count: 2 }")]
     [InlineData("{ kind: sign_flip, count: 2, scale: 0.7 }")]
     [InlineData("{ kind: noise, count: 2, sigma: 0.01 }")]
@@ -41,13 +41,13 @@ public sealed class ReferenceTests : IDisposable
             AssertNear(data, "{ name: fedavg, weighting: uniform }", withTrace: true, attack: attack);
     }
 
-    [NumPyTheory]
+    [NumPyTheory(OnEveryPython = false)]
     [InlineData("p1")]
     [InlineData("p3")]
     public void Ditto(string data) => AssertNear(
         data, $"{{ name: ditto, lambda: 0.5, personal_steps: 3, personal_learning_rate: {(data == "p1" ? 0.2 : 0.01)} }}", withTrace: true);
 
-    [NumPyTheory]
+    [NumPyTheory(OnEveryPython = false)]
     [InlineData("p1", 0.0)]
     [InlineData("p1", 0.9)]
     [InlineData("p3", 0.5)]

@@ -14,7 +14,7 @@ public sealed class OnePeerMixingTests
         Assert.All(records.Skip(1), record => Assert.InRange(record.ConsensusDistance!.Value, 0, 1e-12));
     }
 
-    [NumPyTheory]
+    [NumPyTheory(OnEveryPython = false)]
     [InlineData(16)]
     [InlineData(256)]
     public void OneToFiveMixingsPerRound_AreTheProductsThatNumPyForms(int nodes)

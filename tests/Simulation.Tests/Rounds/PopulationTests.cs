@@ -7,7 +7,7 @@ public sealed class PopulationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [NumPyFact]
+    [NumPyFact(OnEveryPython = false)]
     public void MillionsOfClients_RunAndListOnlyWhoTookPart()
     {
         var recorder = new Recorder();
