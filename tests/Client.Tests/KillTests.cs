@@ -1,10 +1,11 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 
 namespace Starling.Client.Tests;
 
 /// <summary>A run whose process is killed at any moment is taken up to the same bits.</summary>
 [Slow]
-public sealed class KillTests : IDisposable, IRunObserver
+public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, IDisposable, IRunObserver
 {
     private const int Rounds = 40;
     private const int KilledBySignal = 128 + 9;
@@ -62,7 +63,7 @@ public sealed class KillTests : IDisposable, IRunObserver
     public async Task KilledRun_IsResumedToTheSameBits(int seed)
     {
         var file = _folder.Write("killed.yaml", Text(_algorithms[seed % _algorithms.Length]));
-        var whole = await RunAsync("run", file, "--out", In("whole"), "--quiet");
+        var whole = await WholeAsync(file);
         var random = new Random(seed);
         Kill(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
 
@@ -102,7 +103,7 @@ public sealed class KillTests : IDisposable, IRunObserver
     public async Task RunKilledWhileItGoesOnBeyondItsEnd_IsResumedToTheSameBits(int seed)
     {
         var file = _folder.Write("killed.yaml", Text(_algorithms[seed]));
-        var whole = await RunAsync("run", file, "--out", In("whole"), "--quiet");
+        var whole = await WholeAsync(file);
         await RunAsync("run", file, "--out", In("killed"), "--quiet", "--set", "rounds=10");
         var random = new Random(seed);
         Kill(11 + random.Next(20), TimeSpan.FromMilliseconds(random.Next(12)), "resume", Killed, "--rounds", $"{Rounds}");
@@ -116,7 +117,7 @@ public sealed class KillTests : IDisposable, IRunObserver
     {
         var times = "devices: { kind: log-normal, per_sample: 1ms, sigma: 1 }\nnetwork: { kind: constant, up: 1Mbit, down: 4Mbit }\n";
         var file = _folder.Write("killed.yaml", Text("algorithm: { name: scaffold }\n" + times + _schedules[seed % _schedules.Length]));
-        var whole = await RunAsync("run", file, "--out", In("whole"), "--quiet");
+        var whole = await WholeAsync(file);
         var random = new Random(seed);
         Kill(rows: random.Next(Rounds), TimeSpan.FromMilliseconds(random.Next(12)), "run", file, "--out", In("killed"));
 
@@ -161,6 +162,15 @@ public sealed class KillTests : IDisposable, IRunObserver
 
     private static string[] States(string directory) =>
         [.. MetricsCsv.Read(Path.Combine(directory, "metrics.csv")).Select(r => $"{r.Round} {r.TrainLoss} {r.BytesUp} {r.StateHash}")];
+
+    // Cases that kill the same experiment at different moments share its undisturbed run.
+    private async Task<string> WholeAsync(string file)
+    {
+        var folder = shared[Convert.ToHexString(SHA256.HashData(await File.ReadAllBytesAsync(file)))];
+        if (!Directory.Exists(folder))
+            await RunAsync("run", file, "--out", folder, "--quiet");
+        return Directory.GetDirectories(Path.Combine(folder, "killed")).Single();
+    }
 
     private static async Task<string> RunAsync(params string[] command)
     {

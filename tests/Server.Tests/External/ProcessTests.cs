@@ -24,18 +24,17 @@ public sealed class ProcessTests : IDisposable
 
     [Integration]
     [Fact(Timeout = 180_000)]
-    public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart("fedavg");
+    public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart(["fedavg"], processes: Clients);
 
+    // Starting a server costs more than an experiment, so experiments share one. It runs at most four at a time.
     [Slow]
-    [Theory(Timeout = 180_000)]
-    [InlineData("fedau")]
-    [InlineData("fedspeed")]
-    [InlineData("dfedsam")]
-    [InlineData("onebit_adam")]
-    [InlineData("econtrol")]
-    public Task AServerThatIsKilled_AndStartedAgain_LeadsToTheHashesOfTheSimulator(string algorithm) => KillAndRestart(algorithm);
+    [Theory(Timeout = 300_000)]
+    [InlineData("fedau", "fedspeed", "econtrol")]
+    [InlineData("dfedsam", "onebit_adam")]
+    public Task AServerThatIsKilled_AndStartedAgain_LeadsToTheHashesOfTheSimulator(params string[] algorithms) =>
+        KillAndRestart(algorithms, processes: 1);
 
-    private async Task KillAndRestart(string algorithm)
+    private static string Experiment(string algorithm)
     {
         var yaml = Digits.Of(algorithm, Rounds)
             .Replace("clients: 6", $"clients: {Clients}", StringComparison.Ordinal)
@@ -43,39 +42,78 @@ public sealed class ProcessTests : IDisposable
             .Replace("warmup_rounds: 2", "warmup_rounds: 40", StringComparison.Ordinal);
 
         // At the others' rate, the frozen second moment makes 1-bit Adam diverge in so many rounds.
-        if (algorithm == "onebit_adam")
-            yaml = yaml.Replace("learning_rate: 0.05", "learning_rate: 0.0003", StringComparison.Ordinal);
-        var expected = Digits.InProcess(yaml);
+        return algorithm == "onebit_adam" ? yaml.Replace("learning_rate: 0.05", "learning_rate: 0.0003", StringComparison.Ordinal) : yaml;
+    }
+
+    // In each experiment, the first clients are processes and the others run in this process.
+    private async Task KillAndRestart(string[] algorithms, int processes)
+    {
         var store = new ExperimentStore(new FileRecordStore(Path.Combine(Folder("server"), "experiments")));
-        var external = ExternalDigits.Of(yaml, deadline: 100, clients: Clients);
-        store.Add("killed", new(external, "killed", Rounds, DateTimeOffset.UnixEpoch, []));
+        var runs = algorithms.Select(algorithm => (Id: algorithm.Replace('_', '-'), Yaml: Experiment(algorithm)))
+            .Select(run => (run.Id, run.Yaml, Data: ExternalDigits.Export(run.Yaml, Folder($"data/{run.Id}")))).ToArray();
+        foreach (var (id, yaml, _) in runs)
+            store.Add(id, new(ExternalDigits.Of(yaml, deadline: 100, clients: Clients), id, Rounds, DateTimeOffset.UnixEpoch, []));
+        var expected = runs.ToDictionary(run => run.Id, run => Digits.InProcess(run.Yaml));
         var port = FreePort.Next();
         var server = Serve(port);
-        var clients = ExternalDigits.Export(yaml, Folder("data")).Select((path, client) => Join(port, client, path)).ToArray();
+        var started = runs
+            .SelectMany(run => run.Data[..processes].Select((path, client) => (run.Id, Joined: Join(port, run.Id, client, path))))
+            .ToArray();
 
-        await FederationHost.Until(() => store.RoundsDone("killed") >= 2, "two rounds are done");
+        // An experiment waits for its last client, so none ends while the process of another is still starting.
+        await FederationHost.Until(() => started.All(client => HasJoined(client.Joined.Output)), "all processes have joined", seconds: 120);
+        var others = runs.SelectMany(run => run.Data.Index().Skip(processes).Select(data => (run.Id, JoinHere(port, run.Id, data))))
+            .ToArray();
+
+        // A suspended client holds its experiment until the others have two rounds, too.
+        await Task.WhenAll(started.Select(async client =>
+        {
+            await FederationHost.Until(() => store.RoundsDone(client.Id) >= 2, "two rounds are done");
+            if (runs.Length > 1)
+                Signal("STOP", client.Joined.Process);
+        }));
         server.Kill();
         await server.WaitForExitAsync();
-        var before = store.RoundsDone("killed");
+        int[] before = [.. runs.Select(run => store.RoundsDone(run.Id))];
+        foreach (var client in runs.Length > 1 ? started : [])
+            Signal("CONT", client.Joined.Process);
         Serve(port);
-        await Task.WhenAll(clients.Select(client => client.Process.WaitForExitAsync()));
 
-        Assert.InRange(before, 2, Rounds - 1);
-        foreach (var (process, output) in clients)
+        Assert.All(before, rounds => Assert.InRange(rounds, 2, Rounds - 1));
+        foreach (var (id, (process, output)) in started)
         {
-            Assert.True(process.ExitCode == 0, $"exit code {process.ExitCode}: {output}");
-            Assert.Contains(expected.FinalHash, $"{output}", StringComparison.Ordinal);
+            await process.WaitForExitAsync();
+            Assert.True(process.ExitCode == 0, $"{id}: exit code {process.ExitCode}: {output}");
+            Assert.Contains(expected[id].FinalHash, $"{output}", StringComparison.Ordinal);
         }
 
-        Assert.Equal(expected.StateHashes, Enumerable.Range(1, Rounds).Select(round => store.Commit("killed", round)!.Record.StateHash));
+        foreach (var (id, end) in others)
+            Assert.Equal(new(JoinEndReason.Complete, expected[id].FinalHash), await end);
+        foreach (var (id, run) in expected)
+            Assert.Equal(run.StateHashes, Enumerable.Range(1, Rounds).Select(round => store.Commit(id, round)!.Record.StateHash));
+    }
+
+    private static void Signal(string name, Process process) => Testing.Tool.Run("/", "kill", $"-{name}", $"{process.Id}");
+
+    private static bool HasJoined(StringBuilder output)
+    {
+        lock (output)
+            return output.ToString().Contains("joined ", StringComparison.Ordinal);
     }
 
     private Process Serve(int port) => _processes.Start(
         "serve", "--data", Folder("server"), "--urls", $"http://127.0.0.1:{port},http://127.0.0.1:0", "--device", "cpu").Process;
 
-    private (Process Process, StringBuilder Output) Join(int port, int client, string path) => _processes.Start(
+    private (Process Process, StringBuilder Output) Join(int port, string id, int client, string path) => _processes.Start(
         "join", "--server", $"http://127.0.0.1:{port}", "--client-id", client.ToString(CultureInfo.InvariantCulture),
-        "--data", path, "--state", Folder("states"), "--retry-seconds", "100");
+        "--experiment", id, "--data", path, "--state", Folder($"states/{id}"), "--retry-seconds", "100");
+
+    private Task<JoinEnd> JoinHere(int port, string id, (int Client, string Path) data)
+    {
+        var samples = ExternalDigits.Read(data.Path);
+        var request = new JoinRequest(new($"http://127.0.0.1:{port}"), id, data.Client, samples, Folder($"states/{id}"));
+        return Task.Run(() => new Joiner(request with { Retry = TimeSpan.FromSeconds(100) }).Run(CancellationToken.None));
+    }
 
     private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.FullName, name)).FullName;
 }
