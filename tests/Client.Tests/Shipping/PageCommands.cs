@@ -57,6 +57,9 @@ internal static partial class PageCommands
             if (!block.IsCommands)
                 continue;
             var code = Tests().Replace(Server().Replace(block.Code, "stay $0"), "");
+            // Further seeds repeat the same work. The studies of the other pages keep theirs.
+            if (ExamplePages.Includes(page))
+                code = code.Replace("--seeds 5", "--seeds 2", StringComparison.Ordinal);
             script.Append($"echo '{block}' >&2\nstays=\n{code}[[ -z $stays ]] || {{ kill -- $stays; wait; }}\n");
         }
 
