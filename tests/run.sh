@@ -91,6 +91,7 @@ run_dotnet() {
   [[ -z $filter ]] || selection="${selection:+($selection)&}($filter)"
   # Tests of these projects wait for processes and sockets. One that hangs fails with its name, instead of blocking the others.
   [[ $1 != Server && $1 != Client ]] || blame=(--blame-hang-timeout 10m --blame-hang-dump-type none)
+  [[ $1 != Training ]] || unset OMP_WAIT_POLICY
   timeout --foreground 1h dotnet test "tests/$1.Tests/bin/Release/net10.0/$project.dll" ${selection:+--filter "$selection"} --logger "trx;LogFileName=$name.trx" \
     --results-directory "$logs" "${blame[@]}" "${options[@]}" >"$log" 2>&1 </dev/null || code=$?
   if [[ $(<"$log") =~ $summary ]]; then
@@ -190,8 +191,12 @@ mkdir -p "$logs"
 export STARLING_PYTHON=/usr/bin/python3
 # Both cores are busy, so threads of BLAS only spin, and profiling the SDK's short-lived processes only costs time.
 export OMP_NUM_THREADS=1 OPENBLAS_NUM_THREADS=1 DOTNET_TieredPGO=0
+# Starling's own threads do not spin either, except in the project that tests them (see run_dotnet).
+export OMP_WAIT_POLICY=passive
 # Write protection of compiled code takes about a seventh of the CPU time of a short .NET process, and the tests start hundreds.
 export DOTNET_EnableWriteXorExecute=0
+# Python workers start as forks of a process that has imported PyTorch. Set STARLING_TEST_FORKS to the empty string for ordinary workers.
+export PYTHONPATH=$PWD/tests/forking${PYTHONPATH:+:$PYTHONPATH} STARLING_TEST_FORKS=${STARLING_TEST_FORKS-$scratch}
 
 if [[ $install == true ]]; then
   begin=$SECONDS

@@ -44,6 +44,12 @@ def folder(tmp_path, monkeypatch):
     return tmp_path
 
 
+@pytest.fixture
+def ordinary_workers(monkeypatch):
+    """Workers are the processes that the engine starts, and not forks of tests/forking. Tests of signals and process trees need that."""
+    monkeypatch.delenv("STARLING_TEST_FORKS", raising=False)
+
+
 def call(*arguments, cwd=None, python=sys.executable):
     """Runs a command line to its end: exit code, and what it wrote."""
     line = [*shlex.split(os.environ["STARLING"]), *map(str, arguments)]

@@ -158,6 +158,7 @@ def test_an_algorithm_that_diverges_names_client_and_round(folder, starling):
     assert code == 3 and "the message of client" in output and "round 1" in output, output
 
 
+@pytest.mark.usefixtures("ordinary_workers")
 def test_an_interrupted_run_ends_at_once_and_goes_on_with_the_same_vectors(folder, starling):
     (folder / "slow.py").write_text(SLOW)
     arguments = ["run", "slow.py", "digits.yaml", "--set", "model.kind=linear", "--set", "algorithm.name=Slow", "--quiet"]

@@ -148,6 +148,7 @@ def test_modules_of_two_sizes_share_the_processes_of_a_study(folder, starling):
     assert code == 0, text
 
 
+@pytest.mark.usefixtures("ordinary_workers")
 def test_a_killed_run_is_taken_up(folder, starling, runs):
     write(folder, NET)
     line = shlex.split(os.environ["STARLING"]) + ["run", "net.py", "digits.yaml", "--set", "rounds=20", "--out", "killed"]
@@ -217,6 +218,7 @@ def test_failures_in_a_round_are_said_with_their_lines(folder, starling):
     assert "ended within a call, with exit code 7" in output
 
 
+@pytest.mark.usefixtures("ordinary_workers")
 def test_a_wrapper_script_and_a_system_without_files_in_memory_change_no_bit(folder, runs, monkeypatch):
     (folder / "python").write_text(f'#!/bin/sh\necho activating\n"{sys.executable}" "$@"\nexit $?\n')
     (folder / "python").chmod(0o755)

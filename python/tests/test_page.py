@@ -21,7 +21,7 @@ def test_the_page_runs(folder):
     (folder / "examples" / "quickstart.yaml").write_text((ROOT / "examples" / "quickstart.yaml").read_text() + "\nparallelism: 1\n")
     (folder / "starling").write_text(f'#!/bin/sh\nexec {os.environ["STARLING"]} "$@"\n')
     (folder / "starling").chmod(0o755)
-    environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": str(ROOT / "python")}
+    environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": f"{ROOT}/python:{ROOT}/tests/forking"}
     assert install.strip() == "pip install ./python"
     experiment = "examples/quickstart.yaml --set rounds=2 --set 'algorithm={ name: Scaffold }' --set 'data={ source: Stripes, clients: 20 }' --quiet"
     for command in (f"{run.strip()} --quiet", f"./starling run scaffold.py {experiment}", f"{sys.executable} script.py"):

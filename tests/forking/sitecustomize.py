@@ -1,0 +1,165 @@
+"""Starts Python workers and the Python client as forks of a process that has imported PyTorch. The import takes longer than most tests.
+
+tests/run.sh puts this directory on PYTHONPATH and names a directory for sockets in STARLING_TEST_FORKS. The process that was started
+hands its standard streams, arguments, environment and working directory to a fork server, and exits as the fork does. The fork returns from
+this module, so the interpreter runs its script as usual. A test that needs an ordinary process removes either variable.
+"""
+
+import os
+import sys
+
+# The scripts that are forked, and what is imported for each. The client uses torch.optim, which imports the compiler of PyTorch 2.
+IMPORTS = {"starling/start.py": ["torch"], "python/join.py": ["torch", "torch._dynamo"]}
+SCRIPT = "/".join(os.path.abspath(sys.argv[0]).split("/")[-2:]) if sys.argv[0].endswith(".py") else ""
+IDLE_SECONDS = 60
+# Variables that the interpreter and the libraries read only when they start.
+READ_AT_START = "PYTHON", "MALLOC_", "OMP_", "OPENBLAS_", "MKL_", "TORCH", "ATEN_", "CUDA_", "LD_"
+
+
+def address(folder):
+    """Returns the socket of the server for processes like this one. They share a server only if a fork cannot tell the difference."""
+    import zlib
+
+    variables = sorted(item for item in os.environ.items() if item[0].startswith(READ_AT_START))
+    identity = sys.executable, os.path.abspath(sys.argv[0]), variables, os.readlink("/proc/self/ns/user"), os.nice(0)
+    return f"{folder}/{zlib.crc32(repr(identity).encode()):x}"
+
+
+def start(path):
+    """Returns only in the fork."""
+    import fcntl
+    import marshal
+    import socket
+
+    connection = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+    # A server takes the same lock before it ends, so it never leaves a connection unanswered.
+    with open(f"{path}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if connection.connect_ex(path) != 0:
+            with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
+                if os.path.exists(path):
+                    os.remove(path)
+                listener.bind(path)
+                listener.listen()
+                if detach():
+                    lock.close()
+                    connection.close()
+                    return take_over(serve(listener, path))
+            connection.connect(path)
+    socket.send_fds(connection, [marshal.dumps((sys.argv, dict(os.environ), os.getcwd()))], [0, 1, 2])
+    os.closerange(0, 2)
+    code = int(connection.recv(16) or sys.exit(f"{__file__}: the fork server has ended."))
+    if code < 0:
+        os.kill(os.getpid(), -code)
+    os._exit(code)
+
+
+def detach():
+    """Creates a daemon, which survives when the engine kills a worker's process tree. Returns whether this process is the daemon."""
+    if child := os.fork():
+        os.waitpid(child, 0)
+        return False
+    os.setsid()
+    if os.fork():
+        os._exit(0)
+    os.chdir("/")
+    with open(os.devnull, "r+b") as nothing:
+        for stream in range(3):
+            os.dup2(nothing.fileno(), stream)
+    return True
+
+
+def serve(listener, path):
+    """Forks for each connection, and returns the request in the fork. Ends when it is idle or its socket has been removed."""
+    import fcntl
+    import gc
+    import select
+    import signal
+    import time
+    from contextlib import suppress
+
+    gc.disable()
+    # The script reports a failed import.
+    with suppress(ImportError, OSError):
+        for name in IMPORTS[SCRIPT]:
+            __import__(name)
+    gc.freeze()
+    gc.enable()
+    forks, used = {}, time.monotonic()
+    while os.path.exists(path):
+        # A fork closes its end of a pipe when it exits. A connection becomes readable when the process at its other end is killed.
+        ready = select.select([listener, *forks, *(connection for _, connection in forks.values())], [], [], 1)[0]
+        for ended, (fork, connection) in list(forks.items()):
+            if connection in ready:
+                os.kill(fork, signal.SIGKILL)
+            if connection in ready or ended in ready:
+                with connection, suppress(OSError):
+                    connection.send(b"%d" % os.waitstatus_to_exitcode(os.waitpid(fork, 0)[1]))
+                os.close(ended)
+                del forks[ended]
+        if listener in ready:
+            if request := accept(listener, forks):
+                return request
+        if forks:
+            used = time.monotonic()
+        elif time.monotonic() - used > IDLE_SECONDS:
+            with suppress(OSError), open(f"{path}.lock") as lock:
+                fcntl.flock(lock, fcntl.LOCK_EX)
+                if not select.select([listener], [], [], 0)[0]:
+                    os.remove(path)
+    for fork, _ in forks.values():
+        os.kill(fork, signal.SIGKILL)
+    os._exit(0)
+
+
+def accept(listener, forks):
+    """Forks for the next connection. Returns its message and streams in the fork, and None in the server."""
+    import socket
+
+    connection = listener.accept()[0]
+    message, streams, *_ = socket.recv_fds(connection, 1 << 20, 3)
+    if not message:
+        return connection.close()
+    ended, alive = os.pipe()
+    if fork := os.fork():
+        forks[ended] = fork, connection
+        for descriptor in alive, *streams:
+            os.close(descriptor)
+        return None
+    for descriptor, (_, other) in {**forks, ended: (0, connection)}.items():
+        os.close(descriptor)
+        other.close()
+    return message, streams
+
+
+def take_over(request):
+    import marshal
+    import tempfile
+
+    message, streams = request
+    for number, stream in enumerate(streams):
+        os.dup2(stream, number)
+        os.close(stream)
+    sys.argv[:], environment, directory = marshal.loads(message)
+    os.environ.clear()
+    os.environ.update(environment)
+    os.chdir(directory)
+    tempfile.tempdir = None
+    # Forks with equal random states would hide a missing seed.
+    if "torch" in sys.modules:
+        sys.modules["torch"].default_generator.seed()
+    if "numpy.random" in sys.modules:
+        sys.modules["numpy.random"].seed()
+
+
+def may_fork():
+    if SCRIPT != "starling/start.py":
+        return SCRIPT in IMPORTS
+    with open(sys.argv[1], "rb") as file:
+        plug_in = file.read()
+    # A starling.Client must work without PyTorch. Forks share the seed of string hashes, which is right only if the engine has fixed it.
+    return (b"torch" in plug_in or b"Client" not in plug_in) and os.environ.get("PYTHONHASHSEED") == "0"
+
+
+if os.environ.get("STARLING_TEST_FORKS") and may_fork():
+    start(address(os.environ["STARLING_TEST_FORKS"]))
