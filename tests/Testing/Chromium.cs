@@ -20,6 +20,9 @@ public sealed class Chromium : IAsyncDisposable
     [
         "--headless=new", "--no-sandbox", "--no-first-run", "--disable-gpu", "--hide-scrollbars", "--disable-background-networking", "--disable-sync",
         "--disable-component-update", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--no-proxy-server",
+
+        // Each new window would render these parts of the browser's own interface.
+        "--disable-features=InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup",
         $"--user-data-dir={_profile.Path}", "--remote-debugging-port=0", "about:blank",
     ])
     {
