@@ -37,7 +37,8 @@ class Gpu:
             ones.mm(ones).sum().item()
         except RuntimeError as error:
             return None, f"{which} cannot run a kernel on it ({str(error).splitlines()[0]}); use another GPU"
-        self.device = ones.device
+        # Timings would choose the convolution algorithms.
+        self.device, torch.backends.cudnn.benchmark = ones.device, False
         return f"{torch.cuda.get_device_name(0)}, CUDA {torch.version.cuda}", None
 
     def transfer_area(self, numbers: int) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import zlib
+from contextlib import nullcontext
 from typing import List, NamedTuple, Optional, Sequence, Tuple, Union
 
 import torch
@@ -49,14 +50,16 @@ class Network:
         self.loss: Loss = losses.scalar(getattr(module, "loss")) if self.has_own_loss else losses.LOSSES[loss]
         self._is_random = traits.draws_torch or any("dropout" in type(part).__name__.lower() for part in module.modules())
         self.width = 0      # of the representation, where the module returns one beside its outputs
-        before = torch.get_rng_state()
+        before = seeds.State()
         self._check_parameters()
+        if device is not None:
+            module.to(device)
         changing = self._check_forward(outputs)
         self.changing = changing if traits.buffers is None else list(traits.buffers)
-        self._is_random |= not torch.equal(before, torch.get_rng_state())       # F.dropout, attention, noise
-        self.start = torch.cat([p.detach().reshape(-1) for p in module.parameters()])
+        self._is_random |= before.torch_has_drawn()       # F.dropout, attention, noise
+        self.start = torch.cat([p.detach().reshape(-1) for p in module.parameters()]).cpu()
         self.dim = len(self.start)
-        self.buffers = Buffers(module if device is None else module.to(device), self.changing, has_constant_buffers)
+        self.buffers = Buffers(module, self.changing, has_constant_buffers)
         self.memory: Union[Placement, CopiedParameters] = (
             Placement(module, is_earlier, self.buffers.tensors) if device is None else CopiedParameters(module, self.buffers.tensors))
 
@@ -97,7 +100,9 @@ class Network:
         """Return the sum of losses in evaluation mode, and store its flattened gradient with respect to the inputs in `into`."""
         self.module.eval()
         self._seed(inputs)
-        loss = self.loss(self.forward(inputs.requires_grad_().clone())[0], labels) * (1 if self.traits.is_sum else len(inputs))
+        # cuDNN's recurrent layers have no backward pass in evaluation mode.
+        with nullcontext() if self._device is None else getattr(torch.backends.cudnn, "flags")(enabled=False):
+            loss = self.loss(self.forward(inputs.requires_grad_().clone())[0], labels) * (1 if self.traits.is_sum else len(inputs))
         slopes = torch.autograd.grad(loss, inputs, allow_unused=True)[0]
         if slopes is None:
             raise TypeError("adversarial: the model is not differentiable with respect to its inputs; remove this section, or use another model")
@@ -165,7 +170,7 @@ class Network:
         name = type(self.module).__name__
         before = {key: buffer.clone() for key, buffer in self.module.named_buffers()}
         # Zeros and ones are valid tokens, too.
-        inputs = (torch.arange(2 * math.prod(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape)
+        inputs = (torch.arange(2 * math.prod(self.shape)) * 7919 % 10007 % 2).float().view(2, *self.shape).to(self._device or "cpu")
         self.module.train()
         with torch.no_grad():
             z = logits_of(self.module(inputs.long() if self.is_text else inputs))

@@ -41,7 +41,8 @@ class Objective(Local):
         with seeds.preserved():
             piece = network.piece(references(batch.inputs))
         targets = targets_of(piece)
-        return Batch(piece.batch, targets.float() if targets is not None else batch.labels if network.has_labels else None, batch.number)
+        labels = targets.float() if targets is not None else batch.labels if network.has_labels else None
+        return Batch(piece.batch, None if labels is None else labels.to(network.device), batch.number)
 
     # Several small batches at once: a call of PyTorch takes as long as copying thousands of numbers, and between two steps its code is in no cache.
     def _gathered(self) -> Iterator[List[Batch]]:

@@ -88,6 +88,8 @@ class Run:
         from the copy of the plug-in in the run directory, which executes that file. Raises ValueError if the run has no Python model, or
         if a task's frozen tensors are not those of the run.
         """
+        if "python_model" not in tensors.metadata(self.path / "model.safetensors"):
+            raise ValueError(f"{self.path} does not describe a Python model; load run.state_dict() into your module, or use run.parameters")
         from . import trained
 
         return trained.load(self.path, (self.manifest.get("program") or {}).get("name"), kind, self._definitions)

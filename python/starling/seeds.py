@@ -10,9 +10,13 @@ from typing import Any, Iterator, List
 
 import numpy as np
 
+_last_torch_seed = 0
+
 
 def seed_all(seed: int, torch_only: bool = False) -> None:
     """Seed all three generators with an integer from 0 to 2⁶³ − 1."""
+    global _last_torch_seed
+    _last_torch_seed = seed
     if torch := sys.modules.get("torch"):
         torch.manual_seed(seed)
     if not torch_only:
@@ -21,11 +25,18 @@ def seed_all(seed: int, torch_only: bool = False) -> None:
 
 def seed_step(seed: int, stage: int) -> None:
     """Seed all three generators for one of four stages of work on a sample or batch. It is faster than `seed_all`."""
+    global _last_torch_seed
     seed = 4 * seed + stage
-    for generator in _torch_generators():
-        # PyTorch's CPU generator uses only the lower 32 bits.
-        generator.manual_seed(seed ^ (seed >> 32) if generator.device.type == "cpu" else seed)
+    # PyTorch's CPU generator uses only the lower 32 bits.
+    _last_torch_seed = seed ^ (seed >> 32)
+    repeat_last()
     seed_python(seed)
+
+
+def repeat_last() -> None:
+    """Give PyTorch's generators the last seed. It misses that seed if it is imported later."""
+    for generator in _torch_generators():
+        generator.manual_seed(_last_torch_seed)
 
 
 def seed_python(seed: int) -> None:
@@ -66,6 +77,15 @@ def preserved() -> Iterator[None]:
         yield
     finally:
         state.restore()
+
+
+@contextmanager
+def python_preserved() -> Iterator[None]:
+    """Restore `random` and NumPy's generator afterwards."""
+    states = random.getstate(), np.random.get_state()
+    yield
+    random.setstate(states[0])
+    np.random.set_state(states[1])
 
 
 # Those of GPUs exist once CUDA has been initialised.

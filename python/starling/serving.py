@@ -9,9 +9,10 @@ from typing import Any, Dict, List
 
 import numpy as np
 
-from . import engine
+from . import engine, seeds
 from .client_worker import ClientWorker
 from .connection import Arena, Connection
+from .imports import when_imported
 from .program import Program
 from .task_data import TaskData
 
@@ -42,7 +43,7 @@ def main(path: str, torch_fault: str) -> None:
     connection, arena, program = Connection(), Arena(), Program(Path(path))
     engine.IS_WORKER = True
     lacks_torch = torch_fault and f"{program.path.name}: {torch_fault}"
-    handlers = _torch_handlers(program, connection, arena)
+    when_imported("torch", _configure_torch)
     try:
         program.load()
     except (Exception, SystemExit) as failure:
@@ -51,24 +52,24 @@ def main(path: str, torch_fault: str) -> None:
     if lacks_torch and not program.has_clients():
         connection.reject(lacks_torch)
         return
-    # The plug-in may have imported PyTorch through another module.
-    handlers = handlers or _torch_handlers(program, connection, arena)
-    connection.serve([arena, PlugInCalls(program), ClientWorker(program, arena), *handlers], program.explain)
+    connection.serve([arena, PlugInCalls(program), ClientWorker(program, arena), *_torch_handlers(program, connection, arena)], program.explain)
     arena.close()
+
+
+def _configure_torch(torch: Any) -> None:
+    torch.set_num_threads(1)
+    # In PyTorch 2 the public function imports the compiler, for one flag, which takes a second. The variable sets that flag too.
+    os.environ["TORCHINDUCTOR_DETERMINISTIC"] = "1"
+    getattr(torch._C, "_set_deterministic_algorithms", torch.use_deterministic_algorithms)(True, warn_only=True)
+    seeds.repeat_last()
 
 
 def _torch_handlers(program: Program, connection: Connection, arena: Arena) -> List[object]:
     if sys.modules.get("torch") is None:
         return []
-    import torch
-
     from .algorithm_worker import AlgorithmWorker
     from .worker import Worker
 
-    torch.set_num_threads(1)
-    # In PyTorch 2 the public function imports the compiler, for one flag, which takes a second. The variable sets that flag too.
-    os.environ["TORCHINDUCTOR_DETERMINISTIC"] = "1"
-    getattr(torch._C, "_set_deterministic_algorithms", torch.use_deterministic_algorithms)(True, warn_only=True)
     worker = Worker(program, connection, arena)
     arena.on_resize = worker.place
     return [worker, worker.gpu, AlgorithmWorker(program, connection, worker)]

@@ -24,7 +24,7 @@ def _fault(name: str, package: str) -> str:
     return ""
 
 
-# PyTorch must be seeded before a plug-in is loaded, so its text has to tell.
+# Only the workers of a starling.Client do without PyTorch.
 def _may_use_torch(path: str) -> bool:
     with open(path, "rb") as file:
         text = file.read()

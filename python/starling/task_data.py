@@ -61,6 +61,8 @@ class TaskData:
                     f"{self._name}.data returned a {type(data).__name__}; return a dataset with len and indexing, because Starling forms "
                     "the batches"
                 )
+            if isinstance(data, tuple) and len(data) == 2 and all(getattr(part, "ndim", 0) for part in data) and len(data[0]) == len(data[1]) > 2:
+                raise TypeError(f"{self._name}.data returned a pair (X, y); return the samples, such as list(zip(X, y))")
             self._datasets[number] = data
         return self._datasets[number]
 

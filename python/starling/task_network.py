@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import hashlib
 from collections.abc import Mapping
@@ -68,7 +69,8 @@ class TaskNetwork:
             self.module.to(device)
         self.memory = TrainedParameters(self.module)
         self.start = self.memory.vector()
-        self.dim, self._device = len(self.start), next(iter(self.memory.named.values())).device
+        self.dim, self.device = len(self.start), next(iter(self.memory.named.values())).device
+        self.is_on_given_device = device is not None
         self._shares_forward = not self.defines("loss") and not self.defines("outputs")
 
     def adopt(self, traits: TaskTraits) -> None:
@@ -92,7 +94,7 @@ class TaskNetwork:
         """Read samples, and return their batch on the module's device."""
         read = self.data.samples(samples)
         seeds.seed_step(samples[0].seed, 1)
-        return _moved(self.task.collate(read), self._device)
+        return _moved(self.task.collate(read), self.device)
 
     def piece(self, samples: Sequence[Reference], batch: Any = None) -> Piece:
         """Read samples, unless their batch is given, and weigh them."""
@@ -261,7 +263,9 @@ def _moved(value: Any, device: torch.device) -> Any:
     if hasattr(value, "to"):
         return value.to(device)
     if isinstance(value, Mapping):
-        return {key: _moved(item, device) for key, item in value.items()}
+        moved = copy.copy(value) if isinstance(value, dict) else {}
+        moved.update({key: _moved(item, device) for key, item in value.items()})
+        return moved
     if dataclasses.is_dataclass(value):
         return dataclasses.replace(value, **{field.name: _moved(getattr(value, field.name), device) for field in dataclasses.fields(value)})
     if isinstance(value, (list, tuple)):

@@ -37,6 +37,7 @@ class TaskProbe:
             network.adopt(TaskTraits(changing, base_hash(network.untrained, changing)))
             self._has_batch_norm = any(isinstance(part, _BatchNorm) and part.training for part in network.buffers.train().modules())
             self._note_frozen_layers()
+            self._note_device()
             network.module.eval()
             with torch.no_grad():
                 network.traits = network.traits._replace(
@@ -79,6 +80,13 @@ class TaskProbe:
             raise TypeError(f"{self._name}.loss does not depend on the module that it is given; call its argument, not a global model")
         module.zero_grad(set_to_none=True)
         return restore_changed(module, before)
+
+    def _note_device(self) -> None:
+        if self._network.device.type != "cpu" and not self._network.is_on_given_device:
+            self._notes.append(
+                f"{self._name}.model has put the module on {self._network.device}, but the run is recorded as one on the CPU, and may not be "
+                "reproducible; set device: cuda."
+            )
 
     def _note_frozen_layers(self) -> None:
         network = self._network

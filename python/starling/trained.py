@@ -20,9 +20,9 @@ from .task_network import create_module as create_task_module
 def load(directory: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]) -> nn.Module:
     """Return the module in evaluation mode. If `kind` is None, its class is one of the `known`, or that in the run's plug-in."""
     file = directory / "model.safetensors"
-    if (text := tensors.metadata(file).get("python_model")) is None or (kind is None and program is None):
-        raise ValueError(f"{directory} does not describe a Python model; create the module yourself, and load run.state_dict() into it")
-    model, state = json.loads(text), tensors.read(file)
+    if kind is None and program is None:
+        raise ValueError(f"{directory} has no copy of its plug-in; pass the model's class, as in run.model(Net)")
+    model, state = json.loads(tensors.metadata(file)["python_model"]), tensors.read(file)
     with seeds.preserved():
         kind = kind or known.get(model["kind"]) or _import(directory / "inputs" / str(program), model["kind"])
         if isinstance(kind, type) and issubclass(kind, Task):

@@ -73,6 +73,11 @@ class Flower:
     def get_parameters(self, config): ...
     def fit(self, parameters, config): ...
 """
+LATE = """
+class Late(Line):
+    def fit(self, parameters, samples, config):
+        return [parameters[0] + np.random.rand(), parameters[1] + __import__("tor" + "ch").rand(()).item()], len(samples), {}
+"""
 UNIFORM = {"name": "fedavg", "weighting": "uniform"}
 ALGORITHMS = {
     **{name: {} for name in ("fedavgm", "fedadam", "fedyogi", "fedadagrad", "fedau", "mifa", "fedvarp")},
@@ -168,6 +173,14 @@ def test_what_needs_gradients_or_cannot_be_averaged_is_rejected(home):
 def test_a_wrong_result_of_fit_ends_the_run(home, kind, message):
     code, output = call("run", "clients.py", *write_all(home, {"wrong": experiment(kind)}), cwd=home)
     assert code != 0 and message in " ".join(output.split()), output
+
+
+def test_a_client_that_imports_pytorch_late_is_seeded_and_passes_the_checks(home):
+    (home / "late.py").write_text(CLIENTS + LATE)
+    first, second = run_all(home, "late.py", {name: experiment("Late") for name in ("first", "second")}).values()
+    assert first.hash == second.hash and first.parameters["arr_1"] != 0
+    code, output = call("check", "clients.py", *write_all(home, {"checked": experiment("Noisy")}), cwd=home)
+    assert code == 0, output
 
 
 def test_the_example_trains(folder, monkeypatch):

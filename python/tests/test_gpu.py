@@ -34,7 +34,9 @@ class Net(nn.Module):
         self.fc1, self.bn, self.fc2 = nn.Linear(64, hidden), nn.BatchNorm1d(hidden), nn.Linear(hidden, 10)
 
     def forward(self, x):
-        hidden = self.bn(self.fc1(x.flatten(1))).tanh()
+        if not hasattr(self, "shift"):
+            self.shift = torch.ones(1).to(x.device)
+        hidden = self.bn(self.fc1(x.flatten(1) - self.shift)).tanh()
         return self.fc2(hidden), hidden
 
 class Dropping(nn.Sequential):
@@ -76,10 +78,16 @@ class Dying(Points):
         return {"one": 1}
 
 class Plain(starling.Algorithm):
-    pass
+    def client(self, f, x):
+        y = x.clone()
+        for batch in f.batches():
+            assert batch.labels.device == next(f.model(y).parameters()).device
+            y -= f.rate * f.gradient(y, batch)
+        return dict(dx=y - x)
 """
 LOCAL = {"steps": 2, "batch_size": 8, "learning_rate": 0.1}
 SPEED = {"name": "fedspeed"}
+NO_CHECKPOINTS = {"checkpoint_seconds": 3600}
 LONGER = dict(device="cuda", rounds=4, algorithm={"name": "scaffold"}, output={"checkpoint_seconds": 0})
 SETTINGS = {
     "fedavg": dict(kind="Points"),
@@ -124,7 +132,8 @@ def runs(home):
         "threads": experiment("Points", device="cuda", parallelism=2, algorithm=SPEED),
         **{name: experiment("Dropping", device="cuda") for name in ("dropping", "dropping-again")},
         **{
-            f"{name}-{steps}": experiment("Counted", device="cuda", algorithm={"name": name}, local={**LOCAL, "steps": steps}, rounds=3)
+            f"{name}-{steps}": experiment(
+                "Counted", device="cuda", algorithm={"name": name}, local={**LOCAL, "steps": steps}, rounds=3, output=NO_CHECKPOINTS)
             for name in ("fedavg", "fedspeed", "scaffold") for steps in (5, 50)
         },
     })

@@ -47,6 +47,7 @@ internal sealed class ClientModel(PythonProgram program, PythonDefinition defini
         return new(layout, start, "python", () => new ClientNetwork(program, model, layout.Dim, report))
         {
             Dependencies = program.Signature,
+            HasOwnTraining = true,
             Task = report,
         };
 

@@ -5,7 +5,7 @@ namespace Starling.Python;
 /// <param name="model">The class.</param>
 /// <param name="dim">Number of parameters d.</param>
 /// <param name="report">What <c>evaluate</c> returns beside the loss.</param>
-internal sealed class ClientNetwork(PythonProgram program, PythonModel model, int dim, TaskReport report) : INetwork, IOwnTraining
+internal sealed class ClientNetwork(PythonProgram program, PythonModel model, int dim, TaskReport report) : INetwork
 {
     private readonly LoadedSamples _samples = new(model.Features);
 
@@ -28,7 +28,9 @@ internal sealed class ClientNetwork(PythonProgram program, PythonModel model, in
         var seed = (uint)ctx.Key.Stream(Purpose.Python).NextUInt64();
         var config = new { round = ctx.Round, client = ctx.Client, rate = ctx.LearningRate, seed };
         process.Train(() => process.Ask("fit", _samples.Count, config), ctx.Cancellation);
-        return process.Read(1, x);
+        return process.Read(1, x) is var y && y.IsFinite()
+            ? y
+            : throw new DivergedException("result of fit", ctx.Client, ctx.Round, null, "Check fit, or lower its learning rate.");
     });
 
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)

@@ -82,16 +82,16 @@ internal sealed class PythonProcess : IDisposable
             (_hasAnswered, _lastCall) = (true, Stopwatch.GetTimestamp());
             IsIdle = answer[0].GetString() is "ok" or "error";
             if (IsIdle)
-                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw new StarlingException(answer[1].GetString()!);
+                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw Failed(answer[1].GetString()!);
             serve(answer);
             Say("");
         }
     }
 
-    /// <summary>Makes a call that runs a client's whole local training. Cancellation ends the process.</summary>
+    /// <summary>Makes a call that runs a client's whole local training. Cancellation ends the process, unless it keeps vectors.</summary>
     public void Train(Action call, CancellationToken cancellation)
     {
-        using var registration = cancellation.Register(Kill);
+        using var registration = GpuVectors is { HoldsAny: true } ? default : cancellation.Register(Kill);
         try
         {
             call();
@@ -258,6 +258,14 @@ internal sealed class PythonProcess : IDisposable
         {
             throw Ended();
         }
+    }
+
+    // After an error such as a device-side assertion, every later CUDA call of the process fails.
+    private StarlingException Failed(string message)
+    {
+        if (Gpu is not null && message.Contains("CUDA error", StringComparison.Ordinal))
+            Retire();
+        return new(message);
     }
 
     private StarlingException Ended()

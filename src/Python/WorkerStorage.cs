@@ -8,7 +8,7 @@ internal sealed class WorkerStorage : VectorStorage
     private readonly bool _isView;
 
     /// <summary>Allocates a tensor with undefined content.</summary>
-    public WorkerStorage(WorkerVectors vectors, int length) => (_tensor, Length) = (new(vectors, vectors.Allocate(length)), length);
+    public WorkerStorage(WorkerVectors vectors, int length) => (_tensor, Length) = (new(vectors, length), length);
 
     private WorkerStorage(Allocation tensor, int offset, int length) =>
         (_tensor, _offset, Length, _isView) = (tensor, offset, length, true);
@@ -72,8 +72,7 @@ internal sealed class WorkerStorage : VectorStorage
 
     public override bool AllFinite() => Vectors.Compute("all_finite", this) != 0;
 
-    // Vectors that belong to no scope, such as x₀ of a finished run, are never recycled.
-    private sealed class Allocation(WorkerVectors vectors, long id) : IDisposable
+    private sealed class Allocation(WorkerVectors vectors, int length) : IDisposable
     {
         private int _isFreed;
 
@@ -81,7 +80,7 @@ internal sealed class WorkerStorage : VectorStorage
 
         public WorkerVectors Vectors => vectors;
 
-        public long Id => id;
+        public long Id { get; } = vectors.Allocate(length);
 
         public void Dispose()
         {
@@ -92,7 +91,7 @@ internal sealed class WorkerStorage : VectorStorage
         private void Free()
         {
             if (Interlocked.Exchange(ref _isFreed, 1) == 0)
-                vectors.Queue("free", id);
+                vectors.Free(Id, length);
         }
     }
 }

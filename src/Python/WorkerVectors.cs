@@ -11,10 +11,16 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
 {
     private const int TransferLength = 1 << 22;
 
+    // 256 MiB.
+    private const long Slack = 1 << 26;
+
     private readonly Lock _lock = new();
     private List<object?[]> _queue = [];
     private SharedMemory? _transfer;
-    private long _lastId;
+    private long _lastId, _numbers, _collectAt = Slack;
+
+    /// <summary>Whether any vector is allocated.</summary>
+    public bool HoldsAny => Interlocked.Read(ref _numbers) > 0;
 
     /// <summary>The error for a vector whose worker has ended.</summary>
     public static StarlingException Lost => new(
@@ -31,9 +37,24 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     /// <summary>Queues the allocation of a tensor, and returns its ID.</summary>
     public long Allocate(int length)
     {
+        // Only finalisers free the vectors that belong to no scope, and the garbage collector does not see their size.
+        if (Interlocked.Add(ref _numbers, length) > _collectAt)
+        {
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+            _collectAt = Interlocked.Read(ref _numbers) + Math.Max(Slack, 2L * length);
+        }
+
         var id = Interlocked.Increment(ref _lastId);
         Queue("allocate", id, length);
         return id;
+    }
+
+    /// <summary>Queues the release of a tensor.</summary>
+    public void Free(long id, int length)
+    {
+        Interlocked.Add(ref _numbers, -length);
+        Queue("free", id);
     }
 
     /// <summary>Queues a function of vector_operations.py.</summary>
@@ -108,6 +129,8 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
         {
             // The rest of the queue was not executed, so no vector of this worker can be trusted.
             process.Retire();
+            if (!e.Message.Contains("out of memory", StringComparison.Ordinal))
+                throw;
             throw new StarlingException($"{e.Message} The states of clients are on the GPU too; max_memory limits them.", e);
         }
     }

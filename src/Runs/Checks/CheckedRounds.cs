@@ -121,6 +121,16 @@ internal sealed class CheckedRounds
             inner.Descend(y, step);
         }
 
+        public void FreezeBuffers(bool areFrozen) => inner.FreezeBuffers(areFrozen);
+
+        public void UpdateStatistics(Vector x, bool isFirst) => inner.UpdateStatistics(x, isFirst);
+
+        public Vector Fit(Vector x, LocalContext ctx)
+        {
+            count.Add(_loaded);
+            return inner.Fit(x, ctx);
+        }
+
         public ReadOnlySpan<float> Perturb(Vector x, Perturbation how, RandomStream? random)
         {
             count.Add(how.Steps * _loaded);

@@ -73,6 +73,9 @@ public sealed record Architecture(
     /// <summary>What the evaluation of a Python task gives, or null for other models.</summary>
     internal TaskReport? Task { get; init; }
 
+    /// <summary>Whether its networks have no gradient, and run a client's whole local training themselves.</summary>
+    internal bool HasOwnTraining { get; init; }
+
     /// <summary>Whether a BatchNorm layer normalises with the statistics of each training batch.</summary>
     internal bool HasBatchNorm { get; init; }
 

@@ -56,6 +56,9 @@ public interface INetwork
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     void Descend(Vector y, in Step step);
 
+    /// <summary>With <see cref="Architecture.HasOwnTraining"/>, trains from x on the loaded samples, and returns the result.</summary>
+    internal Vector Fit(Vector x, LocalContext ctx) => throw new NotSupportedException("This network is trained by its gradients.");
+
     /// <summary>Replaces the loaded inputs with adversarial examples, until other samples are loaded.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="how">The settings of the perturbation.</param>

@@ -119,10 +119,10 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
 
     Vector? IObjective.Fit(Vector x, LocalContext ctx)
     {
-        if (network is not IOwnTraining own || SampleCount == 0)
+        if (!model.HasOwnTraining || SampleCount == 0)
             return null;
         network.Load(SamplesOf(ctx.Batches(this).First(), out var rows), rows);
-        return own.Fit(x, ctx);
+        return network.Fit(x, ctx);
     }
 
     // What is beside the loss of the samples is known here alone.
