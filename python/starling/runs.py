@@ -195,6 +195,6 @@ def _stored(data: Union[AnyPath, Dataset[Any], None]) -> Iterator[List[str]]:
     with tempfile.TemporaryDirectory() as folder:
         with open(Path(folder, "samples.npz"), "wb") as file:
             arrays = samples.write(file, {"": (data, None)})
-        for note in samples.random_notes(type(data).__name__, arrays, {"": (data, None)}):
+        for note in samples.notes_on(type(data).__name__, arrays, {"": (data, None)}):
             warnings.warn(note)
         yield ["--data", file.name]

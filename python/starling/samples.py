@@ -38,7 +38,7 @@ def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
     return arrays
 
 
-def random_notes(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
+def notes_on(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
     """Return notes if the arrays that `write` returned are large, or differ from a second reading of the first samples."""
     size = sum(array.nbytes for array in arrays.values())
     notes = [f"{name} takes {size / 1e6:,.0f} MB as float32, and is held in memory several times; to avoid that, {_LAZY}."] * (size > _LARGE)

@@ -58,7 +58,7 @@ class TaskNetwork:
         self.data = TaskData(task, description["task"]["fingerprints"])
         self.has_labels = description["told"]["classes"] > 0
         self._mode, task._loss_name = description["buffers"], description["loss"]
-        self.module = create_module(task, self.seed)
+        self.module = create_task_module(task, self.seed)
         if not any(p.requires_grad for p in self.module.parameters()):
             raise TypeError(f"{self.name}.model has no parameter that requires a gradient")
         if task.micro_batch is not None and task.micro_batch < 1:
@@ -216,7 +216,7 @@ class TaskNetwork:
         return labels.long() if targets is None else targets
 
 
-def create_module(task: Task, seed: int) -> nn.Module:
+def create_task_module(task: Task, seed: int) -> nn.Module:
     """Call the task's `model` with seeded generators."""
     seeds.seed_all(seed)
     module = task.model()

@@ -13,8 +13,7 @@ from torch import nn
 from . import options, seeds, tensors
 from .program import Program, create_module
 from .task import Task
-from .task_network import base_hash, untrained_hashes
-from .task_network import create_module as create_task_module
+from .task_network import base_hash, create_task_module, untrained_hashes
 
 
 def load(directory: Path, program: Optional[str], kind: Any, known: Mapping[str, Any]) -> nn.Module:

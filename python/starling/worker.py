@@ -103,7 +103,7 @@ class Worker:
         def write(file: IO[bytes]) -> None:
             arrays = samples.write(file, datasets)
             with seeds.preserved():
-                notes.extend(samples.random_notes(kind, arrays, datasets))
+                notes.extend(samples.notes_on(kind, arrays, datasets))
 
         file = SharedFile()
         file.write(write)

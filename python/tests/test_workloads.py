@@ -176,5 +176,5 @@ def test_a_large_dataset_is_pointed_to_a_task(tmp_path):
 
     with open(tmp_path / "samples.npz", "wb") as file, pytest.raises(TypeError, match="Endless would take .* GB .* starling.Task"):
         samples.write(file, {"": (Endless(), None)})
-    note, = samples.random_notes("Photos", {"X": np.broadcast_to(np.float32(0), (1000, 3, 224, 224))}, {})
+    note, = samples.notes_on("Photos", {"X": np.broadcast_to(np.float32(0), (1000, 3, 224, 224))}, {})
     assert "Photos takes 602 MB" in note and "starling.Task" in note
