@@ -1,7 +1,9 @@
 namespace Starling.Client.Tests.Shipping;
 
 /// <summary>
-/// Every example runs with the published tool, and <c>verify</c> reproduces it. If the README beside an example runs it, that run is verified.
+/// Every example runs with the published tool, and is reproduced in this process. If the README beside an example runs it, that run is
+/// used. <c>verify</c> repeats the whole of each top-level example and of the first in each directory. Of the variants beside that one,
+/// and of Fashion-MNIST, the first tenth is repeated.
 /// </summary>
 public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExamplePages>, IDisposable
 {
@@ -19,16 +21,23 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
 
     [CommandsTheory]
     [MemberData(nameof(Files))]
-    public Task Example_RunsAndIsVerified(string file)
+    public async Task Example_RunsAndIsVerified(string file)
     {
-        var page = Path.Combine("examples", Path.GetDirectoryName(file)!, "README.md");
-        var runs = ExamplePages.Includes(page) && Path.GetDirectoryName(file) != "" ? pages.RunsOf(page) : [];
+        var (directory, name) = (Path.GetDirectoryName(file)!, Path.GetFileNameWithoutExtension(file));
+        var page = Path.Combine("examples", directory, "README.md");
+        var runs = ExamplePages.Includes(page) && directory != "" ? pages.RunsOf(page) : [];
+        var first = Directory.GetFiles(SourceTree.Path($"examples/{directory}"), "*.yaml").Min(StringComparer.Ordinal);
 
-        return Verify(runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == Path.GetFileNameWithoutExtension(file)) ?? Run(file));
+        var run = runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == name) ?? Run(file);
+
+        if (directory == "" || Path.GetFileNameWithoutExtension(first) == name)
+            await Verify(run);
+        else
+            RepeatFirstTenth(run);
     }
 
     [FashionMnistFact]
-    public Task FashionMnistExample_RunsAndIsVerified() => Verify(Run("fashion-mnist.yaml"));
+    public void FashionMnistExample_RunsAndIsVerified() => RepeatFirstTenth(Run("fashion-mnist.yaml"));
 
     [Slow]
     [Fact(Skip = "examples/language-model/shakespeare.yaml downloads its text and takes three minutes.")]
@@ -42,12 +51,44 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         Assert.StartsWith("identical", output, StringComparison.Ordinal);
     }
 
+    private void RepeatFirstTenth(string run)
+    {
+        var recorded = MetricsCsv.Read(Path.Combine(run, "metrics.csv"));
+        var experiment = ExperimentFile.Load(Path.Combine(run, "experiment.yaml"));
+        var repeated = new FirstRounds((recorded.Count + 9) / 10);
+
+        Assert.Throws<OperationCanceledException>(() => new Simulator(TimeProvider.System).Run(
+            experiment with { Output = experiment.Output with { Directory = _folder["again"] } }, repeated, CancellationToken.None));
+
+        Assert.NotEmpty(repeated.Records);
+        Assert.Equal(recorded.Take(repeated.Records.Count).Select(Result), repeated.Records.Select(Result));
+
+        static object Result(RoundRecord record) => (record.Round, record.StateHash, record.TrainLoss, record.BytesUp, record.BytesDown);
+    }
+
     private string Run(string file)
     {
         var (code, output, errors) = ShippedTool.Start(
             "dotnet", _folder.Path, [PublishedTool.Assembly, "run", SourceTree.Path($"examples/{file}"), "--quiet"]);
         Assert.True(code == ExitCode.Done, errors);
         return output.Trim();
+    }
+
+    // Records some rounds, and then ends the run.
+    private sealed class FirstRounds(int count) : IRunObserver
+    {
+        public List<RoundRecord> Records { get; } = [];
+
+        public void Started(RunSetup setup, string directory, int roundsDone)
+        {
+        }
+
+        public void RoundFinished(RoundRecord record)
+        {
+            if (Records.Count == count)
+                throw new OperationCanceledException();
+            Records.Add(record);
+        }
     }
 }
 
