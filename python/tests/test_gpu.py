@@ -170,7 +170,9 @@ def test_a_worker_sees_only_its_gpu_and_auto_uses_none(runs):
 @pytest.mark.parametrize("name", ["fedavg", "fedspeed", "scaffold"])
 def test_the_parameter_bytes_that_move_do_not_grow_with_the_steps(runs, name):
     few, many = (np.diff(runs[f"{name}-{steps}"]["test_moved"]) for steps in (5, 50))
-    assert many.tolist() == few.tolist() and min(few) > 0
+    # A run that takes over five seconds writes interim results, which moves a few vectors. One vector per step would add 135.
+    vector = 4 * 3003
+    assert max(abs(many - few)) < 10 * vector and min(few) > 0
 
 
 def test_a_run_whose_worker_is_killed_resumes_to_the_same_hash(home, runs):
