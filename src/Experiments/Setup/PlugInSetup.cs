@@ -6,6 +6,9 @@ internal static class PlugInSetup
     /// <summary>The entry of the manifest's <c>packages</c> with <see cref="ProgramSource.WorkerVersion"/>.</summary>
     public const string WorkerPackage = "Starling Python worker";
 
+    // Parameters; 40 MB.
+    private const int LargeBase = 10_000_000;
+
     /// <summary>What the experiment's model needs to know about it.</summary>
     public static ModuleContext ContextOf(Experiment experiment) =>
         new(experiment.LaterRules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0)
@@ -46,6 +49,12 @@ internal static class PlugInSetup
             yield return note;
         if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
             yield return "model.buffers: has no effect, because training changes no buffer of this module";
+        if (module?.Recipe is not null && setup.Problem.Parts?.Layout.Frozen.Dim is > LargeBase and var frozen)
+        {
+            yield return $"model.parts.frozen: the engine holds and stores {4L * frozen / 1_000_000} MB of frozen parameters; to avoid "
+                + "that, set requires_grad to False for them in a starling.Task";
+        }
+
         var decays = experiment.Local.WeightDecay > 0 || experiment.Local.Optimizer?.NumberOrNull("weight_decay") > 0;
         var unused = module?.Unused.Where(name => setup.Problem.Layout.Slots.Any(slot => slot.Name == name)).ToArray() ?? [];
         if (decays && unused.Length > 0)
