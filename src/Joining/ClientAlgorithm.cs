@@ -121,7 +121,7 @@ internal sealed class CountedObjective(IObjective inner, Action<int> progress) :
         progress(++_count);
     }
 
-    public Vector? Fit(Vector x, LocalContext ctx) => inner.Fit(x, ctx);
+    public bool TryFit(Vector y, Batch batch, LocalContext ctx) => inner.TryFit(y, batch, ctx);
 
     public double Loss(Vector x, Batch batch) => inner.Loss(x, batch);
 

@@ -77,8 +77,8 @@ public interface IObjective
     /// </summary>
     internal SampleArrays? SamplesOf(Batch batch) => null;
 
-    /// <summary>Returns the parameters after the model's own local training from x, or null if it is trained by its gradients.</summary>
-    internal Vector? Fit(Vector x, LocalContext ctx) => null;
+    /// <summary>Runs the model's own training on y, shape (d), in place. Returns false if it is trained by its gradients.</summary>
+    internal bool TryFit(Vector y, Batch batch, LocalContext ctx) => false;
 }
 
 /// <summary>A copy of the samples of a batch.</summary>

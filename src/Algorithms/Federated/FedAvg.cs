@@ -54,8 +54,6 @@ internal sealed class FedAvg(Weighting weighting, double serverRate)
     /// <summary>Runs the local steps and returns the update Δ_i = y − x_t. Several other algorithms reuse this method.</summary>
     internal static Vector Update(Vector x, IObjective f, LocalContext ctx)
     {
-        if (f.Fit(x, ctx) is { } fitted)                                // a starling.Client trains by itself
-            return fitted - x;
         var y = x.Clone();
         var sgd = ctx.Solver();
         foreach (var batch in ctx.Batches(f))

@@ -32,6 +32,8 @@ public sealed class LocalSolver(LocalOptions options, double rate)
     {
         if (options is not { Optimizer: null, Rates: null })
             Begin();
+        if (Context is not null && f.TryFit(y, batch, Context))
+            return;
         if (options.Privacy is not null)
         {
             _private ??= new PrivateGradient(options, Context!);

@@ -117,12 +117,13 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         return new MeanLoss(network, samples, rows).Value(x) + (_regulariser?.Value(x) ?? 0);
     }
 
-    Vector? IObjective.Fit(Vector x, LocalContext ctx)
+    bool IObjective.TryFit(Vector y, Batch batch, LocalContext ctx)
     {
-        if (!model.HasOwnTraining || SampleCount == 0)
-            return null;
-        network.Load(SamplesOf(ctx.Batches(this).First(), out var rows), rows);
-        return network.Fit(x, ctx);
+        if (!model.HasOwnTraining)
+            return false;
+        network.Load(SamplesOf(batch, out var rows), rows);
+        y.Set(network.Fit(y, ctx));
+        return true;
     }
 
     // What is beside the loss of the samples is known here alone.
