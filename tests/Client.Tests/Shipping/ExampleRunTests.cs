@@ -1,9 +1,9 @@
 namespace Starling.Client.Tests.Shipping;
 
 /// <summary>
-/// Every example runs with the published tool, and is reproduced in this process. If the README beside an example runs it, that run is
-/// used. <c>verify</c> repeats the whole of each top-level example and of the first in each directory. Of the variants beside that one,
-/// and of Fashion-MNIST, the first tenth is repeated.
+/// Every example runs with the published tool, and ends in its recorded hash, which native kernels give on every machine. If the README
+/// beside an example runs it, that run is used. In this process, <c>verify</c> then repeats each top-level example and the first in each
+/// directory. Of the others, the first tenth is repeated from the run's own experiment file.
 /// </summary>
 public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExamplePages>, IDisposable
 {
@@ -30,6 +30,7 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
 
         var run = runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == name) ?? Run(file);
 
+        AssertRecordedHash(file, run);
         if (directory == "" || Path.GetFileNameWithoutExtension(first) == name)
             await Verify(run);
         else
@@ -37,7 +38,13 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
     }
 
     [FashionMnistFact]
-    public void FashionMnistExample_RunsAndIsVerified() => RepeatFirstTenth(Run("fashion-mnist.yaml"));
+    public void FashionMnistExample_RunsAndIsVerified()
+    {
+        var run = Run("fashion-mnist.yaml");
+
+        AssertRecordedHash("fashion-mnist.yaml", run);
+        RepeatFirstTenth(run);
+    }
 
     [Slow]
     [Fact(Skip = "examples/language-model/shakespeare.yaml downloads its text and takes three minutes.")]
@@ -49,6 +56,13 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
 
         Assert.True(code == ExitCode.Done, output + errors);
         Assert.StartsWith("identical", output, StringComparison.Ordinal);
+    }
+
+    private static void AssertRecordedHash(string file, string run)
+    {
+        const string hashes = "tests/Client.Tests/Shipping/example-hashes.txt";
+        var line = $"{Manifest.Read(Path.Combine(run, "manifest.json")).Hashes.Final}  {file.Replace('\\', '/')}";
+        Assert.True(File.ReadLines(SourceTree.Path(hashes)).Contains(line), $"If the example is new or has changed, put this into {hashes}: {line}");
     }
 
     private void RepeatFirstTenth(string run)
