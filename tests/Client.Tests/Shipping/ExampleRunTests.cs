@@ -7,6 +7,8 @@ namespace Starling.Client.Tests.Shipping;
 /// </summary>
 public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExamplePages>, IDisposable
 {
+    private const string Hashes = "tests/Client.Tests/Shipping/example-hashes.txt";
+
     private readonly TempFolder _folder = new();
 
     public static TheoryData<string> Pages => [.. PageCommands.Pages.Where(ExamplePages.Includes)];
@@ -28,7 +30,8 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         var runs = ExamplePages.Includes(page) && directory != "" ? pages.RunsOf(page) : [];
         var first = Directory.GetFiles(SourceTree.Path($"examples/{directory}"), "*.yaml").Min(StringComparer.Ordinal);
 
-        var run = runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == name) ?? Run(file);
+        // A study has a run for each of its seeds, which need not include the example's own.
+        var run = runs.FirstOrDefault(run => Path.GetFileName(Path.GetDirectoryName(run)) == name && IsRecorded(HashLine(file, run))) ?? Run(file);
 
         AssertRecordedHash(file, run);
         if (directory == "" || Path.GetFileNameWithoutExtension(first) == name)
@@ -58,12 +61,13 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         Assert.StartsWith("identical", output, StringComparison.Ordinal);
     }
 
-    private static void AssertRecordedHash(string file, string run)
-    {
-        const string hashes = "tests/Client.Tests/Shipping/example-hashes.txt";
-        var line = $"{Manifest.Read(Path.Combine(run, "manifest.json")).Hashes.Final}  {file.Replace('\\', '/')}";
-        Assert.True(File.ReadLines(SourceTree.Path(hashes)).Contains(line), $"If the example is new or has changed, put this into {hashes}: {line}");
-    }
+    private static void AssertRecordedHash(string file, string run) =>
+        Assert.True(IsRecorded(HashLine(file, run)), $"If the example is new or has changed, put this into {Hashes}: {HashLine(file, run)}");
+
+    private static string HashLine(string file, string run) =>
+        $"{Manifest.Read(Path.Combine(run, "manifest.json")).Hashes.Final}  {file.Replace('\\', '/')}";
+
+    private static bool IsRecorded(string line) => File.ReadLines(SourceTree.Path(Hashes)).Contains(line);
 
     private void RepeatFirstTenth(string run)
     {
