@@ -27,12 +27,12 @@ class _Finder(importlib.abc.MetaPathFinder):
         others = [finder for finder in sys.meta_path if finder is not self] if fullname == self._name else []
         spec = next(filter(None, (finder.find_spec(fullname, path, target) for finder in others)), None)
         if spec is not None and spec.loader is not None:
-            execute = spec.loader.exec_module
+            execute, state = spec.loader.exec_module, seeds.State()
 
             def execute_and_configure(module: ModuleType) -> None:
+                execute(module)
                 # Only the first call of a worker imports it, so the import must not change what that call draws.
-                with seeds.python_preserved():
-                    execute(module)
+                state.restore()
                 self._configure(module)
 
             setattr(spec.loader, "exec_module", execute_and_configure)

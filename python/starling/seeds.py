@@ -79,15 +79,6 @@ def preserved() -> Iterator[None]:
         state.restore()
 
 
-@contextmanager
-def python_preserved() -> Iterator[None]:
-    """Restore `random` and NumPy's generator afterwards."""
-    states = random.getstate(), np.random.get_state()
-    yield
-    random.setstate(states[0])
-    np.random.set_state(states[1])
-
-
 # Those of GPUs exist once CUDA has been initialised.
 def _torch_generators() -> List[Any]:
     torch = sys.modules.get("torch")

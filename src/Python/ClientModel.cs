@@ -41,8 +41,7 @@ internal sealed class ClientModel(PythonProgram program, PythonDefinition defini
         var found = program.Checked(process => process.Create(() => process.Ask("probe_client", plain.Description), Complete), plain);
         var (model, layout) = (Complete(found), PythonModule.TensorsOf(found).Parameters);
         var metrics = PythonDefinition.Texts(model.Traits.GetProperty("metrics"));
-        var report = new TaskReport(
-            HasScores: false, ScoresClasses: false, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
+        var report = TaskReport.Of(metrics, hasScores: false, scoresClasses: false);
         var start = PythonModule.Start(program, model, layout);
         return new(layout, start, "python", () => new ClientNetwork(program, model, layout.Dim, report))
         {

@@ -61,7 +61,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         var (outputs, metrics) = (traits.GetProperty("outputs").GetInt32(), PythonDefinition.Texts(traits.GetProperty("metrics")));
         var hasScores = outputs > 0 && traits.GetProperty("has_targets").GetBoolean();
         var scoresClasses = hasScores && Math.Max(outputs, 2) == task.Input.Classes;
-        var report = new TaskReport(hasScores, scoresClasses, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
+        var report = TaskReport.Of(metrics, hasScores, scoresClasses);
         var start = PythonModule.Start(program, model, layout);
         return program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
         {

@@ -8,4 +8,8 @@ namespace Starling.Training.Models;
 internal sealed record TaskReport(bool HasScores, bool ScoresClasses, bool HasOwnAccuracy, IReadOnlyList<string> Metrics)
 {
     public bool HasAccuracy => HasScores || HasOwnAccuracy;
+
+    /// <summary>Creates the report from the names of all of a workload's metrics, which may include <c>accuracy</c>.</summary>
+    public static TaskReport Of(string[] metrics, bool hasScores, bool scoresClasses) =>
+        new(hasScores, scoresClasses, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);
 }
