@@ -22,7 +22,7 @@ internal static class WorkerStart
             RedirectStandardOutput = true,
             Environment =
             {
-                // Large temporaries stay in the heap: else the system clears their pages anew in every step.
+                // Keep large temporaries in the heap, or the system would zero their pages again in every step.
                 ["MALLOC_MMAP_MAX_"] = "0",
                 ["MALLOC_TRIM_THRESHOLD_"] = $"{long.MaxValue}",
                 // torch.set_num_threads does not reach a BLAS with threads of its own.

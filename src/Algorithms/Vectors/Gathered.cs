@@ -1,6 +1,6 @@
 namespace Starling.Algorithms.Vectors;
 
-/// <summary>The updates of several clients, not added up. A sum of two is both, one behind the other.</summary>
+/// <summary>The individual updates of several clients. Adding two of these concatenates them.</summary>
 /// <param name="clients">The clients, ascending.</param>
 /// <param name="vectors">Their updates, each of shape (d).</param>
 internal sealed class Gathered(int[] clients, Vector[] vectors)
