@@ -13,7 +13,7 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
 
         // It may wait for a thread for long.
         return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Request, order)
-            ? SimulatedClient.Work(experiment, order, objective, batch: null, CancellationToken.None)
+            ? SimulatedClient.Work(experiment, order, objective, batch: null, experiment.Unloaded)
             : throw new OperationCanceledException("A newer request has replaced this one."));
     }
 

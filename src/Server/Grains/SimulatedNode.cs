@@ -10,14 +10,15 @@ internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers traine
 
     public Task<Payload?> Send(Wave wave) => trainers.Run<Payload?>(experiment, _samples, objective =>
     {
-        (_state, var message, _) = ClientStep.Send(_setup, wave, _node, _state ?? experiment.States.Get(order.Who), objective, default);
+        (_state, var message, _) = ClientStep.Send(
+            _setup, wave, _node, _state ?? experiment.States.Get(order.Who), objective, experiment.Unloaded);
         return new Payload(message);
     });
 
     public Task<bool> Mix(Wave wave, InboxMessage[] inbox) => trainers.Run(experiment, _samples, objective =>
     {
         var messages = Array.ConvertAll(inbox, message => new Inbound<WireBuffer>(message.From, message.Weight, message.Message.Buffer));
-        (_state, _digest) = ClientStep.Mix(_setup, wave, _node, _state!, messages, objective, default);
+        (_state, _digest) = ClientStep.Mix(_setup, wave, _node, _state!, messages, objective, experiment.Unloaded);
         return true;
     });
 

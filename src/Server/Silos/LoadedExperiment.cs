@@ -1,11 +1,18 @@
-using System.Text.RegularExpressions;
-
 namespace Starling.Server.Silos;
 
 /// <summary>An experiment in this silo's memory.</summary>
-internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStore store)
+/// <param name="spillFolder">The directory in which states that do not fit in memory take disk space.</param>
+/// <param name="stopping">Cancelled when the silo stops.</param>
+internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStore store, string spillFolder, CancellationToken stopping)
 {
     private const long LargeBytes = 4 << 20;
+
+    private readonly CancellationTokenSource _unloaded = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+
+    /// <summary>Cancelled when the experiment is no longer active, or the silo stops. Work on it should end then.</summary>
+    public CancellationToken Unloaded => _unloaded.Token;
+
+    public string SpillFolder => spillFolder;
 
     /// <summary>Whether the model has 4 MiB or more, so that waiting messages and sums go to files.</summary>
     public bool IsLarge => sizeof(float) * (long)Setup.Architecture.Layout.Dim >= LargeBytes;
@@ -23,4 +30,7 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
         new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.From(setup.Start).Buffer.Memory)));
 
     public ClientStates States { get; } = new(id, setup.Runtime, store);
+
+    /// <summary>Stops the work on the experiment.</summary>
+    public void Unload() => _unloaded.Cancel();
 }

@@ -4,7 +4,8 @@ namespace Starling.Server.Silos;
 
 /// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
 /// <param name="folder">Folder into which input files are copied.</param>
-internal sealed partial class LoadedExperiments(ExperimentStore store, FileChunks files, string folder, Catalogue catalogue)
+internal sealed partial class LoadedExperiments(
+    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, CancellationToken stopping)
 {
     private readonly ConcurrentDictionary<(string Id, string Device), Lazy<LoadedExperiment>> _loaded = [];
 
@@ -35,8 +36,15 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FileChunk
     public void Forget(string id)
     {
         foreach (var key in _loaded.Keys.Where(key => key.Id == id))
-            _loaded.TryRemove(key, out _);
+        {
+            if (_loaded.TryRemove(key, out var entry) && entry.IsValueCreated)
+                entry.Value.Unload();
+        }
     }
+
+    /// <summary>Returns an experiment on each device on which it is loaded. Nothing is loaded.</summary>
+    public LoadedExperiment[] FindLoaded(string id) =>
+        [.. _loaded.Where(entry => entry.Key.Id == id && entry.Value.IsValueCreated).Select(entry => entry.Value.Value)];
 
     private LoadedExperiment Load(string id, ComputeTarget target)
     {
@@ -67,7 +75,7 @@ internal sealed partial class LoadedExperiments(ExperimentStore store, FileChunk
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
             experiment = experiment with { Device = OnGpu().IsMatch(submission.Resolved) ? "cuda" : "cpu" };
         experiment = BackendSetup.AsResolved(experiment, submission.Resolved);
-        return new(id, ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target), store);
+        return new(id, ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target), store, folder, stopping);
     }
 
     // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.

@@ -121,4 +121,7 @@ internal enum Table
 
     /// <summary>A round's part of trajectory.npz or state.npz, until the run is complete.</summary>
     Output,
+
+    /// <summary>A round that is finished but not yet committed, for those who watch the experiment.</summary>
+    Progress,
 }
