@@ -19,8 +19,14 @@ internal static partial class CommandLine
 
         var parsed = Create(terminal, catalogue ?? Catalogue.BuiltIn)
             .Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
-        if (parsed.Errors.Count > 0 && parsed.Action is not HelpWithExamples)
-            return ReportUsage(parsed, terminal.Error);
+        if (parsed.Action is not HelpWithExamples)
+        {
+            if (UnknownOptions.Describe(parsed) is { Length: > 0 } unknown)
+                return ReportUsage(parsed, unknown, terminal.Error);
+            if (parsed.Errors.Count > 0)
+                return ReportUsage(parsed, Faults(parsed), terminal.Error);
+        }
+
         using var interrupts = new Interrupts();
         try
         {
@@ -63,6 +69,7 @@ internal static partial class CommandLine
             ListCommand.Create(terminal),
             remote.Cancel(),
             remote.Fetch(),
+            remote.Delete(),
             new JoinCommand(terminal, catalogue).Create(),
             new TokenCommand(terminal).Create(),
             NewCommand.Create(terminal),
@@ -73,11 +80,11 @@ internal static partial class CommandLine
         return root;
     }
 
-    private static int ReportUsage(ParseResult parsed, TextWriter error)
+    private static int ReportUsage(ParseResult parsed, IEnumerable<string> faults, TextWriter error)
     {
-        foreach (var fault in Faults(parsed))
+        foreach (var fault in faults)
             error.WriteLine($"error: {fault}");
-        error.WriteLine($"Try: {CommandPath(parsed)} --help");
+        error.WriteLine($"Try: {CommandPath(parsed.CommandResult.Command)} --help");
         return ExitCode.BadInput;
     }
 
@@ -93,8 +100,8 @@ internal static partial class CommandLine
     [GeneratedRegex("^Cannot parse argument '(.*)' for option '(.*)' as expected type '.*System\\.(Int32|Int64|Double)\\]?'\\.$")]
     private static partial Regex WrongNumber();
 
-    private static string CommandPath(ParseResult parsed) =>
-        parsed.CommandResult.Command is RootCommand ? "starling" : $"starling {parsed.CommandResult.Command.Name}";
+    private static string CommandPath(Command command) =>
+        command.Parents.FirstOrDefault() is Command parent ? $"{CommandPath(parent)} {command.Name}" : "starling";
 }
 
 /// <summary>

@@ -2,49 +2,64 @@ using Experiment = Starling.Protos.V1.Experiment;
 
 namespace Starling.Client.Remote;
 
-/// <summary>Downloads the run directory of a complete experiment, atomically.</summary>
+/// <summary>Downloads the run directory of an experiment, atomically.</summary>
 internal static class FetchedRun
 {
-    /// <param name="root">Folder of run directories; the run goes to ROOT/NAME/ID.</param>
-    /// <param name="report">Is told when the connection breaks; then the download begins again.</param>
+    private const string IncompleteNote = "incomplete.txt";
+
+    /// <param name="root">Folder of run directories; the run goes to ROOT/NAME/ID, or to ROOT/NAME/ID-round-N if incomplete.</param>
+    /// <param name="report">Receives a note if the download restarts, or if the run is incomplete.</param>
     /// <returns>The run directory.</returns>
     /// <exception cref="StarlingException">The folder is taken, cannot be written, or the server sent a name that leaves it.</exception>
     public static async Task<string> FetchAsync(
         ServerConnection server, Experiment experiment, string root, Action<string> report, CancellationToken cancellation)
     {
-        var (name, id) = (FileName(experiment.Name), FileName(experiment.Id));
-        var folder = Path.GetFullPath(Path.Combine(root, name, id));
-        if (Path.Exists(folder))
-            throw new InputException($"{folder} already exists; move it, or choose another directory with --out.");
+        var folder = Path.GetFullPath(Path.Combine(root, FileName(experiment.Name), FileName(experiment.Id)));
+        RequireFree(folder);
         var patience = new RetryPolicy(TimeProvider.System);
-        while (!await TryAsync())
+        RunFolder? run;
+        while ((run = await TryAsync()) is null)
             await patience.PauseAsync(cancellation);
-        new RunExports(new RunFolder(folder)).Dispose();
-        return folder;
+        var isIncomplete = File.Exists(run.In(IncompleteNote));
+        if (isIncomplete)
+            report($"note: {File.ReadAllText(run.In(IncompleteNote)).Trim()}");
 
-        async Task<bool> TryAsync()
+        // If the server could not load the model, it has sent no manifest.
+        if (!isIncomplete || File.Exists(run.Manifest))
+            new RunExports(run).Dispose();
+        return run.Path;
+
+        async Task<RunFolder?> TryAsync()
         {
             try
             {
-                await DownloadAsync(server, id, folder, cancellation);
-                return true;
+                return new(await DownloadAsync(server, experiment, folder, cancellation));
             }
             catch (ServerException e) when (e.IsAway && patience.IsLeft)
             {
                 report($"The download was interrupted and is restarting. {e.Message}");
-                return false;
+                return null;
             }
         }
     }
 
-    private static async Task DownloadAsync(ServerConnection server, string id, string folder, CancellationToken cancellation)
+    private static void RequireFree(string folder)
     {
+        if (Path.Exists(folder))
+            throw new InputException($"{folder} already exists; move it, or choose another directory with --out.");
+    }
+
+    private static async Task<string> DownloadAsync(
+        ServerConnection server, Experiment experiment, string folder, CancellationToken cancellation)
+    {
+        var id = experiment.Id;
+        var allowsIncomplete = experiment.State != Protos.V1.State.Complete;
         var parent = Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
         var coming = Directory.CreateDirectory(Path.Combine(parent.FullName, $".{id}.{Environment.ProcessId}.tmp"));
         try
         {
             var last = "";
-            await foreach (var chunk in server.FetchRun(id, cancellation))
+            await foreach (var chunk in server.FetchRun(id, allowsIncomplete, cancellation))
             {
                 var path = Path.Combine([coming.FullName, .. chunk.Name.Split('/').Select(FileName)]);
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -54,7 +69,13 @@ internal static class FetchedRun
                 last = chunk.Name;
             }
 
+            // The files decide on the name, because the experiment may have been resumed since its status was read.
+            var run = new RunFolder(coming.FullName);
+            if (File.Exists(run.In(IncompleteNote)))
+                folder += $"-round-{File.ReadLines(run.Metrics).Skip(1).Count()}";
+            RequireFree(folder);
             Directory.Move(coming.FullName, folder);
+            return folder;
         }
         catch
         {

@@ -61,6 +61,19 @@ internal sealed class ServerConnection : IDisposable
             () => Heard(_experiments.ResumeAsync(new ResumeRequest { Id = id }, With(cancellation)).ResponseAsync, cancellation),
             cancellation);
 
+    /// <summary>Deletes an experiment. There is no timeout, because removing many gigabytes may take minutes.</summary>
+    public async Task Delete(string id, CancellationToken cancellation)
+    {
+        try
+        {
+            await Call(() => _experiments.DeleteAsync(new DeleteRequest { Id = id }, With(cancellation)).ResponseAsync, cancellation);
+        }
+        catch (ServerException e) when (e.IsUnknown)
+        {
+            throw new ServerException($"{Address}: this server runs an earlier version, which cannot delete experiments; update it.");
+        }
+    }
+
     /// <summary>Sends an experiment with its files.</summary>
     public Task<Api.Experiment> Submit(ResolvedFile file, CancellationToken cancellation) =>
         Send(_experiments.Submit(With(cancellation)), [file], cancellation);
@@ -79,9 +92,9 @@ internal sealed class ServerConnection : IDisposable
     public IAsyncEnumerable<WatchEvent> Watch(string id, int from, CancellationToken cancellation) =>
         Read(_experiments.Watch(new WatchRequest { Id = id, FromRound = (uint)from }, With(cancellation)), cancellation);
 
-    /// <summary>The files of a complete run, chunk by chunk.</summary>
-    public IAsyncEnumerable<FileChunk> FetchRun(string id, CancellationToken cancellation) =>
-        Read(_experiments.FetchRun(new FetchRunRequest { Id = id }, With(cancellation)), cancellation);
+    /// <summary>The files of a run, chunk by chunk.</summary>
+    public IAsyncEnumerable<FileChunk> FetchRun(string id, bool allowsIncomplete, CancellationToken cancellation) =>
+        Read(_experiments.FetchRun(new FetchRunRequest { Id = id, AllowIncomplete = allowsIncomplete }, With(cancellation)), cancellation);
 
     public void Dispose() => _channel.Dispose();
 

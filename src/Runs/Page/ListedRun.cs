@@ -50,6 +50,10 @@ internal sealed record ListedRun(
     /// <summary>Why the run cannot be read, has failed or waits; else empty.</summary>
     public string Message { get; init; } = "";
 
+    /// <summary>The name of the token that submitted the run to a server, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Submitter { get; init; }
+
     /// <summary>Its experiment.yaml, as resolved; empty where it cannot be read.</summary>
     [JsonIgnore]
     public string Experiment { get; init; } = "";

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Http.Metadata;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Starling.Server.Api;
 
@@ -10,6 +11,8 @@ namespace Starling.Server.Api;
 internal static class ExperimentApi
 {
     private const int RoundsAtOnce = 1000;
+    private const string AllowIncomplete = "allow_incomplete";
+    private const string IncompleteHint = $"With {AllowIncomplete}=true, the experiment may also be cancelled, failed or diverged.";
 
     /// <summary>Adds the endpoints below <c>/v1/experiments</c>.</summary>
     public static void MapExperiments(this IEndpointRouteBuilder app, ServerOptions options)
@@ -31,10 +34,14 @@ internal static class ExperimentApi
             .ProducesProblem(StatusCodes.Status409Conflict);
         group.MapPost("/{id}/resume", Resume).WithSummary("Resumes a cancelled or failed experiment.")
             .ProducesProblem(StatusCodes.Status409Conflict);
-        group.MapGet("/{id}/files", Files).WithSummary("Lists the files of a complete run.").ProducesProblem(StatusCodes.Status409Conflict);
+        group.MapPost("/{id}/delete", Delete).WithSummary("Permanently deletes an experiment that is neither queued nor running.")
+            .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status409Conflict);
+        group.MapGet("/{id}/files", Files).WithSummary("Lists the files of a complete run.").WithDescription(IncompleteHint)
+            .ProducesProblem(StatusCodes.Status409Conflict);
         group.MapGet("/{id}/archive", Archive).WithSummary("Downloads the run directory of a complete run as a zip archive.")
+            .WithDescription(IncompleteHint)
             .Produces(StatusCodes.Status200OK, contentType: "application/zip").ProducesProblem(StatusCodes.Status409Conflict);
-        group.MapGet("/{id}/files/{**name}", Fetch).WithSummary("Downloads a file of a complete run.")
+        group.MapGet("/{id}/files/{**name}", Fetch).WithSummary("Downloads a file of a complete run.").WithDescription(IncompleteHint)
             .Produces(StatusCodes.Status200OK, contentType: "application/octet-stream").ProducesProblem(StatusCodes.Status404NotFound);
     }
 
@@ -44,9 +51,10 @@ internal static class ExperimentApi
     private static async Task<ExperimentView> Get(string id, ExperimentControl control) => ExperimentView.From(await control.Get(id));
 
     private static async Task<Created<ExperimentView>> Submit(
-        SubmitBody body, ExperimentControl control, Submissions submissions, CancellationToken cancellation)
+        SubmitBody body, ExperimentControl control, Submissions submissions, HttpContext http, CancellationToken cancellation)
     {
         using var files = Receive(body, submissions);
+        files.Submitter = http.Features.Get<Caller>()?.Name;
         var id = await submissions.Complete(files, cancellation);
         return TypedResults.Created($"/v1/experiments/{id}", ExperimentView.From(await control.Get(id)));
     }
@@ -80,34 +88,48 @@ internal static class ExperimentApi
 
     private static async Task<ExperimentView> Resume(string id, ExperimentControl control) => ExperimentView.From(await control.Resume(id));
 
-    private static Task<IReadOnlyList<StoredFile>> Files(string id, ExperimentControl control) => control.Files(id);
+    private static async Task<NoContent> Delete(string id, ExperimentDeletion deletion, HttpContext http)
+    {
+        await deletion.Delete(id, http.Features.Get<Caller>());
+        return TypedResults.NoContent();
+    }
+
+    private static async Task<IReadOnlyList<StoredFile>> Files(
+        string id, RunDownloads downloads, HttpContext http, [FromQuery(Name = AllowIncomplete)] bool allowsIncomplete = false)
+    {
+        using var run = await downloads.Open(id, allowsIncomplete, http.RequestAborted);
+        return run.Files;
+    }
 
     // Written as it is sent: a run may be larger than memory.
-    private static async Task Archive(string id, ExperimentControl control, HttpContext http)
+    private static async Task Archive(
+        string id, RunDownloads downloads, HttpContext http, [FromQuery(Name = AllowIncomplete)] bool allowsIncomplete = false)
     {
-        var files = await control.Files(id);
+        using var run = await downloads.Open(id, allowsIncomplete, http.RequestAborted);
         http.Response.ContentType = "application/zip";
         http.Response.Headers.ContentDisposition = "attachment";
         // The archive writes the end of an entry synchronously.
         http.Features.GetRequiredFeature<IHttpBodyControlFeature>().AllowSynchronousIO = true;
         using var zip = new ZipArchive(http.Response.Body, ZipArchiveMode.Create);
-        foreach (var (number, file) in files.Index())
+        foreach (var (number, file) in run.Files.Index())
         {
             await using var entry = zip.CreateEntry($"{id}/{file.Name}", CompressionLevel.Fastest).Open();
-            await foreach (var piece in control.Read(id, number))
+            await foreach (var piece in run.Read(number))
                 await entry.WriteAsync(piece, http.RequestAborted);
         }
     }
 
-    private static async Task Fetch(string id, string name, ExperimentControl control, HttpContext http)
+    private static async Task Fetch(
+        string id, string name, RunDownloads downloads, HttpContext http, [FromQuery(Name = AllowIncomplete)] bool allowsIncomplete = false)
     {
-        var (number, file) = (await control.Files(id)).Index().FirstOrDefault(entry => entry.Item.Name == name);
+        using var run = await downloads.Open(id, allowsIncomplete, http.RequestAborted);
+        var (number, file) = run.Files.Index().FirstOrDefault(entry => entry.Item.Name == name);
         if (file is null)
             throw new ApiProblem(ProblemKind.NotFound, $"Experiment {id} has no such file; /v1/experiments/{id}/files lists them.");
         http.Response.ContentType = "application/octet-stream";
         http.Response.ContentLength = file.Length;
         http.Response.Headers.ContentDisposition = "attachment";
-        await foreach (var piece in control.Read(id, number))
+        await foreach (var piece in run.Read(number))
             await http.Response.Body.WriteAsync(piece, http.RequestAborted);
     }
 }

@@ -4,11 +4,15 @@ using Proto = Starling.Protos.V1;
 namespace Starling.Server.Api;
 
 /// <summary><c>starling.v1.Experiments</c> over gRPC.</summary>
-internal sealed class ExperimentsService(ExperimentControl control, Submissions submissions, TimeProvider time)
+internal sealed class ExperimentsService(
+    ExperimentControl control, Submissions submissions, ExperimentDeletion deletion, RunDownloads downloads, TimeProvider time)
     : Proto.Experiments.ExperimentsBase
 {
     // Maximum time between two messages of a submission.
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+
+    // Clients and proxies end a stream that is silent for much longer.
+    private static readonly TimeSpan _keepAlive = TimeSpan.FromSeconds(15);
 
     private const int MaxAtOnce = 1000;
 
@@ -61,6 +65,12 @@ internal sealed class ExperimentsService(ExperimentControl control, Submissions 
     public override async Task<Proto.Experiment> Resume(ResumeRequest request, ServerCallContext context) =>
         (await control.Resume(request.Id)).ToProto();
 
+    public override async Task<DeleteResponse> Delete(DeleteRequest request, ServerCallContext context)
+    {
+        await deletion.Delete(request.Id, context.GetHttpContext().Features.Get<Caller>());
+        return new();
+    }
+
     public override async Task Watch(WatchRequest request, IServerStreamWriter<WatchEvent> responseStream, ServerCallContext context)
     {
         var from = (int)Math.Min(request.FromRound, int.MaxValue);
@@ -77,17 +87,37 @@ internal sealed class ExperimentsService(ExperimentControl control, Submissions 
 
     public override async Task FetchRun(FetchRunRequest request, IServerStreamWriter<FileChunk> responseStream, ServerCallContext context)
     {
-        foreach (var (number, file) in (await control.Files(request.Id)).Index())
+        using var run = request.AllowIncomplete && await downloads.IsStopped(request.Id)
+            ? await KeepAliveUntil(downloads.OpenIncomplete(request.Id, context.CancellationToken), responseStream)
+            : await downloads.OpenComplete(request.Id);
+        foreach (var (number, file) in run.Files.Index())
         {
             // An empty file has no pieces but exists all the same.
             if (file.Length == 0)
                 await responseStream.WriteAsync(new FileChunk { Name = file.Name });
-            await foreach (var piece in control.Read(request.Id, number))
+            await foreach (var piece in run.Read(number))
             {
                 var chunk = new FileChunk { Name = file.Name, Data = UnsafeByteOperations.UnsafeWrap(piece) };
                 await responseStream.WriteAsync(chunk, context.CancellationToken);
             }
         }
+    }
+
+    // Sends empty chunks of the first file while a large run is being built.
+    private async Task<RunDownload> KeepAliveUntil(Task<RunDownload> building, IServerStreamWriter<FileChunk> stream)
+    {
+        try
+        {
+            while (await Task.WhenAny(building, Task.Delay(_keepAlive, time)) != building)
+                await stream.WriteAsync(new FileChunk { Name = RunDownloads.FirstFile });
+        }
+        catch
+        {
+            (await building).Dispose();
+            throw;
+        }
+
+        return await building;
     }
 
     private async Task<(List<CheckedExperiment> Found, SubmitAllResponse Response)> Check(
@@ -120,6 +150,8 @@ internal sealed class ExperimentsService(ExperimentControl control, Submissions 
             if (all.Count == 0)
                 throw new InputException("The first message of a submission must be its header.");
             patience.CancelAfter(Timeout.InfiniteTimeSpan);
+            foreach (var files in all)
+                files.Submitter = context.GetHttpContext().Features.Get<Caller>()?.Name;
             return await work(all, either.Token);
         }
         catch (OperationCanceledException) when (patience.IsCancellationRequested)

@@ -21,6 +21,7 @@ internal static class ProtoMapping
         FinalHash = info.Status.FinalHash ?? "",
         SubmittedAtMs = info.Submission.SubmittedAt.ToUnixTimeMilliseconds(),
         MixedKernels = info.MixedKernels,
+        Submitter = info.Submission.Submitter ?? "",
         Algorithm = info.Submission.Algorithm,
         Clients = (uint)info.Submission.Clients,
         Parameters = (ulong)info.Submission.Parameters,

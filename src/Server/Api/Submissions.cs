@@ -106,6 +106,7 @@ internal sealed class Submissions(
             Version = Submission.VersionFor(setup),
             Algorithm = experiment.Algorithm.Name,
             Program = options.Catalogue.Program?.Sha256,
+            Submitter = files.Submitter,
             Clients = setup.Clients,
             ExternalClients = experiment.Data.ExternalClients,
             Parameters = setup.Architecture.Parameters.Dim,
@@ -183,10 +184,12 @@ internal sealed class Submissions(
         var hash = SHA256.HashData([.. Encoding.UTF8.GetBytes(files.Text), .. files.Announced.SelectMany(file => file.Sha256)]);
         var id = ExperimentId.Create(submission.Name, submission.SubmittedAt, Convert.ToHexStringLower(hash));
         var free = id;
-        for (var number = 2; taken.Contains(free) || silo.Store.Submission(free) is not null; number++)
+        for (var number = 2; taken.Contains(free) || IsStored(free); number++)
             free = $"{id}-{number}";
         return free;
     }
+
+    private bool IsStored(string id) => silo.Store.Records.HasSubmission(id) || silo.Store.Records.HasTombstone(id);
 }
 
 /// <summary>An experiment that was read as a run would.</summary>
@@ -220,6 +223,9 @@ internal sealed class IncomingFiles : IDisposable
     public string Text { get; }
 
     public IReadOnlyList<AnnouncedFile> Announced { get; }
+
+    /// <summary>The name of the sender's token, or null.</summary>
+    public string? Submitter { get; set; }
 
     public string PathOf(AnnouncedFile file) => Path.Combine(Folder, "inputs", file.Name);
 

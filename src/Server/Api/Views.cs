@@ -14,9 +14,10 @@ namespace Starling.Server.Api;
 /// <param name="SubmittedAt">When it was submitted.</param>
 /// <param name="MixedKernels">Whether clients or silos with different kernel signatures took part.</param>
 /// <param name="Notes">How the data were read where that is a choice; a sentence each.</param>
+/// <param name="Submitter">The name of the token that submitted it, or null.</param>
 internal sealed record ExperimentView(
     string Id, string Name, string State, string Algorithm, int Clients, long Parameters, int RoundsDone, int Rounds, string Message,
-    string? FinalHash, DateTimeOffset SubmittedAt, bool MixedKernels, IReadOnlyList<string> Notes)
+    string? FinalHash, DateTimeOffset SubmittedAt, bool MixedKernels, IReadOnlyList<string> Notes, string? Submitter)
 {
     public static ExperimentView From(ExperimentInfo info)
     {
@@ -24,7 +25,7 @@ internal sealed record ExperimentView(
         return new(
             info.Id, submission.Name, status.State, submission.Algorithm, submission.Clients, submission.Parameters,
             info.RoundsDone, submission.Rounds, status.Message, status.FinalHash, submission.SubmittedAt, info.MixedKernels,
-            submission.Notes);
+            submission.Notes, submission.Submitter);
     }
 }
 

@@ -84,7 +84,7 @@ internal sealed class Gateway(SessionServices services, ILocalSiloDetails silo, 
     {
         foreach (var group in _sessions.Values.GroupBy(session => session.Slot.Experiment.Id).ToArray())
         {
-            var status = await Task.Run(() => services.Silo.Store.Status(group.Key));
+            var status = await Task.Run(() => services.Silo.Store.ReadStatusOrDeleted(group.Key));
             foreach (var session in group)
             {
                 if (status.IsActive)

@@ -1,8 +1,10 @@
 namespace Starling.Server.Grains;
 
 [Reentrant]
-internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGrain
+internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGrain, IDisposable
 {
+    // Calls interleave, so a status is checked and changed under this lock. No other grain is called while it is held.
+    private readonly SemaphoreSlim _changing = new(1);
     private ExperimentStatus? _status;
 
     public async Task Touch()
@@ -13,11 +15,8 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
                 return;
 
             // It may have been cancelled meanwhile.
-            if (await Status() is { Phase: ExperimentPhase.Queued } queued)
-            {
+            if (await TryChange(status => status.Phase == ExperimentPhase.Queued ? status with { Phase = ExperimentPhase.Running } : null))
                 PreloadGrain.OnAll(GrainFactory, silo.Cluster, Id);
-                await Become(queued with { Phase = ExperimentPhase.Running });
-            }
         }
 
         if ((await Status()).IsActive)
@@ -26,10 +25,8 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
 
     public async Task<bool> Cancel()
     {
-        var status = await Status();
-        if (!status.IsActive)
+        if (!await TryChange(status => status.IsActive ? status with { Phase = ExperimentPhase.Cancelled } : null))
             return false;
-        await Become(status with { Phase = ExperimentPhase.Cancelled });
         await Aggregator.Abandon();
         Forget();
         return true;
@@ -37,11 +34,31 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
 
     public async Task<bool> Resume()
     {
-        var status = await Status();
-        if (status.Phase is not (ExperimentPhase.Cancelled or ExperimentPhase.Failed))
+        // A complete experiment whose status is damaged counts as failed, but it may have no states left to resume from.
+        var next = await Task.Run(() => CompletedRecords.ReadFinalStatus(silo.Store.Records, Id)) ?? ExperimentStatus.Queued;
+        if (!await TryChange(status => status.Phase is ExperimentPhase.Cancelled or ExperimentPhase.Failed ? next : null))
             return false;
-        await Become(ExperimentStatus.Queued);
         await Touch();
+        return true;
+    }
+
+    public async Task<bool> Delete()
+    {
+        await _changing.WaitAsync();
+        try
+        {
+            if ((await ReadStatus()).IsActive)
+                return false;
+            await Task.Run(() => DeletedRecords.MarkDeleted(silo.Store.Records, Id));
+            _status = DeletedRecords.Status;
+        }
+        finally
+        {
+            _changing.Release();
+        }
+
+        Forget();
+        CleanupGrain.ScheduleOnAll(GrainFactory, silo.Cluster, Id);
         return true;
     }
 
@@ -49,18 +66,19 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
 
     public async Task Published(string finalHash, string remark)
     {
-        await Become(new(ExperimentPhase.Complete, remark, finalHash));
+        await TryChange(_ => new(ExperimentPhase.Complete, remark, finalHash));
         Forget();
+        CleanupGrain.ScheduleOnAll(GrainFactory, silo.Cluster, Id);
     }
 
     public async Task Stopped(WorkFailure why)
     {
-        if (!(await Status()).IsActive)
-            return;
         var phase = why.Kind == FailureKind.Diverged ? ExperimentPhase.Diverged : ExperimentPhase.Failed;
-        await Become(new(phase, why.Reason, null));
-        Forget();
+        if (await TryChange(status => status.IsActive ? new(phase, why.Reason, null) : null))
+            Forget();
     }
+
+    public void Dispose() => _changing.Dispose();
 
     private string Id => this.GetPrimaryKeyString();
 
@@ -72,11 +90,35 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
         silo.ReplyFiles.Forget(Id);
     }
 
-    private async Task<ExperimentStatus> Status() => _status ??= await Task.Run(() => silo.Store.Status(Id));
-
-    private async Task Become(ExperimentStatus status)
+    private async Task<ExperimentStatus> Status()
     {
-        await Task.Run(() => silo.Store.SetStatus(Id, status));
-        _status = status;
+        if (_status is not null)
+            return _status;
+        var stored = await ReadStatus();
+
+        // Another call may have changed the status during the read.
+        return _status ??= stored;
+    }
+
+    private Task<ExperimentStatus> ReadStatus() => Task.Run(() => silo.Store.ReadStatusOrDeleted(Id));
+
+    // The function returns the next status, or null to keep the current one. It gets the stored status, because another activation may
+    // have completed or deleted the experiment while this silo was cut off.
+    private async Task<bool> TryChange(Func<ExperimentStatus, ExperimentStatus?> change)
+    {
+        await _changing.WaitAsync();
+        try
+        {
+            _status = await ReadStatus();
+            if (_status == DeletedRecords.Status || _status.IsNewer || change(_status) is not { } next)
+                return false;
+            await Task.Run(() => silo.Store.SetStatus(Id, next));
+            _status = next;
+            return true;
+        }
+        finally
+        {
+            _changing.Release();
+        }
     }
 }

@@ -76,7 +76,7 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
             return known;
         try
         {
-            known = silo.Store.Submission(id)!;
+            known = silo.Store.Submission(id) ?? throw new StorageException(new(id, Table.Submission), "it is missing");
         }
         catch (Exception e) when (e is StorageException or NewerVersionException)
         {

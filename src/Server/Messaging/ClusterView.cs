@@ -19,6 +19,9 @@ internal sealed class ClusterView(
     public IEnumerable<SiloAddress> Active =>
         members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress);
 
+    /// <summary>Like <see cref="AllKnow"/>, but false while the version of an active silo is not known yet.</summary>
+    public bool AllConfirm(Type grain) => Active.All(manifests.Current.Silos.ContainsKey) && AllKnow(grain);
+
     /// <summary>Returns true unless a silo is known to run a version that lacks the given grain interface.</summary>
     public bool AllKnow(Type grain)
     {

@@ -18,6 +18,10 @@ internal interface IExperimentGrain : IGrainWithStringKey
     [Alias("Resume")]
     Task<bool> Resume();
 
+    /// <summary>Marks an experiment as deleted, so that its records can be removed. Returns false if it is active.</summary>
+    [Alias("Delete")]
+    Task<bool> Delete();
+
     /// <summary>Returns whether the next round may begin.</summary>
     [Alias("MayGoOn")]
     Task<bool> MayContinue();

@@ -21,6 +21,8 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
             runs.Add(known.Run);
         }
 
+        foreach (var deleted in _listed.Keys.Except(ids))
+            _listed.TryRemove(deleted, out _);
         return new(Accepts: true, ids.Length, runs);
     }
 
@@ -47,6 +49,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
             Algorithm = submission.Algorithm,
             Rounds = submission.Rounds,
             Message = status.Message,
+            Submitter = submission.Submitter,
             StartedAt = $"{submission.SubmittedAt.UtcDateTime:O}",
         };
     }

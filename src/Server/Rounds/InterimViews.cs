@@ -19,6 +19,8 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
     {
         try
         {
+            if (!await Task.Run(() => HasStates(id)))
+                return;
             var run = await load();
             if (run.Commits.Count > 0 && run.IsDrawable && !await experiment.MayContinue())
                 await Task.Run(() => RunPublisher.PublishInterim(silo, run));
@@ -28,4 +30,7 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
             log.ViewsNotMade(e, id);
         }
     }
+
+    // A cancelled experiment may already be deleted, or complete if it was being published.
+    private bool HasStates(string id) => silo.Store.Records.HasSubmission(id) && silo.Store.Status(id).Phase != ExperimentPhase.Complete;
 }

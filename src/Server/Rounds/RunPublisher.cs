@@ -6,15 +6,8 @@ internal static class RunPublisher
     /// <summary>Stores the run directory of an experiment that is over.</summary>
     public static RunResult Publish(SiloResources silo, CommittedRun run) => InFolder(folder =>
     {
-        var (id, (soFar, timings)) = (run.Experiment.Id, Replay(run));
-        var (setup, records) = (soFar.Setup, soFar.Records);
-        var files = new RunFiles(folder, setup);
-        files.Begin();
-        if (setup is { Time: not null, IsGossip: false })
-            EventsFile.Write(folder, timings, records);
-        EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
-        new MetricsCsv(folder.Metrics, records, [.. ExtraColumns.For(setup).Select(column => column.Name)]).Dispose();
-        run.Outputs.Write(folder, records);
+        var id = run.Experiment.Id;
+        var (files, soFar) = WriteRounds(folder, run);
         var result = files.Complete(soFar);
         var paths = Directory.EnumerateFiles(folder.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
         silo.Store.SetRunFiles(id, [.. paths.Select((path, number) =>
@@ -28,6 +21,15 @@ internal static class RunPublisher
         silo.Store.SecureSums(id).DeleteBefore(run.NextRound);
         return result;
     });
+
+    /// <summary>Writes the rounds and the current model of an experiment that has stopped early. Its manifest has no final hash.</summary>
+    /// <param name="status">The manifest's status: interrupted or diverged.</param>
+    public static void WriteIncomplete(RunFolder folder, CommittedRun run, string status)
+    {
+        var (files, soFar) = WriteRounds(folder, run);
+        ModelFiles.Write(folder, soFar.Setup, soFar.Models);
+        files.Stopped(status, soFar.Records, soFar.Totals);
+    }
 
     /// <summary>Stores what the page shows of an experiment that goes on.</summary>
     public static void PublishInterim(SiloResources silo, CommittedRun run) => silo.Store.SetDetails(run.Experiment.Id, InFolder(folder =>
@@ -43,6 +45,21 @@ internal static class RunPublisher
         var timeline = Timeline.Create(setup, Math.Min(records.Count, TimedRound.MostRounds), soFar.Participants);
         return new RunDetails(Observation.Collect(observed), RunViews.From(folder, soFar, timeline));
     }));
+
+    // Writes the experiment file, its inputs, and the files that have an entry for each round.
+    private static (RunFiles Files, RunSoFar Run) WriteRounds(RunFolder folder, CommittedRun run)
+    {
+        var (soFar, timings) = Replay(run);
+        var setup = soFar.Setup;
+        var files = new RunFiles(folder, setup);
+        files.Begin();
+        if (setup is { Time: not null, IsGossip: false })
+            EventsFile.Write(folder, timings, soFar.Records);
+        EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
+        new MetricsCsv(folder.Metrics, soFar.Records, [.. ExtraColumns.For(setup).Select(column => column.Name)]).Dispose();
+        run.Outputs.Write(folder, soFar.Records);
+        return (files, soFar);
+    }
 
     private static T InFolder<T>(Func<RunFolder, T> work)
     {

@@ -5,6 +5,9 @@ namespace Starling.Server.Security;
 /// <param name="Token">The token's id; null where a server without tokens was asked.</param>
 internal sealed record Caller(Role Role, int? Client, string? Token = null)
 {
+    /// <summary>The name of the token, or null if it has none.</summary>
+    public string? Name { get; init; }
+
     /// <summary>Whether the caller may take part as a client, 0-based.</summary>
     public bool MayBe(int client) => Role == Role.Admin || Client == client;
 }

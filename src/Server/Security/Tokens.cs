@@ -11,6 +11,7 @@ public sealed class Tokens
 {
     private const int IdBytes = 4;
     private const int SecretBytes = 32;
+    private const int MaxNameLength = 64;
     private readonly ITokenList _list;
     private readonly TimeProvider _time;
 
@@ -36,15 +37,26 @@ public sealed class Tokens
     /// <param name="days">Days until it expires, or null: never.</param>
     /// <returns>The token. Only its hash is stored, so it cannot be shown again.</returns>
     /// <exception cref="InputException">Role and client do not fit.</exception>
+    public string Create(Role role, int? client, double? days) => Create(role, client, days, name: null);
+
+    /// <summary>Creates a token with a name, which is shown as the submitter of experiments.</summary>
+    /// <param name="role">What its bearer may do.</param>
+    /// <param name="client">The 0-based id of its client. Required for the role client, and null for other roles.</param>
+    /// <param name="days">Days until it expires, or null if it never does.</param>
+    /// <param name="name">1 to 64 printable characters, or null for no name. Names need not be unique.</param>
+    /// <returns>The token. Only its hash is stored, so it cannot be shown again.</returns>
+    /// <exception cref="InputException">The client does not match the role, or the name is invalid.</exception>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "A token must not follow from a seed; no result depends on one.")]
-    public string Create(Role role, int? client, double? days)
+    public string Create(Role role, int? client, double? days, string? name)
     {
+        if (name is not null && (string.IsNullOrWhiteSpace(name) || name.Length > MaxNameLength || !name.All(IsPrintable)))
+            throw new InputException($"--name: expected 1 to {MaxNameLength} printable characters, such as the name of a person or site.");
         if ((role == Role.Client) != client is not null)
             throw new InputException("--client: this option is required for the role client and is not allowed for other roles.");
         var id = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(IdBytes));
         var token = $"{id}.{Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretBytes))}";
         var now = _time.GetUtcNow();
-        _list.Add(new(id, role, client, HashOf(token), now, days is { } d ? now + TimeSpan.FromDays(d) : null));
+        _list.Add(new(id, role, client, HashOf(token), now, days is { } d ? now + TimeSpan.FromDays(d) : null) { Name = name });
         return token;
     }
 
@@ -71,12 +83,15 @@ public sealed class Tokens
             return (null, "The token is unknown to this server, or was revoked.");
         return record.Expires <= _time.GetUtcNow()
             ? (null, "The token has expired; ask the server's administrator for another.")
-            : (new(record.Role, record.Client, record.Id), "");
+            : (new(record.Role, record.Client, record.Id) { Name = record.Name }, "");
     }
 
     /// <summary>Whether the token of an id is neither revoked nor expired; of none (null), whether there are still no tokens.</summary>
     internal bool IsValid(string? id) =>
         id is null ? AreNone : _list.Read().Any(record => record.Id == id && !(record.Expires <= _time.GetUtcNow()));
+
+    private static bool IsPrintable(char letter) => char.GetUnicodeCategory(letter)
+        is not (UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
 
     private static string HashOf(string token) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 }
@@ -88,7 +103,12 @@ public sealed class Tokens
 /// <param name="Sha256">Hash of the token.</param>
 /// <param name="Created">Time of creation.</param>
 /// <param name="Expires">Time of expiry, or null: never.</param>
-public sealed record TokenRecord(string Id, Role Role, int? Client, string Sha256, DateTimeOffset Created, DateTimeOffset? Expires);
+public sealed record TokenRecord(string Id, Role Role, int? Client, string Sha256, DateTimeOffset Created, DateTimeOffset? Expires)
+{
+    /// <summary>Who the token was created for, or null if it has no name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Name { get; init; }
+}
 
 /// <summary>Where tokens are kept, as hashes. Several processes may read and change it.</summary>
 internal interface ITokenList

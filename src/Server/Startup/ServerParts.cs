@@ -28,6 +28,7 @@ internal static class ServerParts
         builder.AddTelemetry();
         AddServices(builder.Services, options, tokens);
         var app = builder.Build();
+        app.Services.GetRequiredService<RunDownloads>().DeleteLeftovers();
         Map(app, options);
         return app;
     }
@@ -49,6 +50,9 @@ internal static class ServerParts
         services.AddSingleton<OpenRequests>();
         services.AddHostedService(provider => provider.GetRequiredService<OpenRequests>());
         services.AddSingleton<ExperimentControl>();
+        services.AddSingleton<ExperimentDeletion>();
+        services.AddSingleton<RunDownloads>();
+        services.AddHostedService(provider => provider.GetRequiredService<DiskCleaner>());
         services.AddSingleton<Submissions>();
         services.AddSingleton<IRunSource, ServerRuns>();
         services.AddSingleton<RoundGauges>();

@@ -53,6 +53,8 @@ internal static class SiloServices
         services.AddSingleton<Delivery>();
         silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Transfers.MostWithContent);
         services.AddSingleton<SiloResources>();
+        services.AddSingleton<ExperimentsInUse>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DiskCleaner>(provider, Path.Combine(folder, "inputs")));
         services.AddSingleton<SessionServices>();
         services.AddSingleton<Gateway>();
         services.AddHostedService(provider => provider.GetRequiredService<Gateway>());

@@ -12,6 +12,7 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
 
     // No id begins with a dot.
     private const string Active = ".active";
+    private const Table UnknownTable = (Table)(-1);
     private readonly Lock _adding = new();
     private int _writes;
 
@@ -63,17 +64,44 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
     public IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0)
     {
         var folder = Path.GetDirectoryName(PathOf(new(experiment, table, owner)))!;
-        return Directory.Exists(folder)
-            ? [.. Directory.EnumerateFiles(folder, "*" + Ending).Select(RoundOf).Order()]
-            : [];
+        return [.. Folders.ListFiles(folder, "*" + Ending).Select(RoundOf).Order()];
     }
 
     public void Delete(RecordKey key)
     {
         var path = PathOf(key);
-        if (File.Exists(path))
-            File.Delete(path);
+        try
+        {
+            if (File.Exists(path))
+                File.Delete(path);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // The whole table has just been deleted.
+        }
     }
+
+    public void DeleteAll(string experiment, Table table)
+    {
+        if (table == Table.Active)
+            Delete(new(experiment, table));
+        Folders.DeleteTree(TableFolder(experiment, table));
+        Folders.DeleteIfEmpty(ExperimentFolder(experiment));
+    }
+
+    public IReadOnlyList<Table> Tables(string experiment)
+    {
+        var tables = Folders.ListFolders(ExperimentFolder(experiment))
+            .Select(path => Enum.TryParse<Table>(Path.GetFileName(path), ignoreCase: true, out var table) ? table : UnknownTable);
+        if (File.Exists(PathOf(new(experiment, Table.Active))))
+            tables = tables.Append(Table.Active);
+        return [.. tables.Order()];
+    }
+
+    public IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length) => Folders
+        .ListFolders(TableFolder(experiment, table))
+        .SelectMany(owner => Folders.ListFiles(owner, "*" + Ending))
+        .Select(path => ReadPrefix(path, length));
 
     public IReadOnlyList<string> Experiments(Table table)
     {
@@ -87,12 +115,30 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
         return [.. names.Where(id => ExperimentId.IsOne(id) && File.Exists(PathOf(new(id, table)))).Order(StringComparer.Ordinal)];
     }
 
+    private static byte[] ReadPrefix(string path, int length)
+    {
+        try
+        {
+            using var file = SharedFile.OpenRead(path);
+            var prefix = new byte[Math.Min(length, file.Length)];
+            file.ReadExactly(prefix);
+            return prefix;
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private string ExperimentFolder(string experiment) => Path.Combine(directory, ExperimentId.Require(experiment));
+
+    private string TableFolder(string experiment, Table table) => Path.Combine(ExperimentFolder(experiment), $"{table}".ToLowerInvariant());
+
     private static int RoundOf(string path) => int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
 
     private string PathOf(RecordKey key) => key.Table == Table.Active
         ? Path.Combine(directory, Active, ExperimentId.Require(key.Experiment) + Ending)
-        : Path.Combine(
-            directory, ExperimentId.Require(key.Experiment), $"{key.Table}".ToLowerInvariant(), $"{key.Owner}", $"{key.Round:D9}{Ending}");
+        : Path.Combine(TableFolder(key.Experiment, key.Table), $"{key.Owner}", $"{key.Round:D9}{Ending}");
 
     private AtomicFile Begin(string path, ReadOnlySpan<byte> value)
     {

@@ -30,8 +30,17 @@ internal interface IRecordStore
     /// <summary>Removes a row; it may be missing.</summary>
     void Delete(RecordKey key);
 
+    /// <summary>Removes all records of an experiment in one table, with any unfinished writes. This is not atomic.</summary>
+    void DeleteAll(string experiment, Table table);
+
+    /// <summary>The tables in which an experiment has, or has had, records. A table of a newer version is an undefined value.</summary>
+    IReadOnlyList<Table> Tables(string experiment);
+
+    /// <summary>Reads the first bytes of each record of an experiment in one table, including its head, without validating them.</summary>
+    IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length);
+
     /// <summary>The ids of the experiments with a row of a table, in ordinal order.</summary>
-    /// <param name="table">Submission or Active.</param>
+    /// <param name="table">Submission, Active or Deletion.</param>
     IReadOnlyList<string> Experiments(Table table);
 }
 
@@ -124,4 +133,10 @@ internal enum Table
 
     /// <summary>A round that is finished but not yet committed, for those who watch the experiment.</summary>
     Progress,
+
+    /// <summary>A copy of the final status, which shows that the states were removed on purpose: <see cref="CompletedRecords"/>.</summary>
+    Completion,
+
+    /// <summary>The empty tombstone of a recently deleted experiment: <see cref="DeletedRecords"/>.</summary>
+    Deletion,
 }

@@ -19,6 +19,9 @@ internal static class RecordFormat
     /// <summary>Whether a row's first bytes say that its value is stored in pieces.</summary>
     public static bool IsInPieces(ReadOnlySpan<byte> row) => row.Length >= HeadBytes && row.StartsWith("starling-row-02\n"u8);
 
+    /// <summary>Returns whether a record's first bytes are those of a newer format.</summary>
+    public static bool IsNewer(ReadOnlySpan<byte> row) => _pieces.IsNewer(row);
+
     /// <summary>Length of the whole row that a head belongs to.</summary>
     public static long LengthOf(ReadOnlySpan<byte> head) => HeadBytes + BinaryPrimitives.ReadInt64LittleEndian(head[LengthAt..]);
 

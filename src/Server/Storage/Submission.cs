@@ -30,6 +30,10 @@ internal sealed record Submission(string Text, string Name, int Rounds, DateTime
     /// <summary>SHA-256 of the user's program that the server ran with, lower-case hexadecimal; null: it had none.</summary>
     public string? Program { get; init; }
 
+    /// <summary>The name of the token that submitted the experiment, or null. Earlier versions ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Submitter { get; init; }
+
     /// <summary>Number of clients or nodes N.</summary>
     public int Clients { get; init; }
 

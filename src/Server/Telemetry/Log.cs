@@ -104,6 +104,9 @@ internal static partial class Log
     [LoggerMessage(38, LogLevel.Warning, "The memory and files of finished experiments could not be released; retrying")]
     public static partial void CleanUpFailed(this ILogger log, Exception e);
 
+    [LoggerMessage(60, LogLevel.Information, "Experiment {Experiment} was deleted (token id: {Token})")]
+    public static partial void Deleted(this ILogger log, string experiment, string token);
+
     [LoggerMessage(39, LogLevel.Critical, "This silo was declared dead and exits with code {Code}; restart it to rejoin the cluster")]
     public static partial void SiloExits(this ILogger log, int code);
 

@@ -15,5 +15,11 @@ internal abstract class ForwardingRows(IRecordStore rows) : IRecordStore
 
     public void Delete(RecordKey key) => rows.Delete(key);
 
+    public virtual void DeleteAll(string experiment, Table table) => rows.DeleteAll(experiment, table);
+
+    public IReadOnlyList<Table> Tables(string experiment) => rows.Tables(experiment);
+
+    public IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length) => rows.ReadPrefixes(experiment, table, length);
+
     public IReadOnlyList<string> Experiments(Table table) => rows.Experiments(table);
 }

@@ -5,27 +5,64 @@ namespace Starling.Client.Commands.Remote;
 /// <summary><c>starling list</c>: the experiments of a server.</summary>
 internal static class ListCommand
 {
+    private static readonly string[] _states = ["queued", "running", "complete", "cancelled", "diverged", "failed"];
+
     public static Command Create(Terminal terminal)
     {
         var json = JsonLines.Option();
         var server = new ServerOption();
-        return new ExampleCommand(
-            "list", "List the experiments on a server.", "starling list", "starling list --server https://starling.example:5080 --json")
+        var states = new Option<string[]>("--state")
         {
-            json, server.All,
+            Description = $"List only experiments in this state: {string.Join(", ", _states)}. Can be repeated.",
+            HelpName = "STATE",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var limit = new Option<int?>("--limit") { Description = "List only the N newest matching experiments.", HelpName = "N" };
+        return new ExampleCommand(
+            "list", "List the experiments on a server.", "starling list", "starling list --state failed --state cancelled --limit 10",
+            "starling list --server https://starling.example:5080 --json")
+        {
+            states, limit, json, server.All,
         }.Does(async (parsed, cancellation) =>
         {
+            var wanted = parsed.GetValue(states) ?? [];
+            var count = parsed.GetValue(limit) ?? int.MaxValue;
+            CheckFilter(wanted, count);
             using var connection = server.Connect(parsed);
-            var experiments = await connection.List(cancellation).ToArrayAsync(cancellation);
+
+            // Filtering here also works with servers of earlier versions.
+            var matching = connection.List(cancellation).Where(experiment => wanted.Length == 0 || wanted.Contains(Word(experiment)));
+            var experiments = await matching.TakeLast(count).ToArrayAsync(cancellation);
             if (parsed.GetValue(json))
                 JsonLines.Write(terminal, experiments.Select(Json));
             else
-                Tables.Write(terminal, ["experiment", "state", "rounds", "submitted", "message"], experiments.Select(Row));
+                WriteTable(terminal, experiments);
         });
     }
 
-    private static string[] Row(Experiment experiment) =>
-        [experiment.Id, Word(experiment), $"{experiment.RoundsDone}/{experiment.Rounds}", Time(experiment), experiment.Message];
+    private static void CheckFilter(string[] states, int limit)
+    {
+        if (states.Except(_states).FirstOrDefault() is { } unknown)
+            throw new InputException($"--state: '{unknown}' is not a state; use one of {string.Join(", ", _states)}.");
+        if (limit < 1)
+            throw new InputException($"--limit: expected an integer >= 1, got {limit}.");
+    }
+
+    private static void WriteTable(Terminal terminal, Experiment[] experiments)
+    {
+        List<(string Heading, Func<Experiment, string> Cell)> columns =
+        [
+            ("experiment", experiment => experiment.Id),
+            ("state", Word),
+            ("rounds", experiment => $"{experiment.RoundsDone}/{experiment.Rounds}"),
+            ("submitted", Time),
+        ];
+        if (experiments.Any(experiment => experiment.Submitter != ""))
+            columns.Add(("submitter", experiment => experiment.Submitter));
+        columns.Add(("message", experiment => experiment.Message));
+        var rows = experiments.Select(experiment => columns.Select(column => column.Cell(experiment)));
+        Tables.Write(terminal, columns.Select(column => column.Heading), rows);
+    }
 
     private static object Json(Experiment experiment) => new
     {
@@ -37,6 +74,7 @@ internal static class ListCommand
         experiment.Message,
         FinalHash = experiment.FinalHash == "" ? null : experiment.FinalHash,
         SubmittedAt = Time(experiment),
+        Submitter = experiment.Submitter == "" ? null : experiment.Submitter,
     };
 
     private static string Word(Experiment experiment) => $"{experiment.State}".ToLowerInvariant();

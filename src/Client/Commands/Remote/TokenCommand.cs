@@ -21,6 +21,11 @@ internal sealed class TokenCommand(Terminal terminal)
         Description = "Days until the token expires. Default: never.",
         HelpName = "DAYS",
     };
+    private readonly Option<string?> _name = new("--name")
+    {
+        Description = "Who the token is for. `starling list` and the dashboard show it as the submitter.",
+        HelpName = "NAME",
+    };
     private readonly Argument<string> _id = new("id") { Description = "The token id: the part before the dot." };
 
     public Command Create()
@@ -32,10 +37,10 @@ internal sealed class TokenCommand(Terminal terminal)
             new ExampleCommand(
                 "create",
                 "Create a token and print it once; only its hash is stored. A running server accepts it immediately.",
-                "starling token create --role admin",
+                "starling token create --role admin --name alice",
                 "starling token create --role client --client 3 --expires 30")
             {
-                _role, _client, _expires, _storage.All,
+                _role, _name, _client, _expires, _storage.All,
             }.Does(CreateAsync),
             new ExampleCommand("list", "List the tokens of a server.", "starling token list") { _storage.All }.Does(ListAsync),
             new ExampleCommand(
@@ -49,7 +54,8 @@ internal sealed class TokenCommand(Terminal terminal)
     private Task CreateAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var role = Enum.Parse<Role>(parsed.GetValue(_role)!, ignoreCase: true);
-        return terminal.Out.WriteLineAsync(Tokens(parsed).Create(role, parsed.GetValue(_client), parsed.GetValue(_expires)));
+        var token = Tokens(parsed).Create(role, parsed.GetValue(_client), parsed.GetValue(_expires), parsed.GetValue(_name));
+        return terminal.Out.WriteLineAsync(token);
     }
 
     private Task ListAsync(ParseResult parsed, CancellationToken cancellation)
@@ -57,9 +63,9 @@ internal sealed class TokenCommand(Terminal terminal)
         var rows = Tokens(parsed).All().Select(token => (string[])
         [
             token.Id, $"{token.Role}".ToLowerInvariant(), $"{token.Client}", Day(token.Created),
-            token.Expires is { } end ? Day(end) : "never",
+            token.Expires is { } end ? Day(end) : "never", token.Name ?? "",
         ]);
-        Tables.Write(terminal, ["id", "role", "client", "created", "expires"], rows);
+        Tables.Write(terminal, ["id", "role", "client", "created", "expires", "name"], rows);
         return Task.CompletedTask;
     }
 

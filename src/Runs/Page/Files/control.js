@@ -7,7 +7,7 @@ const [text, plan] = [submission.elements.experiment, document.getElementById("p
 const ACTIONS = [
   { name: "Cancel", states: ["queued", "running"], work: run => post(`/${run.id}/cancel`) },
   { name: "Resume", states: ["cancelled", "failed"], work: run => post(`/${run.id}/resume`) },
-  { name: "Download", states: ["complete"], work: run => download(run) },
+  { name: "Download", states: ["complete", "cancelled", "failed", "diverged"], work: run => download(run) },
 ];
 
 // Buttons in the row of some runs, for those in whose state they can do something.
@@ -30,8 +30,9 @@ function showActions(row, runs) {
 }
 
 async function download(run) {
-  const address = URL.createObjectURL(await (await request(`/${run.id}/archive`)).blob());
-  element("a", "", { href: address, download: `${run.id}.zip` }).click();
+  const isIncomplete = run.state !== "complete";
+  const address = URL.createObjectURL(await (await request(`/${run.id}/archive?allow_incomplete=${isIncomplete}`)).blob());
+  element("a", "", { href: address, download: `${run.id}${isIncomplete ? "-incomplete" : ""}.zip` }).click();
   setTimeout(() => URL.revokeObjectURL(address), 60000);
 }
 

@@ -10,7 +10,7 @@ function isFound(runs, word) {
   const [, key, wanted] = /^([\w.-]+)[=:](.*)$/.exec(word) ?? [];
   if (key === undefined) {
     const values = Object.values(experiments.own[runs[0].group] ?? {});
-    return runs.some(run => [run.name, run.algorithm, run.folder, ...values].some(text => text.toLowerCase().includes(word)));
+    return runs.some(run => [run.name, run.algorithm, run.folder, run.submitter ?? "", ...values].some(text => text.toLowerCase().includes(word)));
   }
 
   if (["state", "seed", "name", "algorithm"].includes(key))

@@ -209,6 +209,9 @@ class RunList {
     const [run] = runs;
     const what = run.state === "unreadable" || isSeed ? []
       : [run.algorithm, ...differs, runs.length > 1 ? seeds(bySeed(runs).size) : `seed ${run.seed}`];
+    const submitters = new Set(runs.map(run => run.submitter).filter(Boolean));
+    if (submitters.size > 0)
+      what.push(`by ${[...submitters].join(", ")}`);
     const folder = run.state === "unreadable" || runs.length > 1 ? "" : run.folder.split("/").at(-1);
     const texts = COLUMNS.slice(1).map(({ show }) => show(summary));
     write(row.querySelector("b"), isSeed ? `seed ${run.seed}` : run.name);

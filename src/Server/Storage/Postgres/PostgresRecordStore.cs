@@ -145,6 +145,13 @@ internal sealed class PostgresRecordStore(
         command.ExecuteNonQuery();
     }
 
+    public void DeleteAll(string experiment, Table table) => BulkRecords.DeleteAll(source, experiment, table);
+
+    public IReadOnlyList<Table> Tables(string experiment) => BulkRecords.ListTables(source, experiment);
+
+    public IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length) =>
+        BulkRecords.ReadPrefixes(source, experiment, table, length);
+
     public IReadOnlyList<string> Experiments(Table table)
     {
         using var command = source.CreateCommand("SELECT experiment FROM starling_row WHERE kind = $1 ORDER BY experiment COLLATE \"C\"");

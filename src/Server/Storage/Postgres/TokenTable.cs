@@ -29,15 +29,28 @@ internal sealed class TokenTable : ITokenList
     public void Add(TokenRecord record)
     {
         using var connection = Open();
-        using var command = new NpgsqlCommand(
-            "INSERT INTO starling_token (id, role, client, sha256, created, expires) VALUES ($1, $2, $3, $4, $5, $6)", connection);
+        var sql = record.Name is null
+            ? "INSERT INTO starling_token (id, role, client, sha256, created, expires) VALUES ($1, $2, $3, $4, $5, $6)"
+            : "INSERT INTO starling_token (id, role, client, sha256, created, expires, name) VALUES ($1, $2, $3, $4, $5, $6, $7)";
+        using var command = new NpgsqlCommand(sql, connection);
         Bind(command, record.Id, NpgsqlDbType.Text);
         Bind(command, $"{record.Role}".ToLowerInvariant(), NpgsqlDbType.Text);
         Bind(command, record.Client, NpgsqlDbType.Integer);
         Bind(command, record.Sha256, NpgsqlDbType.Text);
         Bind(command, record.Created, NpgsqlDbType.TimestampTz);
         Bind(command, record.Expires, NpgsqlDbType.TimestampTz);
-        command.ExecuteNonQuery();
+        if (record.Name is not null)
+            Bind(command, record.Name, NpgsqlDbType.Text);
+        try
+        {
+            command.ExecuteNonQuery();
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UndefinedColumn)
+        {
+            throw new InputException(
+                "--name: this database user may not add the column for names to starling_token; run the command as the table's owner.");
+        }
+
         _known = Fetch();
     }
 
@@ -84,8 +97,12 @@ internal sealed class TokenTable : ITokenList
     private Known Fetch()
     {
         using var connection = Open();
+
+        // The column for names is missing if this user may not migrate the tables of an earlier version.
         using var command = new NpgsqlCommand(
-            "SELECT id, role, client, sha256, created, expires, revoked FROM starling_token ORDER BY created, id", connection);
+            "SELECT id, role, client, sha256, created, expires, revoked, to_jsonb(token) ->> 'name' FROM starling_token AS token "
+            + "ORDER BY created, id",
+            connection);
         using var reader = command.ExecuteReader();
         var (isNew, valid) = (true, new List<TokenRecord>());
         while (reader.Read())
@@ -93,7 +110,7 @@ internal sealed class TokenTable : ITokenList
             isNew = false;
             // A token whose role is of a newer version is none here.
             if (reader.IsDBNull(6) && Enum.TryParse<Role>(reader.GetString(1), ignoreCase: true, out var role))
-                valid.Add(Record(reader, role));
+                valid.Add(Record(reader, role) with { Name = reader.IsDBNull(7) ? null : reader.GetString(7) });
         }
 
         return new(_time.GetTimestamp(), isNew, valid);

@@ -1,0 +1,32 @@
+using System.CommandLine.Parsing;
+
+namespace Starling.Client;
+
+/// <summary>Finds options that a command does not have. The parser would take them for file names or other positional arguments.</summary>
+internal static class UnknownOptions
+{
+    /// <summary>Returns one error message for each unknown option.</summary>
+    public static string[] Describe(ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+
+        // Hidden commands accept anything, and only name their successors.
+        if (command.Hidden || command.Subcommands.Count > 0)
+            return [];
+        var escaped = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Select(token => token.Value);
+        var positional = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
+        var words = positional.Select(token => token.Value).Concat(parsed.UnmatchedTokens).Except(escaped);
+        return [.. words.Where(IsOption).Select(word => DescribeOption(parsed, word.Split('=')[0]))];
+    }
+
+    private static bool IsOption(string word) => word is ['-', var next, ..] && (next == '-' || char.IsLetter(next)) && !Path.Exists(word);
+
+    private static string DescribeOption(ParseResult parsed, string option)
+    {
+        var message = $"Unknown option '{option}'.";
+        var run = parsed.RootCommandResult.Command.Subcommands.Single(command => command.Name == "run");
+        if (parsed.CommandResult.Command.Name == "submit" && run.Options.Any(known => known.Name == option))
+            return $"{message} To use it on a server, pass it to `starling run FILE --server URL`.";
+        return message;
+    }
+}

@@ -1,0 +1,44 @@
+namespace Starling.Server.Storage;
+
+/// <summary>Removes the records that were needed only to run an experiment, once it is complete.</summary>
+internal static class CompletedRecords
+{
+    // No command reads these tables of a complete experiment. The run's files include a copy of the inputs.
+    private static readonly Table[] _unused =
+        [Table.Input, Table.Server, Table.Client, Table.Broadcast, Table.Details, Table.SecureSum, Table.Output, Table.Progress];
+
+    /// <summary>Removes the states and inputs. It is safe to repeat, and to call from several silos at once.</summary>
+    /// <param name="status">The experiment's status, which must be complete.</param>
+    /// <returns>False if there was nothing to remove, or if a newer version wrote any of the experiment's records.</returns>
+    public static bool Clean(IRecordStore records, string id, ExperimentStatus status)
+    {
+        var tables = records.Tables(id);
+        Table[] unused = [.. tables.Intersect(_unused)];
+        if (unused.Length == 0 || !tables.Contains(Table.Run) || records.HasNewerRecords(id))
+            return false;
+        records.Add(new(id, Table.Completion), JsonSerializer.SerializeToUtf8Bytes(status));
+        foreach (var table in unused)
+            records.DeleteAll(id, table);
+        return true;
+    }
+
+    /// <summary>Returns the final status of an experiment whose states have been removed, and null for any other.</summary>
+    /// <exception cref="StorageException">The record is damaged.</exception>
+    public static ExperimentStatus? ReadFinalStatus(IRecordStore records, string id)
+    {
+        var key = new RecordKey(id, Table.Completion);
+        if (records.Read(key) is not { } record)
+            return null;
+        if (DocumentVersion.IsNewer(record.Bytes))
+            throw new NewerVersionException(key);
+        return JsonSerializer.Deserialize<ExperimentStatus>(record.Bytes);
+    }
+
+    /// <summary>Stops a silo that has missed the end of an experiment from taking its removed states for damaged ones.</summary>
+    /// <exception cref="OperationCanceledException">The states have been removed.</exception>
+    public static void ThrowIfCleaned(IRecordStore records, string id)
+    {
+        if (records.Rounds(id, Table.Completion).Count > 0)
+            throw new OperationCanceledException($"Experiment {id} is already complete.");
+    }
+}
