@@ -7,7 +7,12 @@ public sealed class EarlierRunsTests : IDisposable
     private readonly TempFolder _folder = new();
 
     public static TheoryData<string> CompleteRuns =>
-        ["adapters", "async-gossip", "bilevel", "diloco", "flexlora", "gpt", "parts", "secure"];
+    [
+        .. from version in (string[])["f680bdb3", "4fb2eeac"]
+           from folder in Directory.GetDirectories(SourceTree.Path($"tests/stored/{version}/complete")).Order(StringComparer.Ordinal)
+           where Path.GetFileName(folder) != ".data"
+           select $"{version}/complete/{Path.GetFileName(folder)}",
+    ];
 
     public void Dispose() => _folder.Dispose();
 
@@ -15,7 +20,7 @@ public sealed class EarlierRunsTests : IDisposable
     [MemberData(nameof(CompleteRuns))]
     public async Task CompleteRun_IsReproduced(string name)
     {
-        var run = Directory.GetDirectories(_folder.Copy(SourceTree.Path($"tests/stored/f680bdb3/complete/{name}"), $"runs/{name}")).Single();
+        var run = Directory.GetDirectories(_folder.Copy(SourceTree.Path($"tests/stored/{name}"), $"runs/{Path.GetFileName(name)}")).Single();
 
         var (code, output, error) = await Captured.RunAsync("verify", run);
 
@@ -24,11 +29,12 @@ public sealed class EarlierRunsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("study.zip")]
-    public async Task FinishedStudy_IsVerified(string file)
+    [InlineData("f680bdb3", "")]
+    [InlineData("f680bdb3", "study.zip")]
+    [InlineData("4fb2eeac", "study.zip")]
+    public async Task FinishedStudy_IsVerified(string version, string file)
     {
-        var study = _folder.Copy(SourceTree.Path("tests/stored/f680bdb3/studies/finished"), "study");
+        var study = _folder.Copy(SourceTree.Path($"tests/stored/{version}/studies/finished"), "study");
 
         var (code, output, error) = await Captured.RunAsync("verify", Path.Combine(study, file));
 
@@ -56,16 +62,17 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.Contains("The stored row of exploding is misleading, because the loss exploded in 3 of its runs.", error);
     }
 
-    [Fact]
-    public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne()
+    [Theory]
+    [InlineData("f680bdb3", "--tune local.learning_rate=0.1,0.3")]
+    [InlineData("4fb2eeac", "--vary data.partition.alpha=0.5,5 --measure test_loss")]
+    public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne(string version, string options)
     {
-        var stored = SourceTree.Path("tests/stored/f680bdb3");
+        var stored = SourceTree.Path($"tests/stored/{version}");
         var study = _folder.Copy($"{stored}/studies/interrupted", "study");
         var runs = Directory.GetFiles(study, "manifest.json", SearchOption.AllDirectories);
 
         var (code, _, error) = await Captured.RunAsync(
-            "run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--tune", "local.learning_rate=0.1,0.3",
-            "--out", study);
+            ["run", $"{stored}/experiments/arm-a.yaml", $"{stored}/experiments/arm-b.yaml", "--seeds", "2", "--out", study, .. options.Split(' ')]);
 
         Assert.True(code == ExitCode.Done, error);
         Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));

@@ -14,12 +14,13 @@ public sealed class StoredServersTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("fb81eb63")]
-    [InlineData("6918131")]
-    public async Task ExperimentsOfAnEarlierVersion_EndInTheirHashes(string version)
+    [InlineData("fb81eb63", "")]
+    [InlineData("6918131", "")]
+    [InlineData("4fb2eeac", "data")]
+    public async Task ExperimentsOfAnEarlierVersion_EndInTheirHashes(string version, string data)
     {
         var stored = SourceTree.Path($"tests/stored/{version}/server");
-        _folder.Copy(stored);
+        _folder.Copy(Path.Combine(stored, data));
         await using var silo = await TestSilo.Start(_folder.Path);
         foreach (var cells in File.ReadLines(Path.Combine(stored, "final-hashes.csv")).Skip(1).Select(line => line.Split(',')))
             Assert.Equal(cells[1], (await silo.End(cells[0])).FinalHash);

@@ -1,0 +1,11 @@
+name: drift
+seed: 5
+rounds: 50
+data: { source: digits, clients: 6, train_samples: 300, groups: { count: 2, by: labels, from_round: 40 } }
+model: { kind: mlp, hidden: [8] }
+local: { steps: 3, batch_size: 8, learning_rate: 0.05 }
+algorithm: { name: fedau }
+evaluation: { every: 10 }
+parallelism: 1
+output: { checkpoint_seconds: 0 }
+participation: { kind: bernoulli, probability: 0.5 }

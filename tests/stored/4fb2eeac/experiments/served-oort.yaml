@@ -1,0 +1,11 @@
+name: served-oort
+seed: 5
+rounds: 120
+data: { source: digits, clients: 6, train_samples: 300, partition: { kind: dirichlet, alpha: 0.5, min_samples: 12 } }
+model: { kind: mlp, hidden: [8] }
+local: { steps: 3, batch_size: 8, learning_rate: 0.05 }
+algorithm: { name: fedspeed }
+evaluation: { every: 10 }
+parallelism: 1
+participation: { kind: oort, count: 3, pacer_rounds: 4 }
+devices: { kind: log-normal, per_sample: 1ms }

@@ -1,0 +1,12 @@
+name: served-sgp
+seed: 5
+rounds: 120
+data: { source: digits, clients: 6, train_samples: 300, partition: { kind: dirichlet, alpha: 0.5, min_samples: 12 } }
+model: { kind: mlp, hidden: [8] }
+local: { steps: 3, batch_size: 8, learning_rate: 0.05 }
+algorithm: { name: sgp }
+evaluation: { every: 10 }
+parallelism: 1
+topology: { kind: edges, path: edges.csv, directed: true }
+devices: { kind: log-normal, per_sample: 1ms }
+availability: { kind: on-off, on: 200ms, off: 40ms }

@@ -1,0 +1,12 @@
+name: slots
+seed: 5
+rounds: 50
+data: { source: digits, clients: 6, train_samples: 300, partition: { kind: dirichlet, alpha: 0.5, min_samples: 12 } }
+model: { kind: mlp, hidden: [8], parts: { personal: 1 } }
+local: { steps: 3, batch_size: 8, learning_rate: 0.05 }
+algorithm: { name: scaffold }
+evaluation: { every: 10, personalised: true, client_test_fraction: 0.2 }
+parallelism: 1
+output: { checkpoint_seconds: 0 }
+participation: { kind: uniform, count: 4 }
+compression: { up: { kind: qsgd, levels: 64, error_feedback: true }, down: { kind: top_k, fraction: 0.5 } }

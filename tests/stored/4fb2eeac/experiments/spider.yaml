@@ -1,0 +1,10 @@
+name: spider
+seed: 5
+rounds: 50
+data: { source: digits, clients: 6, train_samples: 300, partition: { kind: dirichlet, alpha: 0.5, min_samples: 12 } }
+model: { kind: mlp, hidden: [8] }
+local: { steps: 3, batch_size: 8, learning_rate: 0.05, privacy: { kind: spider, clip: 1, smoothness: 1, period: 2, target_epsilon: 8, delta: 0.0001 } }
+algorithm: { name: fedavg }
+evaluation: { every: 10 }
+parallelism: 1
+output: { checkpoint_seconds: 0 }
