@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Net.Sockets;
+using System.Security.Authentication;
 
 namespace Starling.Server.Storage.Postgres;
 
@@ -25,7 +26,7 @@ internal static class DatabaseStart
             catch (Exception e) when (IsAway(e))
             {
                 if (!isAwaited)
-                    log.DatabaseAwaited(e.Message);
+                    log.DatabaseAwaited(DescribeFailure(e));
                 await Task.Delay(_retry, time, cancellation);
             }
             catch (Exception e) when (e is DbException or TimeoutException)
@@ -65,8 +66,31 @@ internal static class DatabaseStart
     }
 
     // Not running or not resolvable yet, unlike a wrong password or a missing database.
-    private static bool IsAway(Exception e) => e is DbException { IsTransient: true } or TimeoutException or SocketException;
+    private static bool IsAway(Exception e) => e switch
+    {
+        _ when IsTlsFailure(e) => false,
+        NpgsqlException { InnerException: AggregateException hosts } => hosts.InnerExceptions.Any(IsAway),
 
-    private static InputException Rejected(Exception e) =>
-        new($"--database: the database cannot be used: {e.Message} Check that it is running and that this user may create tables.");
+        // All hosts respond, but none is the primary yet. Npgsql has no error code for this.
+        NpgsqlException { Message: "No suitable host was found." } => true,
+        _ => e is DbException { IsTransient: true } or TimeoutException or SocketException,
+    };
+
+    private static bool IsTlsFailure(Exception e) =>
+        e.InnerException is AuthenticationException or CryptographicException or FileNotFoundException or DirectoryNotFoundException;
+
+    private static string DescribeFailure(Exception e)
+    {
+        if (e.InnerException is AggregateException hosts)
+            return string.Join("; ", hosts.InnerExceptions.Select(DescribeFailure).Distinct());
+        return IsTlsFailure(e) ? $"the TLS handshake failed: {e.InnerException!.Message}" : e.Message;
+    }
+
+    private static InputException Rejected(Exception e)
+    {
+        var remedy = IsTlsFailure(e)
+            ? "Check that sslrootcert (Root Certificate) is the file of the authority that issued the database's certificate."
+            : "Check that it is running and that this user may create tables.";
+        return new($"--database: the database cannot be used: {DescribeFailure(e).TrimEnd('.')}. {remedy}");
+    }
 }

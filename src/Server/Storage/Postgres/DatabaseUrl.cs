@@ -21,13 +21,15 @@ internal static class DatabaseUrl
         ["target_session_attrs"] = "Target Session Attributes",
     };
 
-    /// <summary>Converts <c>postgresql://USER:PASSWORD@HOST:PORT/DATABASE?NAME=VALUE</c>, and returns any other text unchanged.</summary>
+    /// <summary>
+    /// Converts <c>postgresql://USER:PASSWORD@HOST:PORT/DATABASE?NAME=VALUE</c>. Any other text is read as a connection string.
+    /// </summary>
     /// <exception cref="InputException">A parameter is unknown or invalid. The message never contains a part of the URL.</exception>
     public static string ToConnectionString(string text)
     {
         // System.Uri cannot parse a list of hosts.
         if (text.Split("://", 2) is not ["postgresql" or "postgres", var url])
-            return text;
+            return AdjustConnectionString(text);
         var (location, query) = Split(url, '?');
         var (authority, database) = Split(location, '/');
         var at = authority.LastIndexOf('@');
@@ -37,7 +39,49 @@ internal static class DatabaseUrl
         var parameters = query.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(parameter => Split(parameter, '='));
         foreach (var (name, value) in parts.Concat(parameters))
             Set(connection, name, Uri.UnescapeDataString(value));
+        if (connection.SslMode == SslMode.Require && HasDefaultRootCertificate())
+            connection.SslMode = SslMode.VerifyCA;
+        return ApplyLibpqRules(connection);
+    }
+
+    private static string AdjustConnectionString(string text)
+    {
+        try
+        {
+            return ApplyLibpqRules(new(text));
+        }
+        catch (Exception e) when (e is ArgumentException or FormatException)
+        {
+            // DatabaseStart reports a malformed string.
+            return text;
+        }
+    }
+
+    private static string ApplyLibpqRules(NpgsqlConnectionStringBuilder connection)
+    {
+        if (connection.RootCertificate == "system")
+        {
+            connection.RootCertificate = null;
+            connection.SslMode = SslMode.VerifyFull;
+        }
+
+        // Npgsql would ignore the root certificate, and accept any server.
+        if (connection is { SslMode: SslMode.Require, RootCertificate.Length: > 0 })
+            connection.SslMode = SslMode.VerifyCA;
+
+        // Npgsql rejects session attributes unless there are hosts to choose from.
+        if (connection.Host?.Contains(',') != true)
+            connection.Remove(_keywords["target_session_attrs"]);
         return connection.ConnectionString;
+    }
+
+    // Both libpq and Npgsql look in these places.
+    private static bool HasDefaultRootCertificate()
+    {
+        var folder = OperatingSystem.IsWindows()
+            ? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData), "postgresql")
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".postgresql");
+        return File.Exists(Environment.GetEnvironmentVariable("PGSSLROOTCERT") ?? Path.Combine(folder, "root.crt"));
     }
 
     private static void Set(NpgsqlConnectionStringBuilder connection, string name, string value)

@@ -13,6 +13,12 @@ public sealed class DatabaseUrlTests
     [InlineData(
         "postgresql://a:1,[::1]:2/runs?sslmode=verify-full&target_session_attrs=primary",
         "Host=a:1,[::1]:2;Database=runs;SSL Mode=VerifyFull;Target Session Attributes=primary")]
+    [InlineData("postgres://db?sslmode=require&sslrootcert=ca.pem", "Host=db;SSL Mode=VerifyCA;Root Certificate=ca.pem")]
+    [InlineData("Host=db;SSL Mode=Require;Root Certificate=ca.pem", "Host=db;SSL Mode=VerifyCA;Root Certificate=ca.pem")]
+    [InlineData("Host=db;SSL Mode=Require", "Host=db;SSL Mode=Require")]
+    [InlineData("postgres://db?sslrootcert=system", "Host=db;SSL Mode=VerifyFull")]
+    [InlineData("postgres://db?target_session_attrs=read-write", "Host=db")]
+    [InlineData("Host=db;Target Session Attributes=primary", "Host=db")]
     public void AUrl_BecomesAConnectionString(string url, string expected) => Assert.Equal(
         new NpgsqlConnectionStringBuilder(expected).ConnectionString,
         new NpgsqlConnectionStringBuilder(DatabaseUrl.ToConnectionString(url)).ConnectionString);
