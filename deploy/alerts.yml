@@ -15,7 +15,13 @@ groups:
           summary: Silo {{ $labels.instance }} is not running, cannot be reached, or is waiting to join the cluster.
 
       - alert: StarlingSiloCutOff
-        expr: max by (job, silo, target) (starling_unreachable) > 0
-        for: 30s
+        # A fault is reported only until the silo is removed, so keep it for long enough to send a notification.
+        expr: max by (job, silo, target) (max_over_time(starling_unreachable[2m])) > 0
         annotations:
-          summary: Silo {{ $labels.silo }} cannot reach {{ $labels.target }}.
+          summary: Silo {{ $labels.silo }} could not reach {{ $labels.target }} in the last 2 minutes.
+
+      - alert: StarlingSiloRemoved
+        # resets() counts decreases.
+        expr: max by (job) (resets(starling_silos[5m])) > 0
+        annotations:
+          summary: A silo was stopped or declared dead in the last 5 minutes. The logs of the other silos give the reason.

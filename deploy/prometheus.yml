@@ -1,5 +1,7 @@
 global:
   scrape_interval: 5s
+  # The default of one minute would miss most network faults, because the cluster removes a silo after about 10 seconds.
+  evaluation_interval: 5s
 
 rule_files:
   - alerts.yml

@@ -30,7 +30,9 @@ internal sealed class ClusterHealth(SiloAddress self)
     public bool LacksDatabase => Locked(() => _second - _read >= ReportSeconds);
 
     /// <summary>Whether there are other silos, and this one reaches none of them.</summary>
-    public bool IsIsolated => Locked(() => _peers.Count > 0 && _peers.Values.All(peer => peer.Unreachable >= ReportSeconds));
+    /// <remarks>Orleans probes at most ten peers, so the others never miss a probe.</remarks>
+    public bool IsIsolated => Locked(() =>
+        _peers.Values.Any(peer => peer.Unreachable >= ReportSeconds) && _peers.Values.All(peer => peer.SilentSeconds >= ReportSeconds));
 
     /// <summary>
     /// Whether the others have probably carried on without this silo, which cannot read that in the table. They stop probing a silo once it

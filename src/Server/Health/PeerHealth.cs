@@ -23,6 +23,9 @@ internal sealed class PeerHealth(MembershipEntry entry)
 
     public SiloAddress Address => entry.SiloAddress;
 
+    /// <summary>Seconds since its last direct probe or answer. This also grows for a healthy silo that exchanges no probes.</summary>
+    public int SilentSeconds => _silence;
+
     /// <summary>Seconds since a probe passed directly between the two silos. Zero if none has failed since.</summary>
     public int Unreachable => _hasMissed ? _silence : 0;
 

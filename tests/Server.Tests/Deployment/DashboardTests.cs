@@ -48,6 +48,10 @@ public sealed partial class DashboardTests(ServerFixture server) : IClassFixture
     [PromtoolFact]
     public Task AlertRules_AreAcceptedByPrometheus() => Tool.Accepts("promtool", SourceTree.Root, "", "check", "rules", "deploy/alerts.yml");
 
+    [PromtoolFact]
+    public Task AShortNetworkFault_RaisesAlerts() =>
+        Tool.Accepts("promtool", SourceTree.Root, "", "test", "rules", "tests/Server.Tests/Deployment/alert-cases.yml");
+
     // The files that it names are made on the machine.
     [PromtoolFact]
     public Task Configuration_IsAcceptedByPrometheus() =>

@@ -102,6 +102,20 @@ public sealed class ClusterHealthTests
     }
 
     [Fact]
+    public void APeerThatIsNotProbed_DoesNotHideAnIsolation()
+    {
+        for (var second = 0; second < 6; second++)
+        {
+            _silos[0].Record(_table[1].SiloAddress, ProbeEvent.Missed);
+            _silos[0].Tick(_table);
+        }
+
+        Assert.True(_silos[0].IsIsolated);
+        _silos[0].Record(_table[2].SiloAddress, ProbeEvent.Received);
+        Assert.False(_silos[0].IsIsolated);
+    }
+
+    [Fact]
     public void ASiloThatWasShutDown_IsNoFault()
     {
         Kill(_table[1], _table[1].SiloAddress);
