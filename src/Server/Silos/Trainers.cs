@@ -1,19 +1,21 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Starling.Training.Threads;
 
 namespace Starling.Server.Silos;
 
 /// <summary>
-/// The training threads of a device. Each thread trains one client at a time, starting with the clients that have the most samples, and
-/// caches the models of the last 4 experiments. The CPU has one thread per core. A GPU has one thread, and clients queue for it.
+/// The training threads of a device. Each thread trains one client at a time, and caches the models of the last 4 experiments. Experiments
+/// take turns (<see cref="FairQueue{T}"/>). The CPU has one thread per core. A GPU has one thread, and clients queue for it.
 /// </summary>
 internal sealed class Trainers : IDisposable
 {
-    private readonly SemaphoreSlim _queued = new(0);
-    private readonly PriorityQueue<Action<ResidentModels>, (int MinusSamples, long Order)> _queue = new();
+    private readonly object _gate = new();
+    private readonly FairQueue<Action<ResidentModels>> _queue = new();
+    private readonly ConditionalWeakTable<LoadedExperiment, FairQueue<Action<ResidentModels>>.Lane> _lanes = [];
     private readonly Thread[] _threads;
-    private long _order;
-    private volatile bool _isOver;
+    private volatile bool _hasWork;
+    private bool _isOver;
 
     public Trainers(ComputeTarget target, int threads)
     {
@@ -27,6 +29,9 @@ internal sealed class Trainers : IDisposable
     }
 
     public ComputeTarget Target { get; }
+
+    /// <summary>How long <see cref="Dispose"/> waits. By default, this outlasts the 5 seconds after which a worker is killed.</summary>
+    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(8);
 
     public int Threads => _threads.Length;
 
@@ -62,23 +67,42 @@ internal sealed class Trainers : IDisposable
         }
     }
 
-    /// <summary>Stops the threads after their current work.</summary>
+    /// <summary>Stops the threads after their current work. A stuck thread is abandoned, and does not keep the process alive.</summary>
     public void Dispose()
     {
-        _isOver = true;
-        _queued.Release(Threads);
+        lock (_gate)
+        {
+            _isOver = true;
+            Monitor.PulseAll(_gate);
+        }
+
+        var start = Stopwatch.GetTimestamp();
         foreach (var thread in _threads)
-            thread.Join();
-        _queued.Dispose();
+        {
+            var left = StopTimeout - Stopwatch.GetElapsedTime(start);
+            if (left > TimeSpan.Zero)
+                thread.Join(left);
+        }
     }
 
     private Task Run(LoadedExperiment experiment, List<Piece> pieces)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var (left, failure) = (pieces.Count, default(Exception));
-        lock (_queue)
-            pieces.ForEach(piece => _queue.Enqueue(models => Do(piece, models), (-piece.Samples, _order++)));
-        _queued.Release(pieces.Count);
+        var lane = _lanes.GetValue(experiment, static loaded => new(WorkerLimit.For(loaded.Setup.Experiment)));
+        lock (_gate)
+        {
+            if (_isOver)
+                return Task.FromCanceled(new(canceled: true));
+            foreach (var piece in pieces)
+            {
+                _queue.Enqueue(lane, models => Do(piece, models), piece.Samples);
+                Monitor.Pulse(_gate);
+            }
+
+            _hasWork = true;
+        }
+
         return done.Task;
 
         void Do(Piece piece, ResidentModels models)
@@ -100,21 +124,42 @@ internal sealed class Trainers : IDisposable
     private void Run()
     {
         var models = new ResidentModels();
-        for (_queued.Wait(); !_isOver; _queued.Wait())
-        {
-            DoNext(models);
-            Signal.Look(_queued, static queued => queued.CurrentCount > 0);
-        }
+        while (DoNext(models))
+            Signal.Look(this, static trainers => trainers._hasWork);
     }
 
     // A method of its own, so that a thread that waits holds nothing of its last experiment.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void DoNext(ResidentModels models)
+    private bool DoNext(ResidentModels models)
     {
-        Action<ResidentModels> next;
-        lock (_queue)
-            next = _queue.Dequeue();
-        next(models);
+        if (WaitForWork() is not var (lane, work))
+            return false;
+        work(models);
+        lock (_gate)
+            _queue.FinishItem(lane, Stopwatch.GetTimestamp());
+        return true;
+    }
+
+    private (FairQueue<Action<ResidentModels>>.Lane, Action<ResidentModels>)? WaitForWork()
+    {
+        lock (_gate)
+        {
+            while (!_isOver)
+            {
+                if (_queue.StartNext(Stopwatch.GetTimestamp()) is { } next)
+                {
+                    // An item that waited for a worker may be able to start too.
+                    _hasWork = _queue.Count > 0;
+                    if (_hasWork)
+                        Monitor.Pulse(_gate);
+                    return next;
+                }
+
+                Monitor.Wait(_gate);
+            }
+
+            return null;
+        }
     }
 
     private sealed record Piece(int Samples, Action<ClientObjective> Work);

@@ -138,7 +138,11 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
     {
         var (trainers, experiment) = (silo.Resources.Trainers.First, await silo.Resources.LoadAsync("held"));
         for (var thread = 0; thread < trainers.Threads; thread++)
-            _ = trainers.Run(experiment, int.MaxValue, _ => until.Wait(_patience));
+        {
+            var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _ = trainers.Run(experiment, int.MaxValue, _ => held.TrySetResult() && until.Wait(_patience));
+            await held.Task.WaitAsync(_patience);
+        }
     }
 
     private void WithLog(ISiloBuilder silo, Action<ISiloBuilder>? more)

@@ -1,0 +1,19 @@
+namespace Starling.Server.Silos;
+
+/// <summary>The Python workers of a task, or of a Python model on GPUs. Any further thread would only wait for one of them.</summary>
+/// <param name="Pool">Equal for experiments that share their workers.</param>
+/// <param name="Workers">The number of workers, at least 1.</param>
+internal sealed record WorkerLimit(string Pool, int Workers)
+{
+    /// <summary>Returns the limit of a resolved experiment, or null if it can use any number of threads.</summary>
+    public static WorkerLimit? For(Experiment experiment)
+    {
+        var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
+        if (!model.IsInPython)
+            return null;
+        var pool = $"{experiment.Catalogue.Program?.Sha256} {experiment.Device}";
+        if (ComputeTarget.GpusOf(experiment.Device) is { Length: > 0 } gpus)
+            return new(pool, gpus.Length);
+        return model.IsTask ? new(pool, experiment.Parallelism ?? 1) : null;
+    }
+}
