@@ -1,9 +1,13 @@
+using Api = Starling.Protos.V1;
+
 namespace Starling.Client.Remote;
 
 /// <summary>Runs the experiments of a study on a server, which sends their run directories back.</summary>
 /// <param name="terminal">Gets messages about failures.</param>
 internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
 {
+    // Two equal runs of a study share a record, but each must fetch its own experiment. This set is also the lock of the records.
+    private readonly HashSet<string> _followed = [];
     private volatile bool _hasAnswered;
 
     /// <summary>Runs an experiment to its end, unless its run directory is there already.</summary>
@@ -17,30 +21,77 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
         if (known.Find(setup) is { } earlier && Manifest.Read(earlier.Manifest).Status == "diverged")
             return earlier.Path;
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
-        return RunAsync(experiment, observer, cancellation).GetAwaiter().GetResult();
+        var record = new RemoteRunRecord(experiment.Output.Directory, setup);
+        return RunAsync(experiment, record, observer, cancellation).GetAwaiter().GetResult();
     }
 
-    private async Task<string?> RunAsync(Experiment experiment, IRunObserver observer, CancellationToken cancellation)
+    private async Task<string?> RunAsync(
+        Experiment experiment, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)
     {
         var display = new Rounds(observer);
-        var id = await SubmitAsync(new(experiment), cancellation);
+        var id = await AttachAsync(record, cancellation) ?? await SubmitAsync(experiment, record, cancellation);
         var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(
             id, experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
+        if (code is ExitCode.Done or ExitCode.Diverged)
+        {
+            lock (_followed)
+                record.Delete();
+        }
+
         return code == ExitCode.Diverged ? null
             : display.Directory ?? throw new ServerException("The study was stopped; run the same command again to resume it.", code);
     }
 
-    // A server that took one run of the study comes back. If it took this one, too, and could not say so, it runs twice, to the same bits.
-    private async Task<string> SubmitAsync(ResolvedFile file, CancellationToken cancellation)
+    // Returns the id that an interrupted study submitted, or null if the run must be submitted.
+    private async Task<string?> AttachAsync(RemoteRunRecord record, CancellationToken cancellation)
+    {
+        string? id;
+        lock (_followed)
+        {
+            id = record.ReadId();
+            if (id is null || !_followed.Add(id))
+                return null;
+        }
+
+        try
+        {
+            var earlier = await RetryAsync(() => server.Get(id, cancellation), cancellation);
+            if (earlier.State == Api.State.Cancelled)
+                await server.Resume(id, cancellation);
+            return earlier.State == Api.State.Failed ? null : id;
+        }
+        catch (InputException)
+        {
+            // The experiment was deleted, or this is another server.
+            return null;
+        }
+    }
+
+    // If the server stored the experiment but its response was lost, the experiment runs twice, with identical results.
+    private async Task<string> SubmitAsync(Experiment experiment, RemoteRunRecord record, CancellationToken cancellation)
+    {
+        var file = new ResolvedFile(experiment);
+        var submitted = await RetryAsync(() => server.Submit(file, cancellation), cancellation);
+        lock (_followed)
+        {
+            _followed.Add(submitted.Id);
+            record.WriteId(submitted.Id);
+        }
+
+        return submitted.Id;
+    }
+
+    // A server that has responded before is expected to come back.
+    private async Task<Api.Experiment> RetryAsync(Func<Task<Api.Experiment>> call, CancellationToken cancellation)
     {
         for (var patience = new RetryPolicy(TimeProvider.System); ; await patience.PauseAsync(cancellation))
         {
             try
             {
-                var id = (await server.Submit(file, cancellation)).Id;
+                var response = await call();
                 _hasAnswered = true;
-                return id;
+                return response;
             }
             catch (ServerException e) when (e.IsAway && _hasAnswered && patience.IsLeft)
             {

@@ -1,0 +1,56 @@
+using Starling.Client.Commands;
+using Starling.Client.Remote;
+
+namespace Starling.Client.Tests.Remote;
+
+[Integration]
+public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<ServedFolder>
+{
+    private const string Yaml =
+        """
+        rounds: 1000
+        data: { source: digits, clients: 2, train_samples: 40 }
+        model: { kind: linear }
+        local: { steps: 2, batch_size: 16, learning_rate: 0.1 }
+        algorithm: { name: fedavg }
+        evaluation: { every: 0 }
+        """;
+
+    [Theory]
+    [InlineData("running", 1)]
+    [InlineData("cancelled", 1)]
+    [InlineData("unknown", 2)]
+    public async Task AResumedStudy_SubmitsARunAgain_OnlyIfTheServerLacksIt(string name, int submissions)
+    {
+        var folder = served.In(name);
+        var file = served.Write($"{name}.yaml", Yaml);
+        using var server = new ServerConnection(new Uri(served.Url), null);
+        var record = await InterruptStudy(file, folder);
+        if (name == "cancelled")
+            await served.RunAsync("cancel", File.ReadAllText(record).Trim());
+        if (name == "unknown")
+            File.WriteAllText(record, "of-another-server");
+
+        var (code, _, error) = await served.RunAsync("run", file, "--seeds", "1", "--out", folder);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Equal(submissions, await server.List(CancellationToken.None).CountAsync(experiment => experiment.Name == name));
+        Assert.False(File.Exists(record));
+    }
+
+    // Returns the file with the id of the submitted run.
+    private async Task<string> InterruptStudy(string file, string folder)
+    {
+        Directory.CreateDirectory(folder);
+        using var stop = new CancellationTokenSource();
+        var command = new RunCommand(new(TextWriter.Null, TextWriter.Null, IsInteractive: false), Catalogue.BuiltIn).Create();
+        var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", served.Url]);
+        var study = Task.Run(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }, stop.Token));
+        Assert.True(SpinWait.SpinUntil(() => study.IsCompleted || FindRecords().Any(), TimeSpan.FromMinutes(1)));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => study);
+        return Assert.Single(FindRecords());
+
+        IEnumerable<string> FindRecords() => Directory.GetFiles(folder, ".remote-*").Where(path => Path.GetExtension(path) != ".tmp");
+    }
+}
