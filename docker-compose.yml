@@ -124,20 +124,18 @@ services:
     networks: [cluster]
 
   # Runs one command as the administrator and exits: docker compose run --rm admin list
+  # It depends on no silo, so that it works while one of them is down.
   admin:
     image: starling/client:${STARLING_VERSION:-0.1.0}
     profiles: [admin]
     pull_policy: never
     entrypoint: [/bin/sh, -c, 'STARLING_TOKEN=$$(cat /run/secrets/admin_token) exec /app/starling "$$@"', starling]
     environment:
-      STARLING_SERVER: https://silo-1:5080
+      STARLING_SERVER: https://silo-1:5080,https://silo-2:5080
       SSL_CERT_FILE: /run/secrets/tls_authority
     secrets: [admin_token, tls_authority]
     volumes: ["client:/data"]
     tmpfs: ["/tmp:mode=1777,size=256m"]
-    depends_on:
-      silo-1:
-        condition: service_healthy
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]

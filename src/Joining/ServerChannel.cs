@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Net.Client;
 
@@ -47,9 +48,18 @@ internal static class ServerChannel
     /// <summary>Whether a call failed because connecting took too long. gRPC reports this as a cancellation without a message.</summary>
     public static bool IsConnectTimeout(RpcException failure) => Causes(failure).Any(cause => cause is TimeoutException);
 
-    private static string Reason(RpcException failure, Uri server) => IsConnectTimeout(failure)
-        ? $"no {(server.Scheme == "https" ? "TLS " : "")}connection was established within {_connectTimeout.TotalSeconds} seconds"
-        : failure.Status.Detail.TrimEnd('.');
+    private static string Reason(RpcException failure, Uri server)
+    {
+        if (IsConnectTimeout(failure))
+            return $"no {(server.Scheme == "https" ? "TLS " : "")}connection was established within {_connectTimeout.TotalSeconds} seconds";
+        return Causes(failure).OfType<SocketException>().FirstOrDefault() switch
+        {
+            null => failure.Status.Detail.TrimEnd('.'),
+            { SocketErrorCode: SocketError.ConnectionRefused } => "the connection was refused",
+            { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } => "the host name was not found",
+            var other => other.Message.TrimEnd('.'),
+        };
+    }
 
     // A relative path is a common reason for a missing file.
     private static string Authority() =>

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
-using Grpc.Net.Client;
 using Starling.Protos.V1;
 using Api = Starling.Protos.V1;
 
@@ -14,21 +13,27 @@ internal sealed class ServerConnection : IDisposable
 
     private const int PageSize = 500;
 
-    private readonly GrpcChannel _channel;
+    private readonly FailoverInvoker _servers;
     private readonly Api.Experiments.ExperimentsClient _experiments;
     private readonly Metadata _headers = [];
 
     /// <param name="patience">As for <see cref="ServerChannel.Open"/>.</param>
     public ServerConnection(Uri server, string? token, TimeSpan? patience = null)
+        : this([server], token, patience)
     {
-        (Address, Options) = (server, $"--server {server}");
-        _channel = ServerChannel.Open(server, patience);
-        _experiments = new(_channel);
+    }
+
+    /// <param name="servers">The addresses of one cluster, in order of preference.</param>
+    public ServerConnection(IReadOnlyList<Uri> servers, string? token, TimeSpan? patience = null)
+    {
+        Options = $"--server {string.Join(',', servers)}";
+        _servers = new(servers, patience);
+        _experiments = new(_servers);
         if (token is not null)
             _headers.Add("authorization", $"Bearer {token}");
     }
 
-    public Uri Address { get; }
+    public Uri Address => _servers.Address;
 
     /// <summary>The options of a command that name this server.</summary>
     public string Options { get; init; }
@@ -96,7 +101,7 @@ internal sealed class ServerConnection : IDisposable
     public IAsyncEnumerable<FileChunk> FetchRun(string id, bool allowsIncomplete, CancellationToken cancellation) =>
         Read(_experiments.FetchRun(new FetchRunRequest { Id = id, AllowIncomplete = allowsIncomplete }, With(cancellation)), cancellation);
 
-    public void Dispose() => _channel.Dispose();
+    public void Dispose() => _servers.Dispose();
 
     private CallOptions With(CancellationToken cancellation) => new(_headers, cancellationToken: cancellation);
 
@@ -166,6 +171,7 @@ internal sealed class ServerConnection : IDisposable
         }
         catch (RpcException e)
         {
+            _servers.ReportFailure();
             throw Translate(e, cancellation);
         }
     }

@@ -28,12 +28,11 @@ internal sealed class ServerOption(bool isAsked = true, bool allowsSeveral = fal
     /// <exception cref="InputException">Address or token file cannot be used.</exception>
     public ServerConnection Connect(ParseResult parsed)
     {
-        var (address, file) = (Address(parsed), parsed.GetValue(_token));
+        var addresses = Addresses(parsed);
+        var file = parsed.GetValue(_token);
         var token = file is null ? "" : $" {_token.Name} {(file.Contains(' ') ? $"'{file}'" : file)}";
-        return new(address, Token(parsed)) { Options = $"{_server.Name} {address}{token}" };
+        return new(addresses, Token(parsed)) { Options = $"{_server.Name} {string.Join<Uri>(',', addresses)}{token}" };
     }
-
-    public Uri Address(ParseResult parsed) => Parse(Text(parsed));
 
     /// <summary>The addresses in a comma-separated list; at least one.</summary>
     public Uri[] Addresses(ParseResult parsed) => [.. Text(parsed).Split(',', StringSplitOptions.TrimEntries).Select(Parse)];
