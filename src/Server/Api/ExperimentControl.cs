@@ -212,12 +212,26 @@ internal sealed class ExperimentControl(
         var (done, status) = (store.RoundsDone(id), store.Status(id));
         try
         {
-            return new(id, submission, status, done, done > 0 && store.Commit(id, done)?.MixedKernels == true);
+            return AddKernelNote(new(id, submission, status, done, done > 0 && store.Commit(id, done)?.MixedKernels == true));
         }
         catch (Exception e) when (e is StorageException or NewerVersionException)
         {
             return new(id, submission, status.Message == "" ? status with { Message = e.Message } : status, done, false);
         }
+    }
+
+    // The last commit of a complete experiment is final, whichever silo loads the experiment afterwards.
+    private ExperimentInfo AddKernelNote(ExperimentInfo info)
+    {
+        var isComplete = info.Status.Phase == ExperimentPhase.Complete;
+        if ((isComplete && !info.MixedKernels) || store.DescribeOtherKernels(info.Id, info.Submission) is not { } note)
+            return info;
+        return info with
+        {
+            MixedKernels = true,
+            Submission = info.Submission with { Notes = [.. info.Submission.Notes, note] },
+            Status = isComplete ? info.Status with { Message = $"{info.Status.Message} {note}".TrimStart() } : info.Status,
+        };
     }
 
     // List damaged experiments, too, and those of newer versions.

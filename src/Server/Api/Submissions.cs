@@ -109,6 +109,7 @@ internal sealed class Submissions(
             Submitter = files.Submitter,
             Clients = setup.Clients,
             ExternalClients = experiment.Data.ExternalClients,
+            Kernels = setup.Kernels.ToString(),
             Parameters = setup.Architecture.Parameters.Dim,
             Notes = WithoutFolder(setup.Notes, files.Folder),
         };

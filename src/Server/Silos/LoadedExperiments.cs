@@ -75,7 +75,9 @@ internal sealed partial class LoadedExperiments(
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
             experiment = experiment with { Device = OnGpu().IsMatch(submission.Resolved) ? "cuda" : "cpu" };
         experiment = BackendSetup.AsResolved(experiment, submission.Resolved);
-        return new(id, ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target), store, folder, stopping);
+        var setup = ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target);
+        store.CompareKernels(id, submission, setup);
+        return new(id, setup, store, folder, stopping);
     }
 
     // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.

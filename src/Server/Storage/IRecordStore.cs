@@ -139,4 +139,7 @@ internal enum Table
 
     /// <summary>The empty tombstone of a recently deleted experiment: <see cref="DeletedRecords"/>.</summary>
     Deletion,
+
+    /// <summary>A silo's kernel signature that differs from the submitted one: <see cref="KernelMismatch"/>.</summary>
+    OtherKernels = 15,
 }

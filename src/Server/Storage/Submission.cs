@@ -40,6 +40,10 @@ internal sealed record Submission(string Text, string Name, int Rounds, DateTime
     /// <summary>How many of them join from outside; 0 where an earlier version stored it.</summary>
     public int ExternalClients { get; init; }
 
+    /// <summary>The kernel signature of the silo that accepted the experiment. Null if an earlier version stored it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Kernels { get; init; }
+
     /// <summary>Number of parameters d.</summary>
     public long Parameters { get; init; }
 
