@@ -100,7 +100,10 @@ def load(path: AnyPath) -> Run:
     return Run(path)
 
 
-def run(experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyPath = "runs", **keys: Any) -> Run:
+def run(
+    experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyPath = "runs",
+    server: Union[str, Sequence[str], None] = None, token_file: Optional[AnyPath] = None, **keys: Any,
+) -> Run:
     """
     Run an experiment file and return its results.
 
@@ -109,14 +112,18 @@ def run(experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyP
     Args:
         experiment: The path of the experiment file, or its keys as a dict. Omit it if `keys` is the whole experiment.
         out: The directory under which the run directory is created.
+        server: Run on this server, such as "http://127.0.0.1:5080", and download the results. It may be a list of addresses of one
+            cluster. By default, the experiment runs on this machine.
+        token_file: A file with the token for `server`. By default, the token is read from $STARLING_TOKEN, if that is set.
         keys: Overrides for keys of the experiment file. You can pass one of your classes or functions in place of its name, and its file
             is then loaded as the plug-in. Those of a notebook need the package cloudpickle.
 
     Raises:
         RuntimeError: The run failed. The message contains the reason.
         TypeError: A value cannot be written to an experiment file, for example an instance of a module.
-        ValueError: The classes are not all defined in one file.
+        ValueError: The classes are not all defined in one file, or `token_file` is given without `server`.
     """
+    remote = server_options(server, token_file)
     if "seeds" in keys:
         raise TypeError("seeds: starling.run makes one run; call it with each seed=…, or use starling.study(arms, seeds=…)")
     if not isinstance(experiment, (str, os.PathLike)):
@@ -124,7 +131,7 @@ def run(experiment: Union[AnyPath, Mapping[str, Any], None] = None, *, out: AnyP
     definitions, progress = Definitions(), command.Progress()
     sets = [f"--set={key}={json.dumps(definitions.plain(key, value))}" for key, value in keys.items()]
     with definitions.plug_in() as program, _experiment_file(experiment) as path:
-        command.call(["run", *program, path, "--out", os.fspath(out), *sets, "--json"], progress.show)
+        command.call(["run", *program, path, "--out", os.fspath(out), *sets, *remote, "--json"], progress.show)
     result = Run(progress.directory)
     result._definitions = definitions.by_name
     return result
@@ -157,11 +164,9 @@ def join(
     Raises:
         RuntimeError: The server rejected the client, or the experiment did not complete. The message contains the reason.
     """
-    line = ["--server", server if isinstance(server, str) else ",".join(server), "--client-id", str(client), "--state", os.fspath(state)]
+    line = [*server_options(server, token_file), "--client-id", str(client), "--state", os.fspath(state)]
     if experiment:
         line += ["--experiment", experiment]
-    if token_file is not None:
-        line += ["--token-file", os.fspath(token_file)]
     if secure is not None:
         line += ["--secure", str(secure)]
     if device is not None:
@@ -172,6 +177,20 @@ def join(
         output: List[str] = []
         command.call(["join", *program, *samples_option, *line], output.append)
     return "".join(output).split()[-1]
+
+
+def server_options(server: Union[str, Sequence[str], None], token_file: Optional[AnyPath]) -> List[str]:
+    """Return the command-line options that select a server. There are none for a local run."""
+    if server is None:
+        if token_file is not None:
+            raise ValueError('token_file: a token is used only with a server; add server="https://HOST:5080"')
+        return []
+    if isinstance(server, Mapping):
+        raise TypeError('server: give an address, such as "http://127.0.0.1:5080", or a list of addresses')
+    options = ["--server", server if isinstance(server, str) else ",".join(server)]
+    if token_file is not None:
+        options += ["--token-file", os.fspath(token_file)]
+    return options
 
 
 # Paths in an experiment are relative to its file, so the file of one that consists of overrides is in the working directory.

@@ -10,11 +10,11 @@ import sys
 import tempfile
 from contextlib import ExitStack
 from pathlib import Path
-from typing import Any, Dict, Iterable, List, Mapping, Optional
+from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence, Union
 
 from . import command, display
 from .plug_ins import Definitions
-from .runs import AnyPath, Run
+from .runs import AnyPath, Run, server_options
 
 
 class Study:
@@ -41,7 +41,8 @@ class Study:
 
 def study(
     arms: Mapping[str, Mapping[str, Any]], *, seeds: int = 5, out: AnyPath = "study",
-    vary: Optional[Mapping[str, Iterable[Any]]] = None, measure: Optional[str] = None, **keys: Any,
+    vary: Optional[Mapping[str, Iterable[Any]]] = None, measure: Optional[str] = None,
+    server: Union[str, Sequence[str], None] = None, token_file: Optional[AnyPath] = None, **keys: Any,
 ) -> Study:
     """
     Run experiments over several seeds, and test whether their results differ from those of the first.
@@ -54,12 +55,14 @@ def study(
         out: The study directory. Calling again with the same arguments continues an interrupted study.
         vary: Runs a parameter sweep over one or two dotted keys, as in {"data.partition.alpha": [0.1, 1, 10]}.
         measure: The column of metrics.csv to tune and compare by, such as "mean_node_accuracy".
+        server: Run the experiments on this server, as in `run`. By default, they run on this machine.
+        token_file: A file with the token for `server`. By default, the token is read from $STARLING_TOKEN, if that is set.
         keys: The keys that all arms have. An arm's key replaces the whole section of that name.
 
     Raises:
         RuntimeError: The study failed. The message contains the reason.
         TypeError: A value cannot be written to an experiment file.
-        ValueError: A name cannot be that of a file, or the classes are not all defined in one file.
+        ValueError: A name cannot be that of a file, the classes are not all defined in one file, or `token_file` lacks `server`.
     """
     if not isinstance(arms, Mapping) or not all(isinstance(arm, Mapping) for arm in arms.values()):
         raise TypeError('arms: give a dict of experiments by name, as in {"fedavg": {}, "scaffold": {"algorithm": {"name": "scaffold"}}}')
@@ -68,6 +71,7 @@ def study(
     definitions = Definitions()
     experiments = {name: {key: definitions.plain(key, value) for key, value in {**keys, "name": name, **arm}.items()} for name, arm in arms.items()}
     options = [*_vary_options(vary or {}, definitions), *([] if measure is None else [f"--measure={measure}"])]
+    options += server_options(server, token_file)
     with ExitStack() as stack:
         folder = stack.enter_context(tempfile.TemporaryDirectory())
         for name, experiment in experiments.items():

@@ -1,0 +1,30 @@
+"""starling.run and starling.study on a server."""
+
+import pytest
+from conftest import DIGITS, call
+from test_clients import serve  # noqa: F401
+
+import starling
+
+KEYS = {**DIGITS, "model": {"kind": "linear"}}
+
+
+@pytest.mark.engine_only
+def test_a_run_and_a_study_execute_on_the_server_with_its_token(folder, serve):  # noqa: F811
+    _, output = call("token", "create", "--role", "admin", "--data", "served")
+    [token] = [line for line in output.splitlines() if len(line.split()) == 1]
+    (folder / "token").write_text(token)
+    server = serve()
+
+    run = starling.run(KEYS, server=server, token_file=folder / "token")
+    study = starling.study({"arm": {}}, seeds=1, server=[server, server], token_file="token", **KEYS)
+
+    [of_study] = study.runs["arm"]
+    assert run.hash == of_study.hash == starling.run(KEYS).hash
+    _, listed = call("list", "--json", "--server", server, "--token-file", "token")
+    assert run.path.name in listed and of_study.path.name in listed
+
+
+def test_a_token_without_a_server_is_rejected():
+    with pytest.raises(ValueError, match="only with a server"):
+        starling.run(KEYS, token_file="token")
