@@ -93,7 +93,15 @@ internal sealed class RunDownloads(
         var info = await RequireStopped(id);
         if (silo.Store.RoundsDone(id) == 0)
             throw new ApiProblem(ProblemKind.Precondition, $"Experiment {id} has no committed round, so there is nothing to fetch.");
-        await IncompleteRun.Write(new(folder), new(id, silo, grains, log), info.Submission, info.Status);
+        try
+        {
+            await IncompleteRun.Write(new(folder), new(id, silo, grains, log), info.Submission, info.Status);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new ApiProblem(ProblemKind.Unavailable, $"Experiment {id} was still being stopped; fetch it again.");
+        }
+
         await RequireStopped(id);
         var files = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Select(path => DescribeFile(folder, path));
         return [.. files.OrderBy(file => file.Name != FirstFile).ThenBy(file => file.Name, StringComparer.Ordinal)];

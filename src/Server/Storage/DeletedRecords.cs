@@ -23,7 +23,19 @@ internal static class DeletedRecords
     /// <summary>Makes an inactive experiment disappear. Call <see cref="Purge"/> next.</summary>
     public static void MarkDeleted(IRecordStore records, string id)
     {
-        records.Write(new(id, Table.Deletion), []);
+        var tombstone = new RecordKey(id, Table.Deletion);
+        try
+        {
+            records.Write(tombstone, []);
+        }
+        catch (IOException)
+        {
+            // A full disk has no room for the tombstone. The experiment stays listed meanwhile, so the deletion can be repeated.
+            foreach (var table in (Table[])[Table.RunFile, Table.Client, Table.Server, Table.Input])
+                records.DeleteAll(id, table);
+            records.Write(tombstone, []);
+        }
+
         records.Delete(new(id, Table.Submission));
     }
 

@@ -1,0 +1,98 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Starling.Server.Tests.Silos;
+
+/// <summary>A <see cref="TestSilo"/> does not start its cleaner, so it leaves what a crash before the clean-up would.</summary>
+[Integration]
+public sealed class DiskCleanerTests : IDisposable
+{
+    private readonly TempFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task CleanUp_WaitsForEarlierSilos_AndFinishesAfterARestart()
+    {
+        string id;
+        await using (var silo = await TestSilo.Start(_folder.Path, builder => EarlierSilo.AddTo(builder, nameof(ICleanupGrain))))
+        {
+            id = await silo.Begin(Digits.Of("fedspeed"));
+            await silo.End(id);
+            var deletion = new ExperimentDeletion(silo.Resources, silo.Grains, NullLogger<ExperimentDeletion>.Instance);
+
+            Assert.False(silo.Of<DiskCleaner>().Sweep(CancellationToken.None));
+            Assert.Contains("update all silos", (await Assert.ThrowsAsync<ApiProblem>(() => deletion.Delete(id, null))).Message);
+            Assert.Contains(Table.Client, silo.Store.Records.Tables(id));
+        }
+
+        Directory.CreateDirectory(_folder["incoming/fetch-1"]);
+        Directory.CreateDirectory(_folder["inputs/my-data"]);
+        await using var server = await RunningServer.Start(_folder.Path);
+
+        await FederationHost.Until(() => !Directory.Exists(_folder[$"experiments/{id}/client"]), "the client states are removed");
+        Assert.Equal(["my-data"], Directory.GetDirectories(_folder["inputs"]).Select(Path.GetFileName));
+        Assert.Empty(Directory.GetDirectories(_folder["incoming"]));
+    }
+
+    [Fact]
+    public async Task RemovedStates_AreNotTakenForDamage()
+    {
+        await using var silo = await TestSilo.Start(_folder.Path);
+        var id = await silo.Begin(Digits.Of("fedspeed"));
+        var status = await silo.End(id);
+        await FederationHost.Until(() => silo.Of<DiskCleaner>().Sweep(CancellationToken.None), "a sweep succeeds");
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => silo.Load(id, NullLogger.Instance));
+        await File.WriteAllTextAsync(_folder[$"experiments/{id}/status/0/000000000.row"], "damaged");
+        Assert.True(await silo.Grains.GetGrain<IExperimentGrain>(id).Resume());
+
+        Assert.Equal(status, silo.Store.Status(id));
+        Assert.Equal(4, silo.Store.RoundsDone(id));
+    }
+
+    [Fact]
+    public async Task Sweep_FinishesDeletions_AndRemovesLateRecordsAndTombstones()
+    {
+        await using var silo = await TestSilo.Start(_folder.Path);
+        var records = silo.Store.Records;
+        await silo.LoadByHand("deleted", Digits.Of("fedavg"));
+        await silo.LoadByHand("intact", Digits.Of("fedavg"));
+        DeletedRecords.MarkDeleted(records, "deleted");
+        records.Write(new("intact", Table.Deletion), []);
+        var time = new FakeTimeProvider();
+        using var cleaner = new DiskCleaner(silo.Resources with { Time = time }, _folder["inputs"], NullLogger<DiskCleaner>.Instance);
+
+        await FederationHost.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep succeeds");
+        Assert.Equal([Table.Deletion], records.Tables("deleted"));
+        await silo.Grains.GetGrain<IExperimentGrain>("deleted").Touch();
+        await silo.Grains.GetGrain<IExperimentGrain>("deleted").Published("hash", "");
+        Assert.Equal([Table.Deletion], records.Tables("deleted"));
+        records.Write(new("deleted", Table.Client, 1, 1), [1]);
+        time.Advance(DiskCleaner.TombstoneLifetime);
+        cleaner.Sweep(CancellationToken.None);
+
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path, "deleted*", SearchOption.AllDirectories));
+        Assert.Equal([Table.Submission, Table.Status], records.Tables("intact"));
+    }
+
+    [Fact]
+    public async Task OfAConcurrentDeleteAndResume_ExactlyOneSucceeds()
+    {
+        await using var silo = await TestSilo.Start(_folder.Path);
+        for (var attempt = 0; attempt < 10; attempt++)
+        {
+            var id = $"race-{attempt}";
+            await silo.LoadByHand(id, Digits.Of("fedavg", rounds: 100_000));
+            var grain = silo.Grains.GetGrain<IExperimentGrain>(id);
+
+            var early = attempt % 2 == 0 ? grain.Resume() : null;
+            var results = await Task.WhenAll(grain.Delete(), early ?? grain.Resume());
+
+            Assert.NotEqual(results[0], results[1]);
+            Assert.Equal(results[1], silo.Store.Records.HasSubmission(id));
+            Assert.Equal(results[1], await grain.Cancel());
+        }
+    }
+}
