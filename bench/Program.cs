@@ -36,8 +36,15 @@ benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);
 benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
-var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => [.. benchmarks.Keys] };
-names.AcceptOnlyFromAmong([.. benchmarks.Keys]);
+string[] known = [.. benchmarks.Keys, CoreBenchmark.Name];
+var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
+names.AcceptOnlyFromAmong(known);
+var only = new Option<string[]>("--only")
+{
+    Description = "With core, which ignores --runs: measure this experiment, and keep the results of the others. Can be repeated.",
+    DefaultValueFactory = _ => CoreBenchmark.Experiments,
+};
+only.AcceptOnlyFromAmong(CoreBenchmark.Experiments);
 var runs = new Option<int>("--runs")
 {
     Description = "Number of runs of each program, an integer >= 1. The programs run alternately.",
@@ -46,16 +53,18 @@ var runs = new Option<int>("--runs")
 };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md.\n"
-    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs };
+    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only };
 command.SetAction(async (parsed, cancellation) =>
 {
+    benchmarks.Add(CoreBenchmark.Name, (_, token) => CoreBenchmark.RunAsync(parsed.GetValue(only)!, token));
     foreach (var name in parsed.GetValue(names)!)
     {
         var kernels = KernelSignature.Here(usesTorch: false, ComputeTarget.Host);
+        var arguments = name == CoreBenchmark.Name ? name : $"{name} --runs {parsed.GetValue(runs)}";
         var section = $"""
             {await benchmarks[name](Math.Max(1, parsed.GetValue(runs)), cancellation)}
 
-            Measured with `bench/run {name} --runs {parsed.GetValue(runs)}` on {Cores.Machine()}. Kernel signature: `{kernels}`.
+            Measured with `bench/run {arguments}` on {Cores.Machine()}. Kernel signature: `{kernels}`.
             """;
         var page = await File.ReadAllTextAsync(Checkout.Page, cancellation);
         await File.WriteAllTextAsync(Checkout.Page, MarkedPage.With(page, name, section), cancellation);

@@ -10,7 +10,6 @@ internal sealed class Silos : IDisposable
 {
     // Who asks more often takes time from the rounds.
     private static readonly TimeSpan _glance = TimeSpan.FromMilliseconds(500);
-    private const int MostGlances = 600;
 
     private readonly List<Process> _processes = [];
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-silos-");
@@ -28,6 +27,12 @@ internal sealed class Silos : IDisposable
             return _processes[0];
         }
     }
+
+    /// <summary>The longest wait for an experiment.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The bytes that all silos have written so far.</summary>
+    public long BytesWritten => _processes.Sum(process => WrittenBytes.OfProcess(process.Id));
 
     /// <summary>What the first silo has logged.</summary>
     public string Log => File.ReadAllText(Path.Combine(_folder.FullName, "0.log"));
@@ -55,7 +60,7 @@ internal sealed class Silos : IDisposable
     /// <param name="experiment">The experiment file.</param>
     /// <param name="cancellation">Ends the wait.</param>
     /// <param name="clients">Runs its external clients to their end, given the address of gRPC; null: it has none.</param>
-    /// <exception cref="StarlingException">It was refused, or did not end well within five minutes.</exception>
+    /// <exception cref="StarlingException">It was refused, or did not end well within <see cref="Timeout"/>.</exception>
     public async Task<Measurement> RunAsync(string experiment, CancellationToken cancellation, Func<string, Task>? clients = null)
     {
         var clock = Stopwatch.StartNew();
@@ -65,7 +70,10 @@ internal sealed class Silos : IDisposable
         await (clients?.Invoke(_urls.Value.Grpc) ?? Task.CompletedTask);
         var (url, state) = ($"{_urls.Value.Http}/v1/experiments/{sent.Output.Trim()}", default(JsonElement));
         await UntilAsync($"the end of {experiment}", async () =>
-            (state = await _http.GetFromJsonAsync<JsonElement>(url, cancellation)).GetProperty("state").GetString() == "complete", cancellation);
+            (state = await _http.GetFromJsonAsync<JsonElement>(url, cancellation)).GetProperty("state").GetString()
+                is not ("queued" or "running"), cancellation);
+        if (state.GetProperty("state").GetString() != "complete")
+            throw new StarlingException($"{experiment} did not complete: {state}");
         var path = Path.Combine(_folder.FullName, "metrics.csv");
         await File.WriteAllBytesAsync(path, await _http.GetByteArrayAsync($"{url}/files/metrics.csv", cancellation), cancellation);
         var peak = _processes.Max(process => Programs.PeakOf(process.Id));
@@ -115,7 +123,7 @@ internal sealed class Silos : IDisposable
     {
         for (var glances = 0; !await isThere(); glances++)
         {
-            if (glances == MostGlances || _processes.Exists(process => process.HasExited))
+            if (glances * _glance >= Timeout || _processes.Exists(process => process.HasExited))
             {
                 var logs = _folder.GetFiles("*.log").SelectMany(log => File.ReadLines(log.FullName).TakeLast(5));
                 throw new StarlingException($"Waited in vain for {what}. The silos said last:\n{string.Join('\n', logs)}");
