@@ -10,6 +10,7 @@ internal static class Failures
             return Report(inner, error);
         var (code, messages) = failure switch
         {
+            _ when MemoryCheck.ExplainFailure(failure) is { } text => (ExitCode.Failed, [text]),
             InputException input => (ExitCode.BadInput, input.Faults),
             DivergedException => (ExitCode.Diverged, [failure.Message]),
             ServerException server => (server.Code, [failure.Message]),

@@ -4,15 +4,14 @@ namespace Starling.Rounds;
 internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecutor
 {
     private readonly WorkAhead _work;
-    private readonly MessageStore _uploads;
 
     // The clients that have finished and wait for their aggregation. Their states and uploads count towards max_memory.
-    private readonly Dictionary<int, (RoundReply Reply, CachedState? State)> _finished = [];
+    private readonly Dictionary<int, (RoundReply Reply, CacheEntry Upload, CacheEntry? State)> _finished = [];
     private int[] _aggregated = [];
     private CancellationToken _cancellation;
 
     public AsynchronousThreads(RunSetup setup, Workers workers)
-        : base(setup, workers) => (_work, _uploads) = (new(workers, Prepare), new(setup.Clients, Cache));
+        : base(setup, workers) => _work = new(workers, Prepare);
 
     public ModelVersions Versions { get; } = new(store: null);
 
@@ -30,9 +29,8 @@ internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecuto
             return;
         }
 
-        _uploads.Discard(client);
-        if (finished.State is { } state)
-            Cache.Drop(state, by: null);
+        Cache.Drop(finished.Upload);
+        Cache.Drop(finished.State);
     }
 
     public override void Commit()
@@ -49,10 +47,18 @@ internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecuto
         var clients = _aggregated = task.Clients;
         var (replies, reduction) = (Array.ConvertAll(clients, client => Finish(client, cancellation)), new Reduction(Setup, task));
         ThreadTeam.Share(Math.Clamp(clients.Length, 1, Workers.Networks.Count), clients.Length, (_, i) =>
-            reduction.Add(clients[i], Setup.Data.Partition.Count(clients[i]), _uploads.Take(clients[i])));
+            reduction.Add(clients[i], Setup.Data.Partition.Count(clients[i]), TakeUpload(clients[i])));
         if (task.Round == Setup.Experiment.Rounds)
             _work.Stop();
         return new(replies, reduction.Total);
+    }
+
+    private WireBuffer TakeUpload(int client)
+    {
+        var entry = _finished[client].Upload;
+        var upload = Cache.CopyEncoded(entry)!;
+        Cache.Drop(entry);
+        return upload;
     }
 
     private Func<ClientObjective, ClientUpdate> Prepare(int client, int version)
@@ -67,8 +73,7 @@ internal sealed class AsynchronousThreads : ThreadExecutor, IAsynchronousExecuto
             return finished.Reply;
         _cancellation = cancellation;
         var update = _work.Take(client);
-        _uploads.Post(client, update.Message);
-        _finished[client] = (update.Reply, update.State is { } state ? Cache.Put(state) : null);
+        _finished[client] = (update.Reply, Cache.PutMessage(update.Message), update.State is { } state ? Cache.PutState(state) : null);
         return update.Reply;
     }
 }

@@ -29,6 +29,13 @@ internal sealed class Reduction
     /// <summary>The sum once every client has been added. Null if there is none.</summary>
     public object? Total => _sums.Total;
 
+    /// <summary>
+    /// Whether clients must start in ascending order, so that few uploads and sums wait. Otherwise the largest start first, which balances
+    /// the threads better, but may leave most uploads waiting in memory.
+    /// </summary>
+    public static bool NeedsAscendingOrder(RunSetup setup, int participants) =>
+        participants * setup.Problem.ModelBytes > MemoryEstimate.MaxWaitingBytes;
+
     /// <inheritdoc cref="SumTree.SumOf"/>
     public object SumOf(int first, int count) => _sums.SumOf(first, count)!;
 

@@ -9,7 +9,8 @@ internal sealed class RoundLoop
 
     public RoundLoop(RunSetup setup)
     {
-        var workers = new Workers(setup.Experiment.Parallelism!.Value, setup.Architecture, setup.Data.Train);
+        var threads = MemoryEstimate.Of(setup).LimitThreads(setup.Experiment.Parallelism!.Value);
+        var workers = new Workers(threads, setup.Architecture, setup.Data.Train);
         _evaluation = new RoundEvaluation(setup, workers);
         Rounds = RoundEngine.InProcess(setup, workers);
     }

@@ -1,12 +1,12 @@
 namespace Starling.Rounds;
 
-/// <summary>An executor whose clients run on this process's threads. Their states are in memory, or in a file beyond max_memory.</summary>
+/// <summary>An executor whose clients run on this process's threads. A <see cref="StateCache"/> holds their states.</summary>
 internal abstract class ThreadExecutor : IExecutor
 {
     protected ThreadExecutor(RunSetup setup, Workers workers)
     {
         (Setup, Workers) = (setup, workers);
-        Cache = new(setup.Runtime.Rows, setup.MaxMemory, setup.Experiment.Output.Directory);
+        Cache = new(setup, setup.Experiment.Output.Directory);
         States = new(setup.Runtime, Cache);
     }
 
@@ -35,7 +35,7 @@ internal abstract class ThreadExecutor : IExecutor
 /// <summary>Trains the participants of a synchronous round in parallel, and sums their uploads as they finish.</summary>
 internal sealed class ClientThreads(RunSetup setup, Workers workers) : ThreadExecutor(setup, workers)
 {
-    private (int Client, object? State)[] _next = [];
+    private (int Client, CacheEntry? State)[] _next = [];
 
     public override void Commit()
     {
@@ -50,16 +50,25 @@ internal sealed class ClientThreads(RunSetup setup, Workers workers) : ThreadExe
 
     protected override RoundWork Run(RoundTask task, CancellationToken cancellation)
     {
-        var (replies, reduction) = (new RoundReply[task.Clients.Length], new Reduction(Setup, task));
-        _next = new (int, object?)[replies.Length];
-        Workers.ForEach(task.Clients, Setup.Data.Partition.Count, (client, objective) =>
-        {
-            var update = ClientStep.Train(Setup, client, StateOf(client), task.Broadcast!, objective, cancellation);
-            var index = Array.BinarySearch(task.Clients, client);
-            (replies[index], _next[index]) = (update.Reply, (client, update.State));
-            reduction.Add(client, update.Samples, update.Message);
-        });
+        var replies = new RoundReply[task.Clients.Length];
+        var reduction = new Reduction(Setup, task);
+        _next = new (int, CacheEntry?)[replies.Length];
+        if (Reduction.NeedsAscendingOrder(Setup, task.Clients.Length))
+            Workers.ForEachInOrder(task.Clients, Train);
+        else
+            Workers.ForEach(task.Clients, Setup.Data.Partition.Count, Train);
         task.Broadcast?.Recycle();
         return new(replies, reduction.Total);
+
+        void Train(int client, ClientObjective objective)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            using var state = Setup.Runtime.HasClientState ? States.Borrow(client) : null;
+            var update = ClientStep.Train(Setup, client, state?.Value, task.Broadcast!, objective, cancellation);
+            var index = Array.BinarySearch(task.Clients, client);
+            replies[index] = update.Reply;
+            _next[index] = (client, update.State is null ? null : Cache.PutState(update.State));
+            reduction.Add(client, update.Samples, update.Message);
+        }
     }
 }

@@ -22,9 +22,15 @@ internal sealed class Workers(int count, Architecture architecture, Dataset trai
     /// <param name="samples">Returns a client's number of samples. Clients with more samples start earlier.</param>
     /// <param name="work">Gets the client and the thread's objective. Called for every client, even if one fails.</param>
     /// <exception cref="Exception">The failure of the lowest client, so that it does not depend on the number of threads.</exception>
-    internal void ForEach(int[] clients, Func<int, int> samples, Action<int, ClientObjective> work)
+    internal void ForEach(int[] clients, Func<int, int> samples, Action<int, ClientObjective> work) =>
+        Run(WorkBatches.Split(clients, samples, count), work);
+
+    /// <summary>Like <see cref="ForEach"/>, but starts the clients one by one in the given order.</summary>
+    internal void ForEachInOrder(int[] clients, Action<int, ClientObjective> work) =>
+        Run([.. clients.Select((_, index) => new ArraySegment<int>(clients, index, 1))], work);
+
+    private void Run(List<ArraySegment<int>> portions, Action<int, ClientObjective> work)
     {
-        var portions = WorkBatches.Split(clients, samples, count);
         var failures = new SortedDictionary<int, Exception>();
         var objectives = Array.ConvertAll(_networks, On);
         ThreadTeam.Share(count, portions.Count, (thread, portion) =>

@@ -44,6 +44,7 @@ public sealed record AdamRule(double Beta1, double Beta2, double Epsilon, bool B
     private Vector Move(Vector x, Vector m, Vector v, LocalOptions options, int round)
     {
         var next = x.Clone();
+        using var temporaries = new VectorScope();
         var direction = m / v.Sqrt().Affine(1, Epsilon);
         new Contracts.Step((float)options.RateAt(round), (float)options.WeightDecay).Apply(next, direction);
         return next;

@@ -37,7 +37,8 @@ public abstract class AlgorithmRuntime
     internal abstract (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields { get; }
 
     /// <summary>
-    /// The minimum size in bytes of each state or message that is stored or sent in one piece. It may exceed the size limit.
+    /// The minimum size in bytes of each state or message that is stored or sent in one piece. It may exceed the size limit. The
+    /// states come first: that of the server, if there is one, and then that of a client or node.
     /// </summary>
     internal abstract LeastSize[] LeastSizes { get; }
 

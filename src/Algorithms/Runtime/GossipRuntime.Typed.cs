@@ -59,7 +59,8 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
             var (state, message) = _algorithm.Send(before.State, PartedObjective.Wrap(f, ctx), ctx);
             var slots = Slots.Save(before.Slots, ctx);
             _messages.Replace(message, leaf => RequireFinite(leaf, "message", ctx));
-            var next = _nodes.Keep(new(state, slots), scope);
+            var isUnchanged = ReferenceEquals(state, before.State) && ReferenceEquals(slots, before.Slots);
+            var next = isUnchanged ? before : _nodes.Keep(new(state, slots), scope);
             return new SendReply(next, _messages.Encode(message, scope), ctx.Steps);
         });
     }

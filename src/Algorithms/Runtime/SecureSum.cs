@@ -112,8 +112,9 @@ internal sealed class IntegerSums(IntegerLayout layout) : StateCodec
             ((WireBuffer)state).Recycle();
     }
 
-    internal override void Recycle(object state, object by, object? earlier) =>
-        Recycle(state, ReferenceEquals(state, earlier) ? earlier : by);
+    internal override void VisitVectors(object state, Action<Vector> visit)
+    {
+    }
 
     /// <summary>The same buffer.</summary>
     /// <exception cref="CodecException">It has another length than integers have.</exception>

@@ -29,8 +29,8 @@ public abstract class StateCodec
     /// <param name="by">The state that replaces it and may share vectors with it; null: none does.</param>
     public abstract void Recycle(object state, object? by = null);
 
-    /// <summary>The same where an earlier state, which may share vectors with it too, is still in use; null: none is.</summary>
-    internal abstract void Recycle(object state, object by, object? earlier);
+    /// <summary>Calls back for every vector in a state.</summary>
+    internal abstract void VisitVectors(object state, Action<Vector> visit);
 }
 
 /// <summary>The codec of a state of a known type, and the lifetime of its vectors, which outlive the scope they were made in.</summary>
@@ -61,12 +61,7 @@ internal sealed class StateCodec<T>(Vector like, ClientSlots? slots = null) : St
             Visit((T)by, visit);
     });
 
-    internal override void Recycle(object state, object by, object? earlier) => Recycle((T)state, visit =>
-    {
-        Visit((T)by, visit);
-        if (earlier is not null)
-            Visit((T)earlier, visit);
-    });
+    internal override void VisitVectors(object state, Action<Vector> visit) => Visit((T)state, visit);
 
     /// <summary>Recycles the vectors of a state that is not used any more.</summary>
     /// <param name="state">The state.</param>

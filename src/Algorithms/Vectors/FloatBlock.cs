@@ -39,7 +39,7 @@ public readonly struct FloatBlock
 
     private static unsafe FloatBlock Allocate(int length, int room, int gap)
     {
-        var array = GC.AllocateUninitializedArray<float>(room + LineNumbers - 1 + gap, pinned: true);
+        var array = MemoryBudget.AllocatePinned(room + LineNumbers - 1 + gap);
         var address = (nint)Unsafe.AsPointer(ref MemoryMarshal.GetArrayDataReference(array));
         return new(array, (int)(-address & (LineBytes - 1)) / sizeof(float), length);
     }

@@ -31,12 +31,10 @@ public static class FloatPool
         if (length < Large && Own.TryTake(length, out var block))
             return block;
         var room = RoomFor(length);
-        var stack = StackFor(room);
-        lock (stack)
-        {
-            if (stack.TryPop(out block))
-                return block.For(length);
-        }
+        if (TryTake(room, out block))
+            return block.For(length);
+        if (length >= Large && MemoryBudget.MakeRoom((long)sizeof(float) * room) && TryTake(room, out block))
+            return block.For(length);
 
         var fresh = FloatBlock.Allocate(length, room);
         if (Poison)
@@ -68,6 +66,13 @@ public static class FloatPool
                 stack.TrimExcess();
             }
         }
+    }
+
+    private static bool TryTake(int room, out FloatBlock block)
+    {
+        var stack = StackFor(room);
+        lock (stack)
+            return stack.TryPop(out block);
     }
 
     private static int RoomFor(int length)

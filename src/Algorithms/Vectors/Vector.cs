@@ -8,6 +8,7 @@ namespace Starling.Algorithms.Vectors;
 public sealed class Vector
 {
     private VectorStorage? _storage;
+    private int _owners;
 
     /// <summary>Wraps existing storage. The vector belongs to the thread's current scope, if there is one.</summary>
     /// <param name="storage">The storage of the elements.</param>
@@ -108,6 +109,16 @@ public sealed class Vector
     {
         _storage?.Recycle();
         _storage = null;
+    }
+
+    /// <summary>Counts a state that contains the vector. Successive states of a client may share vectors. Thread-safe.</summary>
+    internal void AddOwner() => Interlocked.Increment(ref _owners);
+
+    /// <summary>Undoes <see cref="AddOwner"/>, and recycles the vector if no state contains it any longer.</summary>
+    internal void RemoveOwner()
+    {
+        if (Interlocked.Decrement(ref _owners) == 0)
+            Recycle();
     }
 
     /// <summary>x + y.</summary>

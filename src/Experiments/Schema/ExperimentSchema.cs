@@ -107,9 +107,9 @@ internal static class ExperimentSchema
             TimeSchema.CheckSchedule),
         new("evaluation", OptionKind.Section, "Which metrics are computed, and how often.") { Section = EvaluationSchema.Keys(catalogue) },
         new("output", OptionKind.Section, "Output files and checkpoints.") { Section = Output },
-        new("max_memory", OptionKind.Size, "Memory limit for client or node states. States that do not fit go to a file.")
+        new("max_memory", OptionKind.Size, "Memory limit for client states and gossip messages. What does not fit goes to a file.")
         {
-            Min = 1_000_000, DefaultText = "half of the machine's memory",
+            Min = 1_000_000, DefaultText = "half of the process's memory, or a quarter of a GPU's",
         },
     ]);
 

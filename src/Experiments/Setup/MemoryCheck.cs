@@ -1,3 +1,5 @@
+using Starling.Algorithms.Vectors;
+
 namespace Starling.Experiments.Setup;
 
 /// <summary>Checks that what the server must hold at once fits in <c>max_memory</c>.</summary>
@@ -9,6 +11,18 @@ internal static class MemoryCheck
         CheckVersions(setup);
         CheckUpdates(setup);
     }
+
+    /// <summary>Rejects an experiment that cannot train even one client in this process.</summary>
+    /// <exception cref="InputException">It cannot.</exception>
+    public static void CheckMinimum(RunSetup setup)
+    {
+        var needed = MemoryEstimate.Of(setup).Minimum;
+        if (needed > MemoryBudget.Limit)
+            throw new InputException($"model: its vectors and the data take at least {needed / 1e9:0.##} GB. {MemoryBudget.Exhausted}");
+    }
+
+    /// <summary>Returns the limit and the remedy if a failure is due to a lack of memory, and null otherwise.</summary>
+    public static string? ExplainFailure(Exception failure) => MemoryBudget.IsExhausted(failure) ? MemoryBudget.Exhausted : null;
 
     // Of every version of the model on which somebody works, the server keeps the message.
     private static void CheckVersions(RunSetup setup)
@@ -28,8 +42,7 @@ internal static class MemoryCheck
     // Aggregators and codes see all updates of a round at once.
     private static void CheckUpdates(RunSetup setup)
     {
-        // Where a client's probability is unknown, it may always be there.
-        var updates = Enumerable.Range(0, setup.Clients).Select(setup.Participation.Probability).Sum(p => double.IsNaN(p) ? 1 : p);
+        var updates = MemoryEstimate.Of(setup).Participants;
         var (key, vectors, most) = setup.Runtime.Federated switch
         {
             { Settings.Aggregation: not null } => ("aggregation", 1, setup.MaxMemory),

@@ -121,7 +121,15 @@ public sealed record RunSetup
     public bool NeedsProbabilities => Experiment.Algorithm.Options["weighting"] is "inverse_probability";
 
     /// <summary>Memory limit for client or node states, in bytes: <c>max_memory</c>, or half of the available memory.</summary>
-    public long MaxMemory => Experiment.MaxMemory ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+    public long MaxMemory => Experiment.MaxMemory ?? MemoryBudget.Limit / 2;
+
+    /// <summary>Whether states and other vectors are in this process's heap, and not on a GPU.</summary>
+    internal bool IsOnHost => Start.Storage is FlatStorage;
+
+    /// <summary><see cref="MaxMemory"/>, except that the default for states on a GPU is a quarter of its memory.</summary>
+    internal long CacheBytes => Experiment.MaxMemory is null && !IsOnHost && ComputeTarget.GpusOf(Experiment.Device) is [var gpu, ..]
+        ? (GpuMemory.ReadTotalBytes(gpu) / 4) ?? MaxMemory
+        : MaxMemory;
 
     /// <summary>Number of clients or nodes N, simulated and external.</summary>
     public int Clients => Problem.Clients;

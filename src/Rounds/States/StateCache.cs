@@ -1,111 +1,286 @@
+using Starling.Algorithms.Catalogue;
+
 namespace Starling.Rounds.States;
 
 /// <summary>
-/// States in memory as long as they fit, those put there longest ago encoded in a file beyond it. May be used from several threads; a
-/// state that was taken stays usable when it goes to the file, and comes back with the same bits.
+/// The client states and the messages of one experiment, in one process and on a silo alike. When they exceed the cache's own limit or the
+/// process's <see cref="MemoryBudget"/>, the oldest are spilled to a file, from which they return bit-identical. Thread-safe.
 /// </summary>
-/// <param name="maxBytes">Memory that states may take, by their encoded lengths; one state is always kept.</param>
-/// <param name="folder">Where the file takes its space.</param>
-internal sealed class StateCache(StateCodec codec, long maxBytes, string folder)
+/// <remarks>No vector is allocated under the lock, because an allocation may evict entries of any cache.</remarks>
+internal sealed class StateCache : IEvictable
 {
-    private readonly LinkedList<CachedState> _inMemory = new();
+    private readonly LinkedList<CacheEntry> _resident = new();
+    private readonly Lock _gate = new();
+    private readonly AlgorithmRuntime _runtime;
+    private readonly StateFile _file;
+    private readonly long _maxBytes;
+    private readonly bool _recyclesInitialStates;
     private long _bytes;
+    private long _uncheckedBytes;
 
-    /// <summary>The file, for what belongs to the same memory and is no state.</summary>
-    public StateFile File { get; } = new(folder);
-
-    public CachedState Put(object state)
+    /// <param name="maxBytes">The limit for the encoded size of the entries in memory.</param>
+    /// <param name="folder">The directory in which the spill file takes its space.</param>
+    public StateCache(AlgorithmRuntime runtime, long maxBytes, string folder)
     {
-        var shelved = new CachedState(state, codec.Size(state));
-        lock (_inMemory)
-        {
-            shelved.Node = _inMemory.AddLast(shelved);
-            _bytes += shelved.Bytes;
-            while (_bytes > maxBytes && _inMemory.Count > 1)
-                MoveToFile(_inMemory.First!.Value);
-        }
-
-        return shelved;
+        _runtime = runtime;
+        _maxBytes = maxBytes;
+        _file = new(folder);
     }
 
-    public object Get(CachedState shelved)
+    /// <summary>Creates the cache of an experiment.</summary>
+    public StateCache(RunSetup setup, string folder)
+        : this(setup.Runtime, setup.CacheBytes, folder)
     {
-        if (shelved.State is { } state)
-            return state;
-        var encoded = File.Read(shelved.Place!.Value);
-        state = codec.Decode(encoded);
+        // A plug-in may put the same vector into the initial states of all clients.
+        _recyclesInitialStates = !setup.IsOnHost || AlgorithmCatalogue.All.Contains(AlgorithmSetup.EntryOf(setup.Experiment));
+        if (setup.IsOnHost)
+            MemoryBudget.Register(this);
+    }
+
+    /// <summary>The encoded size of the entries in memory.</summary>
+    public long ResidentBytes => Volatile.Read(ref _bytes);
+
+    private StateCodec Codec => _runtime.Rows;
+
+    /// <summary>Takes ownership of a state. Call it while the state from which it was computed is still borrowed.</summary>
+    /// <param name="isCopy">Whether it can be read again from elsewhere, so that it is discarded instead of spilled.</param>
+    public CacheEntry PutState(object state, bool isCopy = false) => Put(new Lease(state, Codec), isCopy);
+
+    /// <summary>Takes ownership of a message.</summary>
+    public CacheEntry PutMessage(WireBuffer message) => Put(new Lease(message), isCopy: false);
+
+    /// <summary>Takes over one reference to a state or message.</summary>
+    /// <inheritdoc cref="PutState"/>
+    public CacheEntry Put(Lease value, bool isCopy)
+    {
+        var bytes = value.Value is WireBuffer message ? message.Length : Codec.Size(value.Value);
+        var entry = new CacheEntry(value, bytes) { IsCopy = isCopy };
+        lock (_gate)
+            Link(entry);
+        Evict(ResidentBytes - _maxBytes);
+
+        // Small vectors and arrays do not pass the budget when they are allocated.
+        if (Interlocked.Add(ref _uncheckedBytes, bytes) > 16 * MemoryBudget.CheckedBytes)
+            MemoryBudget.MakeRoom(Interlocked.Exchange(ref _uncheckedBytes, 0));
+        return entry;
+    }
+
+    /// <summary>Creates the state of a client or node that has not taken part yet.</summary>
+    public Lease CreateInitial(int owner)
+    {
+        var state = new Lease(_runtime.InitRow(owner), Codec);
+        return _recyclesInitialStates ? state : state.Share();
+    }
+
+    /// <summary>Decodes a state, and recycles the buffer.</summary>
+    public Lease Decode(WireBuffer encoded)
+    {
+        var state = Codec.Decode(encoded);
         encoded.Recycle();
-        return state;
+        return new(state, Codec);
     }
 
-    public WireBuffer Encoded(CachedState shelved) =>
-        shelved.State is { } state ? codec.Encode(state) : File.Read(shelved.Place!.Value);
-
-    /// <summary>Gives up a state; what it holds is recycled, unless the one that follows it shares it.</summary>
-    /// <param name="shelved">The state; not used any more.</param>
-    /// <param name="by">What follows it, or null where that is not in memory.</param>
-    public void Drop(CachedState shelved, object? by)
+    /// <summary>Returns an entry's value, which stays valid until it is disposed. Null if the entry was dropped or discarded.</summary>
+    public Lease? Borrow(CacheEntry entry)
     {
-        lock (_inMemory)
+        if (BorrowResident(entry) is { } value)
+            return value;
+        if (ReadSpilled(entry) is not { } encoded)
+            return null;
+        return entry.IsMessage ? new(encoded) : Decode(encoded);
+    }
+
+    /// <summary>Returns a state that stays valid until its entry is dropped.</summary>
+    public object Peek(CacheEntry entry)
+    {
+        lock (_gate)
         {
-            if (shelved.Node is { } node)
+            if (entry.Value is { } value)
             {
-                _inMemory.Remove(node);
-                _bytes -= shelved.Bytes;
+                entry.IsPeeked = true;
+                return value.Value;
             }
         }
 
-        if (shelved.Place is { } place)
-            File.Free(place);
-        else if (by is not null)
-            codec.Recycle(shelved.State!, by);
+        return Borrow(entry)!.Value;
     }
 
-    /// <summary>Takes memory for something else, where there is some left.</summary>
-    public bool TryReserve(int bytes)
+    /// <summary>Returns an encoded copy of an entry, which the caller owns. Null if the entry was dropped or discarded.</summary>
+    public WireBuffer? CopyEncoded(CacheEntry entry)
     {
-        lock (_inMemory)
+        using var value = BorrowResident(entry);
+        if (value is null)
+            return ReadSpilled(entry);
+        return entry.IsMessage ? WireBuffer.Of(value.Message.Bytes) : Codec.Encode(value.Value);
+    }
+
+    /// <summary>Notes that an entry can now be read from elsewhere, so that it needs no space in the file.</summary>
+    public void MarkAsCopy(CacheEntry entry)
+    {
+        lock (_gate)
         {
-            var fits = _bytes + bytes <= maxBytes;
-            _bytes += fits ? bytes : 0;
-            return fits;
+            entry.IsCopy = true;
+            FreeIfUnused(entry);
         }
     }
 
-    /// <summary>Gives such memory back.</summary>
-    public void Release(int bytes)
+    /// <summary>Removes an entry. Those who have borrowed it can still use it. A second call does nothing.</summary>
+    public void Drop(CacheEntry? entry)
     {
-        lock (_inMemory)
-            _bytes -= bytes;
+        if (entry is null)
+            return;
+        Lease? value;
+        lock (_gate)
+        {
+            Unlink(entry);
+            value = entry.Value;
+            entry.Value = null;
+            entry.IsDropped = true;
+            FreeIfUnused(entry);
+        }
+
+        value?.Dispose();
     }
 
-    // The place is told before the state is let go: whoever does not see the one sees the other.
-    private void MoveToFile(CachedState shelved)
+    /// <summary>Frees the memory and the disk space. Work that still uses the cache fails as cancelled.</summary>
+    public void Close()
     {
-        var encoded = codec.Encode(shelved.State!);
-        shelved.Place = File.Write(encoded.Bytes);
-        encoded.Recycle();
-        shelved.State = null;
-        _inMemory.Remove(shelved.Node!);
-        shelved.Node = null;
-        _bytes -= shelved.Bytes;
+        lock (_gate)
+        {
+            while (_resident.First?.Value is { } entry)
+            {
+                Unlink(entry);
+                entry.Value = null;
+            }
+        }
+
+        _file.Close();
+    }
+
+    public long Evict(long bytes)
+    {
+        long freed = 0;
+        while (freed < bytes && TakeOldest() is var (entry, value))
+        {
+            using (value)
+                Spill(entry, value);
+            freed += entry.Bytes;
+        }
+
+        return freed;
+    }
+
+    private Lease? BorrowResident(CacheEntry entry)
+    {
+        lock (_gate)
+            return entry.Value?.Share();
+    }
+
+    private WireBuffer? ReadSpilled(CacheEntry entry)
+    {
+        FilePlace place;
+        lock (_gate)
+        {
+            if (entry.IsDropped || entry.Place is null)
+                return null;
+            place = entry.Place.Value;
+            entry.Readers++;
+        }
+
+        try
+        {
+            return _file.Read(place);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                entry.Readers--;
+                FreeIfUnused(entry);
+            }
+        }
+    }
+
+    private (CacheEntry Entry, Lease Value)? TakeOldest()
+    {
+        lock (_gate)
+        {
+            if (_resident.First?.Value is not { } entry)
+                return null;
+            Unlink(entry);
+            return (entry, entry.Value!.Share());
+        }
+    }
+
+    // If the write fails, the entry stays in memory.
+    private void Spill(CacheEntry entry, Lease value)
+    {
+        var place = entry.IsCopy ? null : Write(value);
+        lock (_gate)
+        {
+            // Whoever has peeked at the state may still read it, so it is left to the garbage collector.
+            if (!entry.IsPeeked)
+                entry.Value?.Dispose();
+            entry.Value = null;
+            entry.Place = place;
+            FreeIfUnused(entry);
+        }
+    }
+
+    private FilePlace? Write(Lease value)
+    {
+        using var encoded = value.Value is WireBuffer ? value.Share() : new(Codec.Encode(value.Value));
+        return _file.Write(encoded.Message.Bytes);
+    }
+
+    private void Link(CacheEntry entry)
+    {
+        entry.Node = _resident.AddLast(entry);
+        _bytes += entry.Bytes;
+    }
+
+    private void Unlink(CacheEntry entry)
+    {
+        if (entry.Node is not { } node)
+            return;
+        _resident.Remove(node);
+        entry.Node = null;
+        _bytes -= entry.Bytes;
+    }
+
+    private void FreeIfUnused(CacheEntry entry)
+    {
+        if (entry is not { Place: { } place, Readers: 0 } || !(entry.IsDropped || entry.IsCopy))
+            return;
+        _file.Free(place);
+        entry.Place = null;
     }
 }
 
-/// <summary>A state on a <see cref="StateCache"/>: in memory or in the file.</summary>
-/// <param name="bytes">Its encoded length.</param>
-internal sealed class CachedState(object state, int bytes)
+/// <summary>A state or message in a <see cref="StateCache"/>. Only the cache changes it, under its lock.</summary>
+internal sealed class CacheEntry(Lease value, int bytes)
 {
-    private volatile object? _state = state;
-
-    /// <summary>The state, while it is in memory.</summary>
-    public object? State { get => _state; set => _state = value; }
-
-    /// <summary>Where it stands once it is not.</summary>
-    public FilePlace? Place { get; set; }
-
+    /// <summary>The encoded length.</summary>
     public int Bytes { get; } = bytes;
 
-    /// <summary>Its place in the order of the states in memory.</summary>
-    public LinkedListNode<CachedState>? Node { get; set; }
+    public bool IsMessage { get; } = value.Value is WireBuffer;
+
+    /// <summary>The value while it is in memory.</summary>
+    public Lease? Value { get; set; } = value;
+
+    /// <summary>Its position in the order of eviction.</summary>
+    public LinkedListNode<CacheEntry>? Node { get; set; }
+
+    /// <summary>Its position in the spill file.</summary>
+    public FilePlace? Place { get; set; }
+
+    /// <summary>The number of threads that are reading it from the file.</summary>
+    public int Readers { get; set; }
+
+    /// <summary>Whether it can be read again from elsewhere.</summary>
+    public bool IsCopy { get; set; }
+
+    public bool IsPeeked { get; set; }
+
+    public bool IsDropped { get; set; }
 }

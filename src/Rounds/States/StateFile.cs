@@ -9,28 +9,63 @@ namespace Starling.Rounds.States;
 /// <param name="folder">Where the file takes its space; created with the first state.</param>
 internal sealed class StateFile(string folder)
 {
+    private static int _opened;
+
     // Places that are free again, by their length: states of one kind have few.
     private readonly Dictionary<int, Stack<long>> _free = [];
     private SafeFileHandle? _file;
     private long _end;
+    private bool _isClosed;
 
-    public FilePlace Write(ReadOnlySpan<byte> state)
+    /// <summary>Writes a state. Returns null if the file has been closed, which must not fail the thread of another experiment.</summary>
+    /// <exception cref="IOException">The disk is full, or the directory is not writable.</exception>
+    public FilePlace? Write(ReadOnlySpan<byte> state)
     {
-        var place = Take(state.Length);
-        RandomAccess.Write(_file!, state, place.Offset);
-        return place;
+        try
+        {
+            var place = Take(state.Length);
+            RandomAccess.Write(_file!, state, place.Offset);
+            return place;
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+        catch (IOException e)
+        {
+            throw new IOException(
+                $"{folder}: client states that do not fit in memory cannot be written here ({e.Message}); free up disk space.", e);
+        }
     }
 
+    /// <exception cref="OperationCanceledException">The file has been closed.</exception>
     public WireBuffer Read(FilePlace place)
     {
         var state = new WireBuffer(place.Length);
-        for (var read = 0; read < place.Length;)
+        try
         {
-            var count = RandomAccess.Read(_file!, state.Bytes[read..], place.Offset + read);
-            read += count > 0 ? count : throw new IOException($"A state of {place.Length} bytes cannot be read back from {folder}.");
+            for (var read = 0; read < place.Length;)
+            {
+                var count = RandomAccess.Read(_file!, state.Bytes[read..], place.Offset + read);
+                read += count > 0 ? count : throw new IOException($"A state of {place.Length} bytes cannot be read back from {folder}.");
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            throw new OperationCanceledException("The experiment has been unloaded.");
         }
 
         return state;
+    }
+
+    /// <summary>Frees the disk space at once.</summary>
+    public void Close()
+    {
+        lock (_free)
+        {
+            _isClosed = true;
+            _file?.Dispose();
+        }
     }
 
     public void Free(FilePlace place)
@@ -43,6 +78,7 @@ internal sealed class StateFile(string folder)
     {
         lock (_free)
         {
+            ObjectDisposedException.ThrowIf(_isClosed, this);
             _file ??= OpenNameless();
             if (!_free.TryGetValue(length, out var places))
                 _free[length] = places = [];
@@ -59,7 +95,7 @@ internal sealed class StateFile(string folder)
     private SafeFileHandle OpenNameless()
     {
         Directory.CreateDirectory(folder);
-        var path = Path.Combine(folder, $"states-{Environment.ProcessId}-{Environment.TickCount64}.tmp");
+        var path = Path.Combine(folder, $"states-{Environment.ProcessId}-{Environment.TickCount64}-{Interlocked.Increment(ref _opened)}.tmp");
         var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete);
         File.Delete(path);
         return file;

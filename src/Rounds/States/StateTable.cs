@@ -3,32 +3,23 @@ namespace Starling.Rounds.States;
 /// <summary>
 /// The committed states of clients or nodes that have taken part; the others have their initial one, which costs nothing.
 /// </summary>
-internal sealed class StateTable(AlgorithmRuntime runtime, StateCache shelf) : ICheckpointTable
+internal sealed class StateTable(AlgorithmRuntime runtime, StateCache cache) : ICheckpointTable
 {
-    private readonly Dictionary<int, CachedState> _rows = [];
+    private readonly Dictionary<int, CacheEntry> _rows = [];
     private readonly HashSet<int> _changed = [];
 
     public long ChangedBytes { get; private set; }
 
-    /// <summary>An owner's committed state. May be called from several threads between commits.</summary>
-    public object Get(int owner) => _rows.TryGetValue(owner, out var row) ? shelf.Get(row) : runtime.InitRow(owner);
+    /// <summary>Returns an owner's state, which is valid until it is replaced. Thread-safe between commits.</summary>
+    public object Get(int owner) => _rows.TryGetValue(owner, out var row) ? cache.Peek(row) : cache.CreateInitial(owner).Value;
 
-    /// <summary>The same where it lies in memory; null where <see cref="Get"/> makes a copy.</summary>
-    public object? InMemory(int owner) => _rows.GetValueOrDefault(owner)?.State;
+    /// <summary>Returns an owner's state, which is valid until it is disposed. Thread-safe between commits.</summary>
+    public Lease Borrow(int owner) => _rows.TryGetValue(owner, out var row) ? cache.Borrow(row)! : cache.CreateInitial(owner);
 
-    /// <summary>Replaces an owner's state.</summary>
-    public void Commit(int owner, object state)
+    /// <summary>Replaces an owner's state by one that is in the cache.</summary>
+    public void Commit(int owner, CacheEntry row)
     {
-        if (_rows.Remove(owner, out var old))
-            shelf.Drop(old, by: state);
-        Commit(owner, shelf.Put(state));
-    }
-
-    /// <summary>Replaces an owner's state by one that is on the shelf.</summary>
-    public void Commit(int owner, CachedState row)
-    {
-        if (_rows.TryGetValue(owner, out var old))
-            shelf.Drop(old, by: row.State);
+        cache.Drop(_rows.GetValueOrDefault(owner));
         _rows[owner] = row;
         MarkChanged(owner, row);
     }
@@ -40,7 +31,7 @@ internal sealed class StateTable(AlgorithmRuntime runtime, StateCache shelf) : I
         foreach (var owner in owners)
         {
             to.Write(owner);
-            to.Write(shelf.Encoded(_rows[owner]));
+            to.Write(cache.CopyEncoded(_rows[owner])!);
         }
     }
 
@@ -53,7 +44,7 @@ internal sealed class StateTable(AlgorithmRuntime runtime, StateCache shelf) : I
             var encoded = from.ReadBuffer();
             if (!_rows.ContainsKey(owner))
             {
-                _rows[owner] = shelf.Put(runtime.Rows.Decode(encoded));
+                _rows[owner] = cache.PutState(runtime.Rows.Decode(encoded));
                 if (!settled)
                     MarkChanged(owner, _rows[owner]);
             }
@@ -68,7 +59,7 @@ internal sealed class StateTable(AlgorithmRuntime runtime, StateCache shelf) : I
         ChangedBytes = 0;
     }
 
-    private void MarkChanged(int owner, CachedState row)
+    private void MarkChanged(int owner, CacheEntry row)
     {
         if (_changed.Add(owner))
             ChangedBytes += row.Bytes;

@@ -79,6 +79,9 @@ public sealed record Architecture(
     /// <summary>Whether its networks have no gradient, and run a client's whole local training themselves.</summary>
     internal bool HasOwnTraining { get; init; }
 
+    /// <summary>Estimates the bytes of one network's activations for a batch size. Null if they are small or not on the heap.</summary>
+    internal Func<int, long>? ActivationBytes { get; init; }
+
     /// <summary>Whether a BatchNorm layer normalises with the statistics of each training batch.</summary>
     internal bool HasBatchNorm { get; init; }
 

@@ -112,6 +112,7 @@ internal static class ResNetModel
             Layers = [Layer.Representation, Layer.Outputs],
             Buffers = [.. buffers.Select(slot => new ChangingBuffer(slot.Name, IsCounter: slot.Shape.Count == 0, IsSaved: true))],
             HasBatchNorm = hasBatchNorm,
+            ActivationBytes = usesTorch ? null : batch => layers.EstimateBytes(Math.Max(layers.Capacity, hasBatchNorm ? batch : 0)),
         };
         return usesTorch ? TorchResNet.From(task, model, layers, CreateMode) : model;
 

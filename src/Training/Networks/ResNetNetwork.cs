@@ -11,16 +11,13 @@ namespace Starling.Training.Networks;
 internal sealed class ResNetNetwork<F>(ResNetLayout layout, Dense classifier, LossKind loss, BatchNormMode? batchNorm) : INetwork
     where F : struct, IFloats<F>
 {
-    // Each output of a convolution is kept before and after its normalisation, so these take 160 MB.
-    private const long MaxOutputs = 20_000_000;
-
     private readonly LoadedSamples _samples = new(layout.Stem.Shape.Input.Size), _evaluated = new(layout.Stem.Shape.Input.Size);
     private readonly DenseStack _head = new([classifier], loss);
     private readonly ScratchArray _featureDeltas = new();
     private double[] _logits = [];
 
     /// <inheritdoc/>
-    public int Capacity { get; } = (int)Math.Clamp(MaxOutputs / layout.Units.Sum(unit => (long)unit.Shape.Output.Size), 1, 128);
+    public int Capacity { get; } = layout.Capacity;
 
     /// <inheritdoc/>
     public int BatchCapacity => batchNorm is { AreFrozen: false } ? BatchNormMode.WholeBatch : Capacity;

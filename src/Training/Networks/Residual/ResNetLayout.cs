@@ -20,6 +20,17 @@ internal sealed record BlockLayout(UnitLayout First, UnitLayout Second, UnitLayo
 /// <param name="Blocks">The residual blocks.</param>
 internal sealed record ResNetLayout(UnitLayout Stem, bool IsPooled, IReadOnlyList<BlockLayout> Blocks)
 {
+    // Each output of a convolution is kept before and after its normalisation, so these take 160 MB.
+    private const long MaxOutputs = 20_000_000;
+
+    /// <summary>The number of samples that a network computes at a time, unless BatchNorm needs more.</summary>
+    public int Capacity => (int)Math.Clamp(MaxOutputs / OutputsPerSample, 1, 128);
+
+    private long OutputsPerSample => Units.Sum(unit => (long)unit.Shape.Output.Size);
+
+    /// <summary>Estimates the memory of a network: two copies of each output, and about as much as one for deltas and patches.</summary>
+    public long EstimateBytes(int samples) => 3L * sizeof(float) * OutputsPerSample * samples;
+
     /// <summary>The units in the order of the parameters.</summary>
     public IEnumerable<UnitLayout> Units =>
         Blocks.SelectMany(block => (UnitLayout?[])[block.First, block.Second, block.Shortcut]).OfType<UnitLayout>().Prepend(Stem);

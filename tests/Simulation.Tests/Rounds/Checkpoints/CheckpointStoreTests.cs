@@ -12,12 +12,14 @@ public sealed class CheckpointStoreTests : IDisposable
         .Create(OptionValues.None, new(_problem, 1, new() { LearningRate = 0.1 }, Link.Dense, Link.Dense));
 
     private readonly TempFolder _folder = new();
+    private readonly StateCache _cache;
     private readonly StateTable _rows;
     private readonly CheckpointStore _store;
 
     public CheckpointStoreTests()
     {
-        _rows = Rows();
+        _cache = new(_runtime, maxBytes: RowBytes, _folder.Path);
+        _rows = new(_runtime, _cache);
         _store = new(Head, [_rows]);
     }
 
@@ -127,7 +129,7 @@ public sealed class CheckpointStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private StateTable Rows() => new(_runtime, new StateCache(_runtime.Rows, maxBytes: RowBytes, _folder.Path));
+    private StateTable Rows() => new(_runtime, new StateCache(_runtime, maxBytes: RowBytes, _folder.Path));
 
     // A row's numbers are the round that it was written in.
     private void Save(int round, int[] changed)
@@ -136,7 +138,7 @@ public sealed class CheckpointStoreTests : IDisposable
         {
             var row = new float[RowBytes / sizeof(float)];
             Array.Fill(row, round);
-            _rows.Commit(owner, _runtime.Rows.Decode(WireBuffer.Of(MemoryMarshal.AsBytes(row.AsSpan()))));
+            _rows.Commit(owner, _cache.PutState(_runtime.Rows.Decode(WireBuffer.Of(MemoryMarshal.AsBytes(row.AsSpan())))));
         }
 
         _store.Save(to => to.Write(round));

@@ -1,0 +1,84 @@
+namespace Starling.Simulation.Tests.Rounds.States;
+
+public sealed class StateCacheTests : IDisposable
+{
+    private const int Dim = 100;
+    private const int StateBytes = sizeof(float) * Dim;
+    private static readonly AlgorithmRuntime _runtime = AlgorithmCatalogue.All.Named("dpsgd").Create(
+        OptionValues.None, new(new(Vector.Zeros(Dim), new ParameterLayout(), 5, Survey.None), 1, new() { LearningRate = 0.1 }, Link.Dense, Link.Dense));
+
+    private readonly TempFolder _folder = new();
+    private readonly StateCache _cache;
+
+    public StateCacheTests() => _cache = new(_runtime, maxBytes: 2 * StateBytes, _folder.Path);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void StatesAndMessages_ShareOneLimit_AndComeBackUnchanged()
+    {
+        var message = _cache.PutMessage(_runtime.Rows.Encode(CreateState(9)));
+        var states = Enumerable.Range(0, 5).Select(value => _cache.PutState(CreateState(value))).ToArray();
+
+        Assert.Equal(2 * StateBytes, _cache.ResidentBytes);
+        Assert.Equal([0f, 1, 2, 3, 4], states.Select(entry => ValueOf(_cache.Borrow(entry)!.Value)));
+        Assert.Equal(9, ValueOf(_runtime.Rows.Decode(_cache.Borrow(message)!.Message)));
+    }
+
+    [Fact]
+    public void AnEvictedState_IsRecycledWhenItsLastBorrowerIsDone()
+    {
+        var borrowed = _cache.Borrow(_cache.PutState(CreateState(7)))!;
+
+        _cache.Evict(long.MaxValue);
+
+        Assert.Equal(7, ValueOf(borrowed.Value));
+        borrowed.Dispose();
+        Assert.Throws<ObjectDisposedException>(() => ValueOf(borrowed.Value));
+    }
+
+    [Fact]
+    public void AVectorInTwoStates_OutlivesTheFirst_AndAPeekedStateOutlivesItsEviction()
+    {
+        var state = CreateState(7);
+        var first = _cache.PutState(state);
+        var peeked = _cache.Peek(_cache.PutState(state));
+
+        _cache.Drop(first);
+        _cache.Evict(long.MaxValue);
+
+        Assert.Equal(7, ValueOf(peeked));
+    }
+
+    [Fact]
+    public void ACopy_IsDiscardedInsteadOfSpilled()
+    {
+        var copy = _cache.PutState(CreateState(7), isCopy: true);
+
+        _cache.Evict(long.MaxValue);
+
+        Assert.Null(_cache.Borrow(copy));
+    }
+
+    [Fact]
+    public void ThreadsThatEvictEachOthersStates_ReadTheirOwnValues() => Parallel.For(0, 4, thread =>
+    {
+        for (var value = 1000 * thread; value < 1000 * (thread + 1); value++)
+        {
+            var entry = _cache.PutState(CreateState(value));
+            _cache.Evict(value % 2);
+            using var state = _cache.Borrow(entry)!;
+            _cache.Drop(entry);
+            Assert.Equal(value, ValueOf(state.Value));
+        }
+    });
+
+    private static object CreateState(float value)
+    {
+        var state = _runtime.InitRow(0);
+        _runtime.Gossip!.Model(state).Writable.Fill(value);
+        return state;
+    }
+
+    private static float ValueOf(object state) => _runtime.Gossip!.Model(state).ToArray().Distinct().Single();
+}
