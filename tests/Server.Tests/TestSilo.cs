@@ -31,7 +31,7 @@ internal sealed class TestSilo : IAsyncDisposable
     public static Task<TestSilo> StartOnDatabase(string connection)
     {
         DatabaseStart.Prepare(connection);
-        return Start(silo => silo.AddStarling(Path.Combine(Path.GetTempPath(), "starling-test-unused"), "cpu", connection));
+        return Start(silo => silo.AddStarling(Path.Combine(Path.GetTempPath(), "starling-test-silos", Path.GetRandomFileName()), "cpu", connection));
     }
 
     /// <summary>Another silo of the same cluster, with the same rows.</summary>
@@ -55,6 +55,9 @@ internal sealed class TestSilo : IAsyncDisposable
             configure(silo);
         });
         var host = builder.Build();
+
+        // Tests run the rounds of this inactive experiment by hand, so the supervisor must not unload it.
+        host.Services.GetRequiredService<ExperimentsInUse>().Add("held");
         await host.StartAsync();
         return new(host, port);
     }

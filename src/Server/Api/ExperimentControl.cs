@@ -71,7 +71,7 @@ internal sealed class ExperimentControl(
     }
 
     /// <summary>
-    /// Streams the experiment first, last, when its status changes and after 15 silent seconds, and each round once it is committed.
+    /// Streams the experiment first, last, when its status changes and after 15 silent seconds, and each round once it has ended.
     /// </summary>
     /// <param name="id">The experiment's id.</param>
     /// <param name="from">First round wanted, 1-based; 0 is the first too.</param>
@@ -97,7 +97,7 @@ internal sealed class ExperimentControl(
             told = info.Status;
             while (!isAway)
             {
-                (var round, isAway) = await Try(() => Query(() => store.Commit(id, next)), null);
+                (var round, isAway) = await Try(() => Query(() => store.FinishedRound(id, next)), null);
                 if (round is null)
                     break;
                 yield return new() { Round = round.ToProto() };
@@ -112,7 +112,7 @@ internal sealed class ExperimentControl(
         }
     }
 
-    /// <summary>The committed rounds.</summary>
+    /// <summary>The finished rounds.</summary>
     /// <param name="id">The experiment's id.</param>
     /// <param name="from">First round wanted, 1-based; 0 is the first too.</param>
     /// <param name="count">At most so many.</param>
@@ -149,7 +149,7 @@ internal sealed class ExperimentControl(
 
     private IEnumerable<Commit> RoundsFrom(string id, int round)
     {
-        for (; store.Commit(id, round) is { } commit; round++)
+        for (; store.FinishedRound(id, round) is { } commit; round++)
             yield return commit;
     }
 
@@ -209,10 +209,11 @@ internal sealed class ExperimentControl(
     {
         if (SubmissionOf(id) is not { } submission)
             return null;
-        var (done, status) = (store.RoundsDone(id), store.Status(id));
+        var status = store.Status(id);
+        var done = status.IsActive ? store.RoundsFinished(id) : store.RoundsDone(id);
         try
         {
-            return AddKernelNote(new(id, submission, status, done, done > 0 && store.Commit(id, done)?.MixedKernels == true));
+            return AddKernelNote(new(id, submission, status, done, done > 0 && store.FinishedRound(id, done)?.MixedKernels == true));
         }
         catch (Exception e) when (e is StorageException or NewerVersionException)
         {
@@ -253,6 +254,6 @@ internal sealed class ExperimentControl(
 }
 
 /// <summary>An experiment as shown to users.</summary>
-/// <param name="RoundsDone">Committed rounds.</param>
+/// <param name="RoundsDone">Finished rounds. With large states, the last of them may not be committed yet.</param>
 /// <param name="MixedKernels">Whether clients or silos with different kernel signatures took part.</param>
 internal sealed record ExperimentInfo(string Id, Submission Submission, ExperimentStatus Status, int RoundsDone, bool MixedKernels);

@@ -108,6 +108,7 @@ internal sealed class Submissions(
             Program = options.Catalogue.Program?.Sha256,
             Submitter = files.Submitter,
             Clients = setup.Clients,
+            ResidentBytes = MemoryEstimate.Of(setup).EstimateResident(Environment.ProcessorCount),
             ExternalClients = experiment.Data.ExternalClients,
             Kernels = setup.Kernels.ToString(),
             Parameters = setup.Architecture.Parameters.Dim,
@@ -165,13 +166,18 @@ internal sealed class Submissions(
             var experiment = ExperimentFile.ParseSubmitted(files.Text, files.Folder, options.Catalogue);
             var target = silo.Trainers.First.Target;
             SubmissionRules.Check(experiment, target);
-            var setup = ExperimentSetup.Load(experiment, target);
+            var setup = MemoryBudget.RetryIfExhausted(() => ExperimentSetup.Load(experiment, target));
+            MemoryCheck.CheckMinimum(setup);
             RoundOutputs.CheckSize(setup);
             return setup;
         }
         catch (InputException e)
         {
             throw new InputException(WithoutFolder(e.Faults, files.Folder));
+        }
+        catch (Exception e) when (MemoryBudget.IsExhausted(e))
+        {
+            throw new InputException($"The server cannot load the data and the model. {MemoryBudget.Exhausted}");
         }
     }
 

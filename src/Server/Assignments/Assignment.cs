@@ -55,10 +55,22 @@ internal sealed class Assignment
             devices.Add((clients.Key, await _silo.LoadAsync(_experiment, clients.Key), [.. clients]));
         var begin = _silo.Time.GetTimestamp();
         var samples = isShared ? BlockByBlock() : _setup.Data.Partition.Count;
-        await Task.WhenAll(devices.Select(device => device.Trainers.Run(
-            device.Experiment, device.Clients, samples, (client, objective) => Train(device.Experiment, client, objective, cancellation))));
+        await Task.WhenAll(devices.Select(device => TrainAll(device.Trainers, device.Experiment, device.Clients, samples, cancellation)));
         _states?.Write();
         return new(Reports(), _threads, _silo.Time.GetElapsedTime(begin).TotalSeconds);
+    }
+
+    private Task TrainAll(
+        Trainers trainers, LoadedExperiment experiment, int[] clients, Func<int, int> samples, CancellationToken cancellation)
+    {
+        if (!Reduction.NeedsAscendingOrder(_setup, _clients.Length))
+            return trainers.Run(experiment, clients, samples, (client, objective) => Train(experiment, client, objective, cancellation));
+
+        // Whichever work item starts next takes the lowest client that is left.
+        var taken = -1;
+        return trainers.Run(
+            experiment, clients, _ => 1,
+            (_, objective) => Train(experiment, clients[Interlocked.Increment(ref taken)], objective, cancellation));
     }
 
     // The clients of a large block count as large and start together. What is left at the end are whole blocks, which can be handed over.
@@ -80,7 +92,7 @@ internal sealed class Assignment
         var order = new ClientRequest(_branches[branch].At, _branches[branch].Block, who, _message, false, 0, []);
         try
         {
-            var result = SimulatedClient.Work(experiment, order, objective, _states, cancellation);
+            var result = SimulatedClient.Work(experiment, order, objective, _silo.Holders, _states, cancellation);
             _results[place] = result with { Message = null };
             _reductions[branch].Add(client, result.Samples, result.Message!.Buffer);
         }

@@ -2,7 +2,7 @@ namespace Starling.Server.Assignments;
 
 [SiloPlacement]
 [Reentrant]
-internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifetime lifetime) : Grain, IAssignmentGrain, IHandoverGrain
+internal sealed class AssignmentGrain(SiloResources silo) : Grain, IAssignmentGrain, IHandoverGrain
 {
     // Null while the broadcast or the experiment is not here.
     private readonly Dictionary<RoundAddress, Backlog?> _atWork = [];
@@ -23,7 +23,7 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
             var (begin, experiment) = (silo.Time.GetTimestamp(), await silo.LoadAsync(at.Experiment));
             var assignment = await Assignment.Create(order, silo);
             _atWork[at] = assignment.Backlog;
-            var result = await Task.Run(() => Encoded(assignment, order.Message, experiment.Setup.Federated.Sums));
+            var result = await Task.Run(() => Encoded(assignment, order.Message, experiment));
 
             // Those of a large model are held until they have been fetched, and no longer.
             _sent = experiment.IsLarge ? null : (at, [.. _sent?.At == at ? _sent.Value.Sums : [], .. result.Sums!]);
@@ -39,9 +39,10 @@ internal sealed class AssignmentGrain(SiloResources silo, IHostApplicationLifeti
 
     public Task<int[]> HandOver(RoundAddress round, Speed to) => Task.FromResult(_atWork.GetValueOrDefault(round)?.HandOver(to) ?? []);
 
-    private async Task<AssignmentResult> Encoded(Assignment assignment, BroadcastMessage message, StateCodec codec)
+    private static async Task<AssignmentResult> Encoded(Assignment assignment, BroadcastMessage message, LoadedExperiment experiment)
     {
-        var result = await assignment.Do(isShared: true, lifetime.ApplicationStopping);
+        var codec = experiment.Setup.Federated.Sums;
+        var result = await assignment.Do(isShared: true, experiment.Unloaded);
 
         // This silo stops, or does not reach the database: the aggregator's then does the assignment itself.
         var failures = result.Branches.SelectMany(branch => branch.Failures).Select(client => client.Failure!);

@@ -23,13 +23,15 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
     public AsynchronousExecutor(LoadedExperiment experiment, AggregatorContext context, int roundsDone)
         : base(experiment, context)
     {
-        (_dispatcher, _broadcasts) = (new(Setup, context), new(context.Silo.Store, experiment.Id, roundsDone));
+        (_dispatcher, _broadcasts) = (new(Setup, context), new(context.Silo.Store, experiment.Id, roundsDone, DefersCommits));
         (Versions, Clock) = (new(_broadcasts), Setup.Time!.IsReal ? new() : null);
     }
 
     public ModelVersions Versions { get; }
 
     public RealTimeClock? Clock { get; }
+
+    public override BroadcastMessage[] OpenBroadcasts => _broadcasts.InUse;
 
     public long BytesDown(int client, Broadcast broadcast) => Setup.Federated.HasPerClientBroadcast
         ? Setup.Federated.Received(null, broadcast, client)
@@ -108,7 +110,9 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
     {
         if (!await _dispatcher.Receive(result))
             return;
-        if (result.Failure?.Kind == FailureKind.Interrupted)
+
+        // A state that was lost with its silo does not come back, so the aggregator has to reload the last commit.
+        if (result.Failure?.Kind == FailureKind.Interrupted && !DefersCommits)
             _dispatcher.Forget(result.Client);
         else
             _arrived.Add(result);

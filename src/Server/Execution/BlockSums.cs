@@ -55,7 +55,8 @@ internal sealed class BlockSums(LoadedExperiment experiment, SiloResources silo,
         }
 
         var sum = reduction.Total is { } total ? new PartialSum(experiment.Setup.Federated.Sums, total) : null;
-        if (experiment.IsLarge && Array.Exists(uploads, result => result.Stored is not null))
+        var areSumsLarge = Reduction.NeedsAscendingOrder(experiment.Setup, new Blocks(experiment.Setup.Clients).Count);
+        if (experiment.IsLarge && (areSumsLarge || Array.Exists(uploads, result => result.Stored is not null)))
             sum?.MoveTo(silo.ReplyFiles.NewSum(block.At, $"{block.Block}"));
         return new(block.At, block.Block, sum, [.. block.Results.Select(result => result with { Message = null })], block.Failures);
     }

@@ -1,14 +1,21 @@
 namespace Starling.Server.Execution;
 
 /// <summary>
-/// An executor whose clients run on the silos of a cluster, or externally. Client states are database records, keyed by the round that
-/// produced them, so committing a round only notes which record each client starts from next.
+/// An executor whose clients run on the silos of a cluster, or externally. Client states are keyed by the round that produced them, so
+/// committing a round in memory only notes which state each client starts from next, and which silo holds it until it is stored.
 /// </summary>
 internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorContext context) : IExecutor
 {
     private readonly Dictionary<int, int> _stateRounds = [];
     private readonly Vector?[] _nodeModels = new Vector?[experiment.Setup.IsGossip ? experiment.Setup.Clients : 0];
+    private readonly ConcurrentDictionary<int, Participant> _held = [];
     private ClientResult[] _results = [];
+
+    /// <summary>Whether new states stay on their silos until several rounds are committed together.</summary>
+    public bool DefersCommits { get; } = CommitPolicy.DefersCommits(experiment.Setup) && context.Silo.Cluster.AllKnow(typeof(IHolderGrain));
+
+    /// <summary>The broadcasts that are needed to resume after the last round, besides the states.</summary>
+    public virtual BroadcastMessage[] OpenBroadcasts => [];
 
     protected LoadedExperiment Experiment => experiment;
 
@@ -32,6 +39,10 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
         foreach (var result in _results)
         {
             _stateRounds[result.Client] = result.At.Round;
+            if (result.Holder is null)
+                _held.TryRemove(result.Client, out _);
+            else
+                _held[result.Client] = new(result.Client, result.At.Round) { Holder = result.Holder, IsDeferred = true };
             if (Setup.IsGossip)
                 _nodeModels[result.Client] = result.Message?.Buffer.VectorAt(0, Setup.Gossip.FirstModel);
         }
@@ -47,20 +58,39 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
             _stateRounds[commit.Participants[i]] = commit.Updates is { } updates ? updates[i].Version + 1 : commit.Record.Round;
     }
 
-    public object? StateOf(int client) => experiment.States.Get(ParticipantOf(client));
+    // The lease is not disposed, because the caller may keep the state.
+    public object? StateOf(int client) =>
+        ParticipantOf(client) is { StateRound: > 0 } who ? experiment.States.Borrow(who, context.Silo.Holders)?.Value : null;
 
-    // An external node has the parameters that it reported last.
-    public Vector ModelOf(int node) => _nodeModels[node] ??= Setup.IsExternal(node)
-        ? context.Silo.Store.LastClient(experiment.Id, node, ParticipantOf(node).StateRound)?.VectorAt(0, Setup.Gossip.FirstModel)
-            ?? Setup.Gossip.FirstModel
-        : Setup.Gossip.Model(StateOf(node) ?? Setup.Gossip.InitRow(node));
+    public Vector ModelOf(int node)
+    {
+        var model = _nodeModels[node] ?? ReadModel(node);
+        if (experiment.KeepsNodeModels)
+            _nodeModels[node] = model;
+        return model;
+    }
 
-    protected Participant ParticipantOf(int client) => new(client, _stateRounds.GetValueOrDefault(client));
+    /// <summary>Returns which state a client starts from next, and where it is.</summary>
+    public Participant ParticipantOf(int client) =>
+        _held.TryGetValue(client, out var held) ? held : new(client, _stateRounds.GetValueOrDefault(client)) { IsDeferred = DefersCommits };
+
+    /// <summary>Notes that a state is in storage, so that it no longer depends on its silo. Thread-safe.</summary>
+    public void MarkStored(Participant state) => _held.TryRemove(KeyValuePair.Create(state.Client, state));
 
     /// <summary>Returns a round's work, and keeps its results for <see cref="Commit()"/>.</summary>
     protected RoundWork Completed(IEnumerable<ClientResult> results, object? sum)
     {
         _results = [.. results.OrderBy(result => result.Client)];
         return new(Array.ConvertAll(_results, result => result.ToReply()), sum);
+    }
+
+    private Vector ReadModel(int node)
+    {
+        if (!Setup.IsExternal(node))
+            return Setup.Gossip.Model(StateOf(node) ?? Setup.Gossip.InitRow(node));
+
+        // An external node has the parameters that it reported last.
+        var reported = context.Silo.Store.LastClient(experiment.Id, node, ParticipantOf(node).StateRound);
+        return reported?.VectorAt(0, Setup.Gossip.FirstModel) ?? Setup.Gossip.FirstModel;
     }
 }

@@ -7,7 +7,8 @@ namespace Starling.Server.Execution;
 /// broadcast, the length of the full form, the full form, and the delta form.
 /// </summary>
 /// <param name="roundsDone">The number of committed rounds. Records of later rounds will be written again.</param>
-internal sealed class StoredBroadcasts(ExperimentStore store, string id, int roundsDone) : IBroadcastStore
+/// <param name="isDeferred">Whether whoever commits the rounds writes and deletes the records instead.</param>
+internal sealed class StoredBroadcasts(ExperimentStore store, string id, int roundsDone, bool isDeferred) : IBroadcastStore
 {
     private const int HeaderBytes = 2 * sizeof(int);
 
@@ -18,18 +19,24 @@ internal sealed class StoredBroadcasts(ExperimentStore store, string id, int rou
 
     public BroadcastMessage this[int round] => _messages[round];
 
+    public BroadcastMessage[] InUse => [.. _messages.Values];
+
+    /// <summary>Writes the record of a broadcast.</summary>
+    public static void WriteRecord(ExperimentStore store, string id, Broadcast broadcast)
+    {
+        var record = new WireBuffer(HeaderBytes + broadcast.Dense.Length + (broadcast.Delta?.Length ?? 0));
+        MemoryMarshal.Write(record.Bytes, broadcast.Follows);
+        MemoryMarshal.Write(record.Bytes[sizeof(int)..], broadcast.Dense.Length);
+        broadcast.Dense.Bytes.CopyTo(record.Bytes[HeaderBytes..]);
+        broadcast.Delta?.Bytes.CopyTo(record.Bytes[(HeaderBytes + broadcast.Dense.Length)..]);
+        store.SetBroadcast(id, broadcast.Round, record.Bytes);
+        record.Recycle();
+    }
+
     public void Save(Broadcast broadcast)
     {
-        using var record = new MemoryStream();
-        using (var writer = new BinaryWriter(record))
-        {
-            writer.Write(broadcast.Follows);
-            writer.Write(broadcast.Dense.Length);
-            writer.Write(broadcast.Dense.Bytes);
-            writer.Write(broadcast.Delta is { } delta ? delta.Bytes : []);
-        }
-
-        store.SetBroadcast(id, broadcast.Round, record.ToArray());
+        if (!isDeferred)
+            WriteRecord(store, id, broadcast);
         _messages[broadcast.Round] = BroadcastMessage.From(broadcast);
     }
 
@@ -56,7 +63,7 @@ internal sealed class StoredBroadcasts(ExperimentStore store, string id, int rou
     {
         if (_released.Count > ExperimentStore.KeptStates)
         {
-            foreach (var round in _released[0].Where(round => !_messages.ContainsKey(round)))
+            foreach (var round in _released[0].Where(round => !isDeferred && !_messages.ContainsKey(round)))
                 store.DeleteBroadcast(id, round);
             _released.RemoveAt(0);
         }

@@ -2,17 +2,21 @@ namespace Starling.Server.Grains;
 
 /// <summary>Loads an experiment, runs its rounds on a <see cref="RoundEngine"/>, commits them, and publishes the run.</summary>
 [Reentrant]
-internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrain> log) : Grain, IAggregatorGrain
+internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrain> log) : Grain, IAggregatorGrain, IDeferringAggregator
 {
     private static readonly TimeSpan _lastCommitTimeout = TimeSpan.FromSeconds(1);
 
     // The call that cancels an experiment may be lost. The status is therefore polled too, but not in every short round.
     private static readonly TimeSpan _pollInterval = TimeSpan.FromMilliseconds(100);
 
+    // Whoever has asked for a commit is about to cancel the experiment, or to stop a silo.
+    private static readonly TimeSpan _pauseAfterCommit = TimeSpan.FromSeconds(3);
+
     private readonly InterimViews _views = new(silo, log);
     private readonly RetryLimit _retries = new(silo.Time);
     private CommittedRun? _run;
-    private CommitWriter? _commits;
+    private RunCommits? _commits;
+    private Task _pause = Task.CompletedTask;
     private LoadedExperiment? _abandoned;
     private Action? _cancelRound;
     private long _polled;
@@ -42,15 +46,32 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     public Task Abandon()
     {
-        _abandoned = _run?.Experiment;
+        _abandoned = _run?.Experiment ?? silo.Experiments.FindLoaded(Id).FirstOrDefault(_ => !_pause.IsCompleted);
+        _pause = Task.CompletedTask;
         Unload();
         _ = Work();
         return Task.CompletedTask;
     }
 
+    public Task CommitFinishedRounds()
+    {
+        if (_commits is not { IsDeferred: true })
+            return Task.CompletedTask;
+        Unload();
+        var committing = LastCommits();
+        _pause = PauseAfter(committing);
+        return committing;
+    }
+
     public Task Finished(ClientResult result) => _run?.Executor.Receive(result) ?? Task.CompletedTask;
 
     public Task Completed(BlockResult result) => _run?.Executor.Receive(result) ?? Task.CompletedTask;
+
+    private async Task PauseAfter(Task committing)
+    {
+        await committing;
+        await Task.Delay(_pauseAfterCommit, silo.Time);
+    }
 
     private async Task Work()
     {
@@ -59,7 +80,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         _isBusy = true;
         try
         {
-            while (!_isDeactivated && await TryStep())
+            while (!_isDeactivated && _pause.IsCompleted && await TryStep())
             {
             }
         }
@@ -85,7 +106,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         catch (Exception e)
         {
             var (run, failure) = (_run, _retries.Apply(WorkFailure.From(e)));
-            if (StorageException.IsUnavailable(e) || run?.IsConsistent == false)
+            if (StorageException.IsUnavailable(e) || failure.IsOutOfMemory
+                || run is { IsConsistent: false } or { Executor.DefersCommits: true })
                 _run = null;
             return await Handle(failure, run);
         }
@@ -101,6 +123,12 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         }
 
         var run = _run ??= await Load();
+        if (run.Experiment.Unloaded.IsCancellationRequested)
+        {
+            _run = null;
+            return false;
+        }
+
         if (run.IsOver)
         {
             await Publish(run);
@@ -114,10 +142,12 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private async Task<CommittedRun> Load(LoadedExperiment? experiment = null)
     {
-        await LastCommits();
+        if (_commits is { } commits)
+            await commits.Close();
         _commits = null;
         experiment ??= await silo.LoadAsync(Id);
         var context = Context;
+        await Task.Run(() => silo.Store.DeleteProgress(context.Id));
         return await Task.Run(() => CommittedRun.Load(experiment, context));
     }
 
@@ -127,6 +157,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         using var cancellation = new CancellationTokenSource();
         _cancelRound = cancellation.Cancel;
         Context.Waiting.Begun();
+        var id = Id;
+        _commits ??= new(run, Context, commit => Committed(id, commit));
         try
         {
             return await Task.Run(() => run.Run(cancellation.Token));
@@ -147,20 +179,29 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     private async Task Commit(CommittedRun run, RoundOutcome outcome)
     {
         Context.Waiting.Over();
-        var id = Id;
-        var commits = _commits ??= new(silo.Store, id, run.MayGather, silo.Time, commit => Committed(id, commit));
-        if (!await IsCurrent(run, commits.Room()))
+        var commits = _commits!;
+        if (!await IsCurrent(run, commits.WaitForRoom()))
             return;
         var (commit, state) = await Task.Run(() => run.Finish(outcome));
-        commits.Add(commit, state);
+
+        // The silos may already have released the states of this round.
+        if (commits.IsDeferred && _run != run)
+            return;
         var areViewsDue = _views.AreDue(run);
-        if ((!run.MayTrail || run.IsOver || areViewsDue) && await IsCurrent(run, commits.Flush()) && areViewsDue)
+        if (await IsCurrent(run, commits.Add(commit, state, run.IsOver, areViewsDue)) && areViewsDue)
             await _views.Make(run);
     }
 
     private async Task Publish(CommittedRun run)
     {
         var (id, result) = (Id, await Task.Run(() => RunPublisher.Publish(silo, run)));
+        if (_commits is { } commits && !await commits.FlushPublished())
+        {
+            _run = null;
+            return;
+        }
+
+        _commits = null;
         await Context.Experiment.Published(result.FinalHash, result.Remark ?? "");
         await Task.Run(() => silo.Store.DeleteDetails(id));
         await Task.Run(run.Outputs.Delete);

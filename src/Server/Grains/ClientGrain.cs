@@ -11,9 +11,13 @@ internal sealed class ClientGrain(SiloResources silo, IGrainFactory grains) : Pa
         if (experiment.Setup.IsExternal(client))
             return await DoRemotely(order, experiment.Setup.Federated);
 
+        // Requests arrive block by block. In that order, few large uploads wait for the rest of their block.
+        var setup = experiment.Setup;
+        var priority = Reduction.NeedsAscendingOrder(setup, setup.Clients) ? 0 : setup.Data.Partition.Count(client);
+
         // It may wait for a thread for long.
-        return await trainers.Run(experiment, experiment.Setup.Data.Partition.Count(client), objective => ReferenceEquals(Request, order)
-            ? SimulatedClient.Work(experiment, order, objective, batch: null, experiment.Unloaded)
+        return await trainers.Run(experiment, priority, objective => ReferenceEquals(Request, order)
+            ? SimulatedClient.Work(experiment, order, objective, Silo.Holders, batch: null, experiment.Unloaded)
             : throw new OperationCanceledException("A newer request has replaced this one."));
     }
 

@@ -25,6 +25,9 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
 
     public async Task<bool> Cancel()
     {
+        // Silos release the states of an experiment as soon as it is inactive.
+        if ((await Status()).Phase == ExperimentPhase.Running)
+            await FinishedRounds.Commit(Id, silo, GrainFactory);
         if (!await TryChange(status => status.IsActive ? status with { Phase = ExperimentPhase.Cancelled } : null))
             return false;
         await Aggregator.Abandon();

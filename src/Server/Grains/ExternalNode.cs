@@ -10,13 +10,15 @@ internal sealed class ExternalNode(
     /// <summary>The reason why the node was dropped, or empty if it was not.</summary>
     public string Failure { get; private set; } = "";
 
-    public async Task<Payload?> Send(Wave wave) =>
+    public async Task<NeighbourMessage?> Send(Wave wave, int number) =>
         await Do(RemoteWork.Send, wave.TaskOf(order.Who.Client).Phase, [], false) is { Message: { } message }
-            ? await message.ReadOrRepeat(grains, transfers)
+            ? new(order.At, number, order.Who.Client, await message.ReadOrRepeat(grains, transfers))
             : null;
 
-    public async Task<bool> Mix(Wave wave, InboxMessage[] inbox)
+    public async Task<bool> Mix(Wave wave, IReadOnlyList<NeighbourMessage> messages)
     {
+        var edges = wave.Inbound(order.Who.Client);
+        InboxMessage[] inbox = [.. edges.Zip(messages, (edge, message) => new InboxMessage(edge.From, edge.Weight, message.Content!))];
         var phase = wave.TaskOf(order.Who.Client).Phase;
         var isLast = phase == experiment.Setup.Gossip.Phases - 1;
         if (await Do(RemoteWork.Mix, phase, inbox, isLast && IsModelWanted) is not { } reply)

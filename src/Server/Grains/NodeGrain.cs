@@ -8,7 +8,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     private const int MostInVain = 3;
 
     private readonly Mailbox _mailbox = new();
-    private readonly Dictionary<int, Payload> _sent = [];
+    private readonly Dictionary<int, NeighbourMessage> _sent = [];
     private readonly Dictionary<(RoundAddress Round, int By), int> _askedInVain = [];
 
     public override Task Begin(ClientRequest order)
@@ -47,7 +47,11 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     {
         var (trainers, experiment) = await Silo.PlaceAsync(order.At.Experiment, order.Who.Client);
         if (!experiment.Setup.IsExternal(order.Who.Client))
-            return (await Exchange(order, experiment, new SimulatedNode(experiment, trainers, order)))!;
+        {
+            using var node = new SimulatedNode(experiment, trainers, Silo.Holders, order, () => ReferenceEquals(Request, order));
+            return (await Exchange(order, experiment, node))!;
+        }
+
         var work = new ExternalNode(experiment, Silo.Store, Remote, GrainFactory, Silo.Transfers, order);
         return await Exchange(order, experiment, work) ?? ClientResult.Failed(order, new(FailureKind.Dropped, work.Failure));
     }
@@ -59,20 +63,21 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         var (up, down, lengths) = (0L, 0L, plan.HasPhases ? new int[plan.Waves.Length] : null);
         foreach (var (number, wave) in plan.Waves.Index().Where(wave => Array.BinarySearch(wave.Item.Nodes, node) >= 0))
         {
-            if (await work.Send(wave) is not { } message)
+            if (await work.Send(wave, number) is not { } message)
                 return null;
+            if (Request?.At != at)
+                throw new OperationCanceledException("A newer request has replaced this one.");
             if (wave.Inbound(node) is not { Count: > 0 } edges)
                 continue;
             _sent[number] = message;
             lengths?[number] = message.Length;
             await Task.WhenAll(wave.Receivers(node).Select(to => Deliver(order, number, to)));
-            _mailbox.Put(new(at, number, node, message));
+            _mailbox.Put(message);
             var messages = await _mailbox.Take(at, number, [.. edges.Select(edge => edge.From)]);
-            InboxMessage[] inbox = [.. edges.Zip(messages, (edge, inbound) => new InboxMessage(edge.From, edge.Weight, inbound))];
-            if (!await work.Mix(wave, inbox))
+            if (!await work.Mix(wave, messages))
                 return null;
             up += (long)message.Length * wave.Receivers(node).Count();
-            down += inbox.Where(inbound => inbound.From != node).Sum(inbound => (long)inbound.Message.Length);
+            down += messages.Where(inbound => inbound.From != node).Sum(inbound => (long)inbound.Length);
         }
 
         return await work.Finish() with { BytesUp = up, BytesDown = down, Lengths = lengths };
@@ -88,13 +93,13 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     }
 
     private Task Deliver(ClientRequest order, int phase, int to) =>
-        GrainFactory.Node(order.At.Experiment, to).Receive(new(order.At, phase, order.Who.Client, _sent[phase]));
+        GrainFactory.Node(order.At.Experiment, to).Receive(_sent[phase]);
 }
 
 /// <summary>The messages that a node has received in the current round. Use it only within the turns of one grain.</summary>
 internal sealed class Mailbox
 {
-    private readonly Dictionary<(int Phase, int From), Payload> _messages = [];
+    private readonly Dictionary<(int Phase, int From), NeighbourMessage> _messages = [];
     private RoundAddress? _round;
     private (TaskCompletionSource Filled, int Phase, int[] From)? _waiting;
 
@@ -103,7 +108,7 @@ internal sealed class Mailbox
     {
         if (!Turn(message.At))
             return;
-        _messages[(message.Phase, message.From)] = message.Content;
+        _messages[(message.Phase, message.From)] = message;
         if (_waiting is var (filled, phase, from) && HasAll(phase, from))
             filled.TrySetResult();
     }
@@ -115,7 +120,7 @@ internal sealed class Mailbox
 
     /// <summary>Waits for all messages of a phase and returns them in the order of their senders.</summary>
     /// <exception cref="OperationCanceledException">A later round or attempt has begun.</exception>
-    public async Task<IReadOnlyList<Payload>> Take(RoundAddress round, int phase, int[] from)
+    public async Task<IReadOnlyList<NeighbourMessage>> Take(RoundAddress round, int phase, int[] from)
     {
         if (!Turn(round))
             throw new OperationCanceledException();

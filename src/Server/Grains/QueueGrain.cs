@@ -15,6 +15,8 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
 
     private readonly Dictionary<string, Submission> _submissions = [];
     private Dictionary<string, int> _line = [];
+    private HashSet<string> _tooLarge = [];
+    private MemoryAdmission _memory = new(MemoryBudget.Limit);
     private int _places;
     private int _free;
     private long _read;
@@ -26,13 +28,15 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
             await Read();
 
         // One that was submitted since is the last.
-        if (!_line.ContainsKey(experiment) && await Task.Run(() => TakesPlace(experiment)))
-            _line[experiment] = _line.Count;
-        return Before(experiment) < 0;
+        if (!_line.ContainsKey(experiment) && !_tooLarge.Contains(experiment) && await Task.Run(() => TakesPlace(experiment)))
+            Enqueue(experiment);
+        return !_tooLarge.Contains(experiment) && Before(experiment) < 0;
     }
 
     public Task<string> Waiting(string experiment) => Task.FromResult(Before(experiment) switch
     {
+        _ when _tooLarge.Contains(experiment) =>
+            $"Queued: it does not fit beside the running experiments in the {MemoryBudget.Limit / 1e9:0.##} GB that a silo may use.",
         < 0 => "",
         0 => $"Queued: {_places} experiments run at a time; this one is next.",
         var before => $"Queued: {_places} experiments run at a time; {before} ahead of this one in the queue.",
@@ -47,13 +51,25 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
         var silos = silo.Cluster.Silos;
         var (running, queued) = await Task.Run(ReadActive);
         _places = silos.Length * Math.Max(LeastPlaces, silo.Trainers.Threads);
-        _free = _places - running;
-        _line = queued.Index().ToDictionary(entry => entry.Item, entry => entry.Index);
+        _free = _places - running.Length;
+        _line = [];
+        _tooLarge = [];
+        _memory = new(MemoryBudget.Limit);
+        Array.ForEach(running, id => _memory.Add(SubmissionOf(id).ResidentBytes));
+        Array.ForEach(queued, Enqueue);
         _read = silo.Time.GetTimestamp();
         _pause = new[] { _leastPause, PausePerRead * silo.Time.GetElapsedTime(begin, _read) }.Max();
     }
 
-    private (int Running, string[] Queued) ReadActive()
+    private void Enqueue(string experiment)
+    {
+        if (_memory.TryAdmit(SubmissionOf(experiment).ResidentBytes))
+            _line[experiment] = _line.Count;
+        else
+            _tooLarge.Add(experiment);
+    }
+
+    private (string[] Running, string[] Queued) ReadActive()
     {
         var phases = silo.Store.Active().Select(id => (Id: id, Status: silo.Store.Status(id))).Where(entry => entry.Status.IsActive)
             .ToDictionary(entry => entry.Id, entry => entry.Status.Phase);
@@ -62,7 +78,7 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
         var counted = phases.Where(entry => entry.Value is ExperimentPhase.Queued or ExperimentPhase.Running && TakesPlace(entry.Key))
             .ToLookup(entry => entry.Value, entry => entry.Key);
         return (
-            counted[ExperimentPhase.Running].Count(),
+            [.. counted[ExperimentPhase.Running]],
             [.. counted[ExperimentPhase.Queued].OrderBy(id => SubmissionOf(id).SubmittedAt).ThenBy(id => id, StringComparer.Ordinal)]);
     }
 

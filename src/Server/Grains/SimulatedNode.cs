@@ -1,33 +1,66 @@
 namespace Starling.Server.Grains;
 
-/// <summary>The work of one simulated node in a round. Its state is stored at the end.</summary>
-internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers trainers, ClientRequest order) : INodeWork
+/// <summary>The work of one simulated node in a round. Dispose it to drop the state of a round that was not finished.</summary>
+/// <param name="isCurrent">Returns whether the request is still the node's latest. Queued steps of an earlier one are skipped.</param>
+internal sealed class SimulatedNode(
+    LoadedExperiment experiment, Trainers trainers, Holders holders, ClientRequest order, Func<bool> isCurrent) : INodeWork, IDisposable
 {
     private readonly RunSetup _setup = experiment.Setup;
-    private readonly int _node = order.Who.Client, _samples = experiment.Setup.Data.Partition.Count(order.Who.Client);
-    private object? _state;
+    private readonly int _node = order.Who.Client;
+    private readonly int _samples = experiment.Setup.Data.Partition.Count(order.Who.Client);
+    private readonly NodeProgress _progress = new(experiment.Cache, () => experiment.States.Borrow(order.Who, holders)!);
     private byte[] _digest = [];
 
-    public Task<Payload?> Send(Wave wave) => trainers.Run<Payload?>(experiment, _samples, objective =>
+    public Task<NeighbourMessage?> Send(Wave wave, int number) => RunStep<NeighbourMessage?>(_samples, (state, objective) =>
     {
-        (_state, var message, _) = ClientStep.Send(
-            _setup, wave, _node, _state ?? experiment.States.Get(order.Who), objective, experiment.Unloaded);
-        return new Payload(message);
+        var sent = ClientStep.Send(_setup, wave, _node, state.Value, objective, experiment.Unloaded);
+        _progress.Replace(state, sent.Row);
+        var inbound = wave.Inbound(_node);
+        if (!order.Who.IsDeferred || sent.Message.Length < HeldMessages.MinBytes || inbound.Count == 0)
+            return new(order.At, number, _node, new(sent.Message));
+
+        var message = new NeighbourMessage(order.At, number, _node, null) { Holder = holders.Here, HeldLength = sent.Message.Length };
+        var readers = wave.Receivers(_node).Count() + inbound.Count(edge => edge.From == _node);
+        experiment.Messages.Add(message, sent.Message, readers);
+        return message;
     });
 
-    public Task<bool> Mix(Wave wave, InboxMessage[] inbox) => trainers.Run(experiment, _samples, objective =>
+    // Mixing frees messages, so it goes before the training of other nodes.
+    public Task<bool> Mix(Wave wave, IReadOnlyList<NeighbourMessage> messages) => RunStep(int.MaxValue, (state, objective) =>
     {
-        var messages = Array.ConvertAll(inbox, message => new Inbound<WireBuffer>(message.From, message.Weight, message.Message.Buffer));
-        (_state, _digest) = ClientStep.Mix(_setup, wave, _node, _state!, messages, objective, experiment.Unloaded);
+        var held = messages.Select(message => message.Content is null ? experiment.Messages.Take(message, holders) : null).ToArray();
+        var inbox = wave.Inbound(_node)
+            .Select((edge, i) => new Inbound<WireBuffer>(edge.From, edge.Weight, held[i]?.Message ?? messages[i].Content!.Buffer))
+            .ToArray();
+        var mixed = ClientStep.Mix(_setup, wave, _node, state.Value, inbox, objective, experiment.Unloaded);
+        _digest = mixed.Digest;
+        _progress.Replace(state, mixed.Row);
+        Array.ForEach(held, message => message?.Dispose());
         return true;
     });
 
-    public Task<ClientResult> Finish() => trainers.Run(experiment, _samples, _ =>
+    public Task<ClientResult> Finish() => RunStep(int.MaxValue, (state, _) =>
     {
-        experiment.States.Store(_node, order.At.Round, _state!);
-        var model = order.WantsModel ? Payload.From(_setup.Gossip.Model(_state!)) : null;
-        var digest = _digest.Length > 0 ? _digest : _setup.Gossip.Rows.Digest(_state!);
-        return new ClientResult(order.At, _node, _samples, model, 0, 0, digest, null);
+        _progress.Discard();
+        experiment.States.Add(order, state, batch: null);
+        var model = order.WantsModel && experiment.KeepsNodeModels ? Payload.From(_setup.Gossip.Model(state.Value)) : null;
+        var digest = _digest.Length > 0 ? _digest : _setup.Gossip.Rows.Digest(state.Value);
+        return new ClientResult(order.At, _node, _samples, model, 0, 0, digest, null)
+        {
+            Holder = order.Who.IsDeferred ? holders.Here : null,
+        };
+    });
+
+    public void Dispose() => _progress.Discard();
+
+    private Task<T> RunStep<T>(int priority, Func<Lease, ClientObjective, T> step) => trainers.Run(experiment, priority, objective =>
+    {
+        experiment.Unloaded.ThrowIfCancellationRequested();
+        if (!isCurrent())
+            throw new OperationCanceledException("A newer request has replaced this one.");
+        experiment.States.BeginRound(order.At.Round);
+        using var state = _progress.Borrow();
+        return step(state, objective);
     });
 }
 
@@ -35,13 +68,14 @@ internal sealed class SimulatedNode(LoadedExperiment experiment, Trainers traine
 internal interface INodeWork
 {
     /// <summary>Runs the local work that precedes a mixing step.</summary>
+    /// <param name="number">The wave's position in the round, 0-based.</param>
     /// <returns>The message for each neighbour, or null if the node was dropped.</returns>
-    Task<Payload?> Send(Wave wave);
+    Task<NeighbourMessage?> Send(Wave wave, int number);
 
     /// <summary>Mixes the received messages.</summary>
-    /// <param name="inbox">The messages in ascending order of sender, including the node's own.</param>
+    /// <param name="messages">One message for each edge of <see cref="Wave.Inbound"/>.</param>
     /// <returns>False if the node was dropped.</returns>
-    Task<bool> Mix(Wave wave, InboxMessage[] inbox);
+    Task<bool> Mix(Wave wave, IReadOnlyList<NeighbourMessage> messages);
 
     /// <summary>Returns the node's result after its last wave, without its traffic.</summary>
     Task<ClientResult> Finish();

@@ -10,8 +10,9 @@ internal interface IExperimentGrain : IGrainWithStringKey
     [Alias("Touch")]
     Task Touch();
 
-    /// <summary>Cancels an active experiment. Returns false if it was not active.</summary>
+    /// <summary>Commits the finished rounds of an active experiment, and cancels it. Returns false if it was not active.</summary>
     [Alias("Cancel")]
+    [ResponseTimeout("00:06:00")]
     Task<bool> Cancel();
 
     /// <summary>Resumes an experiment from its last committed round. Returns false if it was neither cancelled nor failed.</summary>

@@ -26,11 +26,20 @@ internal sealed record BroadcastMessage(
 }
 
 /// <summary>A client or node that takes part in a round.</summary>
-/// <param name="StateRound">The last committed round that it took part in, or 0 for none. It starts from the state of that round.</param>
+/// <param name="StateRound">The last finished round that it took part in, or 0 for none. It starts from the state of that round.</param>
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.Participant")]
-internal readonly record struct Participant([property: Id(0)] int Client, [property: Id(1)] int StateRound);
+internal readonly record struct Participant([property: Id(0)] int Client, [property: Id(1)] int StateRound)
+{
+    /// <summary>The address of the silo that holds its state, if that is not yet in storage; otherwise null.</summary>
+    [Id(2)]
+    public string? Holder { get; init; }
+
+    /// <summary>Whether its next state stays on the silo that computes it, until the aggregator commits a group of rounds.</summary>
+    [Id(3)]
+    public bool IsDeferred { get; init; }
+}
 
 /// <summary>
 /// Identifies an attempt at a round of an experiment. In all messages between grains, rounds are numbered from 1, and clients, nodes,
@@ -121,7 +130,18 @@ internal readonly record struct ClientAddress([property: Id(0)] int Client, [pro
 [Immutable]
 [Alias("starling.NeighbourMessage")]
 internal sealed record NeighbourMessage(
-    [property: Id(0)] RoundAddress At, [property: Id(1)] int Phase, [property: Id(2)] int From, [property: Id(3)] Payload Content);
+    [property: Id(0)] RoundAddress At, [property: Id(1)] int Phase, [property: Id(2)] int From, [property: Id(3)] Payload? Content)
+{
+    /// <summary>The address of the silo in whose cache the message waits, if there is no <see cref="Content"/>.</summary>
+    [Id(4)]
+    public string? Holder { get; init; }
+
+    /// <summary>The length in bytes of a message that has a <see cref="Holder"/>.</summary>
+    [Id(5)]
+    public int HeldLength { get; init; }
+
+    public int Length => Content?.Length ?? HeldLength;
+}
 
 /// <summary>A neighbour's message with its mixing weight.</summary>
 /// <param name="Weight">W[i, From], float32.</param>

@@ -32,6 +32,10 @@ internal sealed record ClientResult(
     [property: Id(12)] SecureReply? Secure = null,
     [property: Id(13)] NamedReport[]? Reports = null)
 {
+    /// <summary>The address of the silo that holds the new state, if that has not been stored; otherwise null.</summary>
+    [Id(14)]
+    public string? Holder { get; init; }
+
     public static ClientResult From(RoundAddress at, ClientUpdate update)
     {
         var (client, up, down, digest, _) = update.Reply;

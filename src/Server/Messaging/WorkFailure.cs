@@ -13,9 +13,14 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
     [Id(3)]
     public bool MayBePermanent { get; init; }
 
+    /// <summary>Whether a silo's heap was full, which another experiment may have caused.</summary>
+    [Id(4)]
+    public bool IsOutOfMemory { get; init; }
+
     public static WorkFailure From(Exception e) => e switch
     {
         WorkFailedException { Failure: var failure } => failure,
+        _ when MemoryBudget.IsExhausted(e) => new(FailureKind.Failed, MemoryBudget.Exhausted) { IsOutOfMemory = true },
         DivergedException => new(FailureKind.Diverged, e.Message),
         StorageException { Key: { Table: Table.Commit or Table.Server or Table.Client or Table.Output } row } =>
             new(FailureKind.Damaged, e.Message, row.Round),

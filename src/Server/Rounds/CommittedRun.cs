@@ -13,7 +13,8 @@ internal sealed class CommittedRun
     private CommittedRun(LoadedExperiment experiment, AggregatorContext context, int roundsDone)
     {
         (Experiment, _store, _roundsRun) = (experiment, context.Silo.Store, roundsDone);
-        var workers = new Workers(Environment.ProcessorCount, Setup.Architecture, Setup.Data.Train);
+        var threads = MemoryEstimate.Of(Setup).LimitThreads(Environment.ProcessorCount);
+        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train);
         (_evaluation, Outputs) = (new(Setup, workers), new(Setup, _store, experiment.Id));
         if (RoundEngine.IsAsynchronous(Setup))
         {
@@ -99,7 +100,7 @@ internal sealed class CommittedRun
 
         // An asynchronous client's state counts from the round that aggregated its update.
         var aggregatedIn = Commits.FindIndex(commit => commit.Updates?.Any(update => update.Version + 1 == round) == true) + 1;
-        _store.Forget(Experiment.Id, Math.Max(round, aggregatedIn) - 1);
+        _store.Forget(Experiment.Id, _store.LoadableBefore(Experiment.Id, Math.Max(round, aggregatedIn)));
         return true;
     }
 
@@ -123,6 +124,10 @@ internal sealed class CommittedRun
         (var begin, _lap) = (_lap, Stopwatch.GetTimestamp());
         record = record with { WallSeconds = Stopwatch.GetElapsedTime(begin, _lap).TotalSeconds - record.EvaluationSeconds };
         var isMixed = outcome.HasOtherKernels || Commits is [.., { MixedKernels: true } or { IsOfFirstKernels: true }];
+
+        // Other silos record a mismatch in the store. Reading it in every round would slow small experiments down.
+        if (_evaluation.IsLast(record))
+            isMixed |= _store.HasOtherKernels(Experiment.Id);
         Commits.Add(Commit.From(Setup, record, details, outcome, isMixed));
         return (Commits[^1], Engine.Encode());
     }

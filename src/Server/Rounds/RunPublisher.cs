@@ -4,7 +4,7 @@ namespace Starling.Server.Rounds;
 internal static class RunPublisher
 {
     /// <summary>Stores the run directory of an experiment that is over.</summary>
-    public static RunResult Publish(SiloResources silo, CommittedRun run) => InFolder(folder =>
+    public static RunResult Publish(SiloResources silo, CommittedRun run) => InFolder(silo, folder =>
     {
         var id = run.Experiment.Id;
         var (files, soFar) = WriteRounds(folder, run);
@@ -32,7 +32,9 @@ internal static class RunPublisher
     }
 
     /// <summary>Stores what the page shows of an experiment that goes on.</summary>
-    public static void PublishInterim(SiloResources silo, CommittedRun run) => silo.Store.SetDetails(run.Experiment.Id, InFolder(folder =>
+    public static void PublishInterim(SiloResources silo, CommittedRun run) => silo.Store.SetDetails(run.Experiment.Id, Describe(silo, run));
+
+    private static RunDetails Describe(SiloResources silo, CommittedRun run) => InFolder(silo, folder =>
     {
         var (soFar, timings) = Replay(run);
         var (setup, records) = (soFar.Setup, soFar.Records);
@@ -44,7 +46,7 @@ internal static class RunPublisher
         var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { Times = soFar.Schedule?.Times, IsRunning = true };
         var timeline = Timeline.Create(setup, Math.Min(records.Count, TimedRound.MostRounds), soFar.Participants);
         return new RunDetails(Observation.Collect(observed), RunViews.From(folder, soFar, timeline));
-    }));
+    });
 
     // Writes the experiment file, its inputs, and the files that have an entry for each round.
     private static (RunFiles Files, RunSoFar Run) WriteRounds(RunFolder folder, CommittedRun run)
@@ -61,9 +63,9 @@ internal static class RunPublisher
         return (files, soFar);
     }
 
-    private static T InFolder<T>(Func<RunFolder, T> work)
+    private static T InFolder<T>(SiloResources silo, Func<RunFolder, T> work)
     {
-        var folder = Directory.CreateTempSubdirectory("starling-run-");
+        var folder = silo.RunFolders.CreateFolder();
         try
         {
             return work(new(folder.FullName));

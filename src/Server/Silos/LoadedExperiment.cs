@@ -12,7 +12,11 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
     /// <summary>Cancelled when the experiment is no longer active, or the silo stops. Work on it should end then.</summary>
     public CancellationToken Unloaded => _unloaded.Token;
 
-    public string SpillFolder => spillFolder;
+    /// <summary>Holds its client states, its large gossip messages, and a server state that waits for its commit.</summary>
+    public StateCache Cache { get; } = new(setup, spillFolder);
+
+    /// <summary>Whether the aggregator can keep the models of all nodes in memory. If not, it reads each when it needs it.</summary>
+    public bool KeepsNodeModels => Setup.Clients * Setup.Problem.ModelBytes <= MemoryEstimate.MaxWaitingBytes / 4;
 
     /// <summary>Whether the model has 4 MiB or more, so that waiting messages and sums go to files.</summary>
     public bool IsLarge => sizeof(float) * (long)Setup.Architecture.Layout.Dim >= LargeBytes;
@@ -29,8 +33,14 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
         ExternalConfiguration.LaterKeys(setup),
         new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.From(setup.Start).Buffer.Memory)));
 
-    public ClientStates States { get; } = new(id, setup.Runtime, store);
+    public ClientStates States => LazyInitializer.EnsureInitialized(ref field, () => new(Id, Setup.Runtime, Cache, store));
 
-    /// <summary>Stops the work on the experiment.</summary>
-    public void Unload() => _unloaded.Cancel();
+    public HeldMessages Messages => LazyInitializer.EnsureInitialized(ref field, () => new(Cache));
+
+    /// <summary>Stops the work on the experiment, and frees its cache. Stored states can still be read.</summary>
+    public void Unload()
+    {
+        _unloaded.Cancel();
+        Cache.Close();
+    }
 }

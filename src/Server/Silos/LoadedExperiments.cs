@@ -13,7 +13,7 @@ internal sealed partial class LoadedExperiments(
     /// <exception cref="InputException">This server cannot run the experiment.</exception>
     public async ValueTask<LoadedExperiment> Get(string id, ComputeTarget target)
     {
-        var entry = _loaded.GetOrAdd((id, target.Device), _ => new(() => Load(id, target)));
+        var entry = _loaded.GetOrAdd((id, target.Device), _ => new(() => MemoryBudget.RetryIfExhausted(() => Load(id, target))));
         if (entry.IsValueCreated)
             return entry.Value;
         try

@@ -8,7 +8,8 @@ namespace Starling.Server.Silos;
 /// <param name="Transfers">Chunked transfer of payloads that are too large for messages between silos.</param>
 internal sealed record SiloResources(
     ExperimentStore Store, FileChunks Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
-    ReplyFiles ReplyFiles, Transfers Transfers, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options)
+    ReplyFiles ReplyFiles, Transfers Transfers, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options,
+    Holders Holders, RunFolders RunFolders)
 {
     /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);

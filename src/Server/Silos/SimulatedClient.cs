@@ -8,13 +8,21 @@ internal static class SimulatedClient
     /// <param name="batch">Collects the state for a batched write, or null to write it immediately.</param>
     /// <param name="cancellation">Checked before each local step.</param>
     public static ClientResult Work(
-        LoadedExperiment experiment, ClientRequest order, ClientObjective objective, StateBatch? batch, CancellationToken cancellation)
+        LoadedExperiment experiment, ClientRequest order, ClientObjective objective, Holders holders, StateBatch? batch,
+        CancellationToken cancellation)
     {
-        var (who, broadcast) = (order.Who, order.Message!.ToBroadcast());
-        var update = ClientStep.Train(experiment.Setup, who.Client, experiment.States.Get(who), broadcast, objective, cancellation);
-        if (update.State is { } state)
-            experiment.States.Store(
-                who.Client, order.At.Round, state, order.Block == ClientRequest.Scheduled ? who.StateRound : null, batch);
-        return ClientResult.From(order.At, update);
+        cancellation.ThrowIfCancellationRequested();
+        if (order.Block != ClientRequest.Scheduled)
+            experiment.States.BeginRound(order.At.Round);
+        var setup = experiment.Setup;
+        using var state = experiment.States.Borrow(order.Who, holders);
+        var update = ClientStep.Train(setup, order.Who.Client, state?.Value, order.Message!.ToBroadcast(), objective, cancellation);
+        var result = ClientResult.From(order.At, update);
+        if (update.State is null)
+            return result;
+
+        using var next = new Lease(update.State, setup.Runtime.Rows);
+        experiment.States.Add(order, next, batch);
+        return order.Who.IsDeferred ? result with { Holder = holders.Here } : result;
     }
 }

@@ -51,6 +51,8 @@ internal static class SiloServices
         services.AddSingleton<Transfers>();
         services.AddSingleton<TransferHooks>();
         services.AddSingleton<Delivery>();
+        services.AddSingleton<Holders>();
+        services.AddSingleton(_ => new RunFolders(Path.Combine(folder, "publishing")));
         silo.Configure<SiloMessagingOptions>(messages => messages.MaxMessageBodySize = Transfers.MostWithContent);
         services.AddSingleton<SiloResources>();
         services.AddSingleton<ExperimentsInUse>();

@@ -67,9 +67,13 @@ public sealed class StarlingServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops the server within seconds. Its experiments resume the next time it starts.</summary>
+    /// <summary>
+    /// Commits all finished rounds and stops the server. This takes seconds, plus the time to write large states. Its experiments resume
+    /// the next time it starts.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
+        await FinishedRounds.CommitAll(Services.GetRequiredService<SiloResources>(), Services.GetRequiredService<IGrainFactory>());
         await _app.StopAsync();
         await _app.DisposeAsync();
         _lock.Dispose();

@@ -80,6 +80,28 @@ internal sealed class ExperimentStore(IRecordStore rows)
         };
     }
 
+    /// <summary>The number of finished rounds, including those that wait for their commit.</summary>
+    public int RoundsFinished(string id)
+    {
+        // In this order, because a commit deletes the progress records.
+        var pending = rows.Rounds(id, Table.Progress) is [.., var last] ? last : 0;
+        return Math.Max(pending, RoundsDone(id));
+    }
+
+    /// <summary>A finished round, whether or not it is committed, or null.</summary>
+    public Commit? FinishedRound(string id, int round) =>
+        Commit(id, round) ?? Read<CommitRecord>(new(id, Table.Progress, 0, round))?.Commit;
+
+    public void SetProgress(string id, Commit round) =>
+        rows.Write(new(id, Table.Progress, 0, round.Record.Round), Document(new CommitRecord(CommitRecord.Current, round)));
+
+    /// <summary>Deletes the progress records, once their rounds are committed or lost.</summary>
+    public void DeleteProgress(string id)
+    {
+        foreach (var round in rows.Rounds(id, Table.Progress).Reverse())
+            rows.Delete(new(id, Table.Progress, 0, round));
+    }
+
     /// <summary>Commits a round, after the states of its clients have been written.</summary>
     /// <param name="round">Round, 1-based.</param>
     /// <param name="server">
@@ -98,12 +120,12 @@ internal sealed class ExperimentStore(IRecordStore rows)
         return true;
     }
 
-    /// <summary>Whether several rounds or states can be written at once: all of them, or none.</summary>
+    /// <summary>Whether writing several small rounds or states at once is faster than writing them one by one.</summary>
     public bool AddsTogether => Batches is not null;
 
     private IBatchRecordStore? Batches => rows as IBatchRecordStore;
 
-    /// <summary>Commits rounds that follow each other, all or none; several only where <see cref="AddsTogether"/>.</summary>
+    /// <summary>Commits rounds that follow each other, all or none.</summary>
     /// <param name="server">The server's state after the last of them; null without a server, for one round alone.</param>
     /// <returns>False if one of them is committed already; then nothing has changed.</returns>
     public bool Add(string id, IReadOnlyList<Commit> commits, WireBuffer? server)
@@ -112,7 +134,7 @@ internal sealed class ExperimentStore(IRecordStore rows)
         if (commits is [var only])
             return Add(id, state.Round, only, server);
         byte[][] documents = [.. commits.Select(commit => Document(new CommitRecord(CommitRecord.Current, commit)))];
-        if (!Batches!.Add(new(id, Table.Commit, 0, commits[0].Record.Round), documents, state, server!.Bytes))
+        if (!rows.Add(new(id, Table.Commit, 0, commits[0].Record.Round), documents, state, server!.Bytes))
             return false;
         Prune(state);
         return true;
@@ -125,6 +147,7 @@ internal sealed class ExperimentStore(IRecordStore rows)
     /// <summary>Deletes the commits after a round, whose states are damaged.</summary>
     public void Forget(string id, int after)
     {
+        CompletedRecords.ThrowIfCleaned(rows, id);
         foreach (var round in rows.Rounds(id, Table.Commit).Where(round => round > after).Reverse())
             rows.Delete(new(id, Table.Commit, 0, round));
     }
@@ -151,6 +174,13 @@ internal sealed class ExperimentStore(IRecordStore rows)
         var kept = rows.Rounds(id, Table.Client, client);
         foreach (var old in kept.Where(old => old > start && old < round).Concat(kept.Where(old => old <= start).SkipLast(KeptStates)))
             rows.Delete(key with { Round = old });
+    }
+
+    /// <summary>Deletes a client's states before that of a committed round, except for the latest of them.</summary>
+    public void PruneClient(string id, int client, int round)
+    {
+        foreach (var old in rows.Rounds(id, Table.Client, client).Where(old => old < round).SkipLast(1))
+            rows.Delete(new(id, Table.Client, client, old));
     }
 
     /// <summary>Writes several clients' states after a round, none of them large; only where <see cref="AddsTogether"/>.</summary>

@@ -14,6 +14,7 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
     private const string Active = ".active";
     private const Table UnknownTable = (Table)(-1);
     private readonly Lock _adding = new();
+    private readonly Lock _batches = new();
     private int _writes;
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value)
@@ -42,6 +43,34 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
         return Add(key, value);
     }
 
+    public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
+    {
+        if (Rounds(first.Experiment, first.Table, first.Owner).Any(round => round >= first.Round && round < first.Round + values.Length))
+            return false;
+        Write(with, content);
+        var folder = Path.GetDirectoryName(PathOf(first))!;
+        var staged = $"{folder}.{Path.GetRandomFileName()}.tmp";
+        try
+        {
+            foreach (var (index, value) in values.Index())
+            {
+                var name = Path.GetFileName(PathOf(first with { Round = first.Round + index }));
+                using var file = Begin(Path.Combine(staged, name), value);
+                file.Commit(toDisk: false);
+            }
+
+            lock (_batches)
+            {
+                lock (_adding)
+                    return RecordBatchFolder.Commit(staged, folder);
+            }
+        }
+        finally
+        {
+            Folders.DeleteTree(staged);
+        }
+    }
+
     public void Write(RecordKey key, ReadOnlySpan<byte> value)
     {
         using var file = Begin(PathOf(key), value);
@@ -64,7 +93,15 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
     public IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0)
     {
         var folder = Path.GetDirectoryName(PathOf(new(experiment, table, owner)))!;
-        return [.. Folders.ListFiles(folder, "*" + Ending).Select(RoundOf).Order()];
+        if (table != Table.Commit)
+            return ListRounds(folder);
+
+        // Only commits are added in batches. The lock hides a batch that is half in place.
+        lock (_batches)
+        {
+            RecordBatchFolder.Finish(folder);
+            return ListRounds(folder);
+        }
     }
 
     public void Delete(RecordKey key)
@@ -133,6 +170,8 @@ internal sealed class FileRecordStore(string directory) : IRecordStore
     private string ExperimentFolder(string experiment) => Path.Combine(directory, ExperimentId.Require(experiment));
 
     private string TableFolder(string experiment, Table table) => Path.Combine(ExperimentFolder(experiment), $"{table}".ToLowerInvariant());
+
+    private static int[] ListRounds(string folder) => [.. Folders.ListFiles(folder, "*" + Ending).Select(RoundOf).Order()];
 
     private static int RoundOf(string path) => int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
 

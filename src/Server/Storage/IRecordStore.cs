@@ -16,6 +16,11 @@ internal interface IRecordStore
     /// <returns>False if the first row exists already; then neither is changed.</returns>
     bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content);
 
+    /// <summary>Writes commits that do not exist yet and, in the same transaction, adds or replaces another.</summary>
+    /// <param name="first">The first row. The others are those of the rounds after it.</param>
+    /// <returns>False if one of them already exists. Nothing is changed then.</returns>
+    bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content);
+
     /// <summary>Adds or replaces a row.</summary>
     void Write(RecordKey key, ReadOnlySpan<byte> value);
 
@@ -47,11 +52,6 @@ internal interface IRecordStore
 /// <summary>Storage that can write many small rows in one transaction.</summary>
 internal interface IBatchRecordStore : IRecordStore
 {
-    /// <summary>Writes rows that do not exist yet and, in the same transaction, adds or replaces another.</summary>
-    /// <param name="first">The first row. The others are those of the rounds after it.</param>
-    /// <returns>False if one of them already exists. Nothing is changed then.</returns>
-    bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content);
-
     /// <summary>Adds or replaces the rows of several owners for one round, and removes their oldest rows.</summary>
     /// <param name="key">The key of all rows. Its owner is ignored.</param>
     /// <param name="kept">The maximum number of rows that each owner has afterwards.</param>

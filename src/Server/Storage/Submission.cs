@@ -47,6 +47,9 @@ internal sealed record Submission(string Text, string Name, int Rounds, DateTime
     /// <summary>Number of parameters d.</summary>
     public long Parameters { get; init; }
 
+    /// <summary>The estimated memory that it holds on a silo, for the queue; 0 where an earlier version stored it.</summary>
+    public long ResidentBytes { get; init; }
+
     /// <summary>How the data were read where that is a choice, such as which labels became which classes; a sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 

@@ -135,7 +135,7 @@ public sealed class GrainCallTests : IDisposable
             var crossing = _log.Calls.Select(call => (call.Key, Message: call.Argument as NeighbourMessage)).Where(call => call.Message?.At.Round == round)
                 .DistinctBy(call => (call.Key, call.Message!.From, call.Message.Phase)).ToArray();
             Assert.NotEmpty(crossing);
-            Assert.Equal(silo.Store.Commit(id, round)!.BytesUp.Sum(), crossing.Sum(call => (long)call.Message!.Content.Length));
+            Assert.Equal(silo.Store.Commit(id, round)!.BytesUp.Sum(), crossing.Sum(call => (long)call.Message!.Content!.Length));
         }
     }
 

@@ -76,5 +76,5 @@ public sealed class MailboxTests
 
     private void Put(RoundAddress at, int phase, int from) => _mailbox.Put(new(at, phase, from, new(WireBuffer.Of([(byte)from]))));
 
-    private static int From(Payload message) => message.Buffer.Bytes[0];
+    private static int From(NeighbourMessage message) => message.Content!.Buffer.Bytes[0];
 }

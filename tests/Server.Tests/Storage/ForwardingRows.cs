@@ -7,6 +7,8 @@ internal abstract class ForwardingRows(IRecordStore rows) : IRecordStore
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content) => rows.Add(key, value, with, content);
 
+    public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content) => rows.Add(first, values, with, content);
+
     public virtual void Write(RecordKey key, ReadOnlySpan<byte> value) => rows.Write(key, value);
 
     public virtual WireBuffer? Read(RecordKey key) => rows.Read(key);

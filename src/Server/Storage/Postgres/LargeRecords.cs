@@ -49,7 +49,7 @@ internal sealed class LargeRecords(NpgsqlDataSource source, int most, int piece)
         if (IsTooMuch(value.Length))
             WritePieces(connection, key, value);
         else
-            PostgresRecordStore.Write(connection, key, PostgresRecordStore.Content(value));
+            PostgresRecordStore.WriteValue(connection, key, value);
         transaction.Commit();
         return true;
     }

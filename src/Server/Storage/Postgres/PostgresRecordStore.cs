@@ -13,6 +13,8 @@ internal sealed class PostgresRecordStore(
     private const string Replace = "UPDATE SET content = excluded.content";
     internal const string Where = " WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round = $4";
     private const string Insert = Into + "VALUES ($1, $2, $3, $4, $5)" + OnConflict;
+    private const string InsertMany =
+        Into + "SELECT $1, $2, $3, $4 + number - 1, value FROM unnest($5) WITH ORDINALITY AS given (value, number)";
     private readonly LargeRecords _large = new(source, most, piece);
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value)
@@ -36,26 +38,24 @@ internal sealed class PostgresRecordStore(
         }
 
         using var command = Command(
-            $"WITH added AS ({Insert}NOTHING RETURNING 1) {Into}SELECT $6, $7, $8, $9, $10 FROM added{OnConflict}{Replace}", key);
+            $"WITH added AS ({Insert}NOTHING RETURNING 1) {Into}SELECT $6, $7, $8, $9, $10 || $11 FROM added{OnConflict}{Replace}", key);
         command.Parameters.Add(Parameter(Content(value)));
         AddKey(command, with);
-        command.Parameters.Add(Parameter(Content(content)));
-        LargeRecords.Allow(command, content.Length);
-        return command.ExecuteNonQuery() == 1;
+        return ExecuteWithValue(command, content) == 1;
     }
 
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
-        using var command = Command(
-            $"WITH added AS ({Into}SELECT $1, $2, $3, $4 + number - 1, value FROM unnest($5) WITH ORDINALITY AS given (value, number)) "
-            + $"{Into}VALUES ($6, $7, $8, $9, $10){OnConflict}{Replace}",
-            first);
-        command.Parameters.Add(new() { Value = Array.ConvertAll(values, value => Content(value)) });
-        AddKey(command, with);
-        command.Parameters.Add(Parameter(Content(content)));
+        var records = Array.ConvertAll(values, value => Content(value));
         try
         {
-            return command.ExecuteNonQuery() == 1;
+            if (_large.IsTooMuch(records.Sum(record => record.LongLength) + content.Length))
+                return _large.Write(with, content, connection => InsertAll(connection, first, records));
+            using var command = Command(
+                $"WITH added AS ({InsertMany}) {Into}VALUES ($6, $7, $8, $9, $10 || $11){OnConflict}{Replace}", first);
+            command.Parameters.Add(new() { Value = records });
+            AddKey(command, with);
+            return ExecuteWithValue(command, content) == 1;
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UniqueViolation)
         {
@@ -72,7 +72,7 @@ internal sealed class PostgresRecordStore(
         }
 
         using var connection = source.OpenConnection();
-        Write(connection, key, Content(value));
+        WriteValue(connection, key, value);
     }
 
     public void Write(RecordKey key, IEnumerable<(int Owner, WireBuffer Value)> rows, int kept)
@@ -107,6 +107,13 @@ internal sealed class PostgresRecordStore(
         command.Parameters.Add(Parameter(content));
         LargeRecords.Allow(command, content.Length);
         command.ExecuteNonQuery();
+    }
+
+    /// <summary>Adds or replaces a record that fits in one row.</summary>
+    internal static void WriteValue(NpgsqlConnection connection, RecordKey key, ReadOnlySpan<byte> value)
+    {
+        using var command = Command(connection, $"{Into}VALUES ($1, $2, $3, $4, $5 || $6){OnConflict}{Replace}", key);
+        ExecuteWithValue(command, value);
     }
 
     public WireBuffer? Read(RecordKey key)
@@ -172,6 +179,26 @@ internal sealed class PostgresRecordStore(
         var command = new NpgsqlCommand(sql, connection);
         AddKey(command, key);
         return command;
+    }
+
+    // The last two parameters are a record's head and its value. The value is sent from where it is, because it may be very large.
+    private static unsafe int ExecuteWithValue(NpgsqlCommand command, ReadOnlySpan<byte> value)
+    {
+        command.Parameters.Add(Parameter(RecordFormat.Head(value)));
+        LargeRecords.Allow(command, value.Length);
+        fixed (byte* start = value)
+        {
+            using Stream stream = value.IsEmpty ? new MemoryStream() : new UnmanagedMemoryStream(start, value.Length);
+            command.Parameters.Add(new NpgsqlParameter<Stream> { TypedValue = stream, NpgsqlDbType = NpgsqlDbType.Bytea });
+            return command.ExecuteNonQuery();
+        }
+    }
+
+    private static bool InsertAll(NpgsqlConnection connection, RecordKey first, byte[][] records)
+    {
+        using var command = Command(connection, InsertMany, first);
+        command.Parameters.Add(new() { Value = records });
+        return command.ExecuteNonQuery() == records.Length;
     }
 
     private static bool StartsPieces(Stream content)

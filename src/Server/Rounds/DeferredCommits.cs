@@ -1,0 +1,112 @@
+namespace Starling.Server.Rounds;
+
+/// <summary>
+/// Commits the rounds of an experiment with large states in groups. Until then, a finished round has only a progress record, and its states
+/// are in the caches of the silos. It keeps all that a commit needs, so it can commit whatever the engine is doing. Thread-safe.
+/// </summary>
+/// <param name="committed">Called for each round once it is committed, on any thread.</param>
+internal sealed class DeferredCommits(
+    LoadedExperiment experiment, ClusterExecutor executor, AggregatorContext context, Action<Commit> committed)
+{
+    // A call to another silo stores about this much, so that it ends well within its timeout.
+    private const long BytesPerCall = 256 << 20;
+    private const int StatesPerCall = 1000;
+
+    private readonly ExperimentStore _store = context.Silo.Store;
+    private readonly TimeProvider _time = context.Silo.Time;
+    private readonly long _stateBytes = Math.Max(1, MemoryEstimate.Of(experiment.Setup).ClientState);
+    private readonly Lock _gate = new();
+    private readonly List<Commit> _rounds = [];
+    private readonly Dictionary<int, Participant> _states = [];
+    private BroadcastMessage[] _broadcasts = [];
+    private int[] _storedBroadcasts = [];
+    private CacheEntry? _serverState;
+    private long _lastCommit = context.Silo.Time.GetTimestamp();
+    private double _longestRoundSeconds;
+
+    /// <summary>Takes a round that the engine has just finished, and shows it to those who watch.</summary>
+    /// <param name="serverState">The server's state after it, which is recycled; null without a server.</param>
+    /// <returns>Whether a commit is due.</returns>
+    public bool Add(Commit round, WireBuffer? serverState)
+    {
+        lock (_gate)
+        {
+            // Without a server, an empty record marks the round from which a run can resume.
+            var entry = experiment.Cache.PutMessage(serverState ?? new(0));
+            experiment.Cache.Drop(_serverState);
+            _serverState = entry;
+            _rounds.Add(round);
+            _broadcasts = executor.OpenBroadcasts;
+            foreach (var client in round.Participants)
+                _states[client] = executor.ParticipantOf(client);
+            _store.SetProgress(experiment.Id, round);
+
+            _longestRoundSeconds = Math.Max(_longestRoundSeconds, round.Record.WallSeconds + round.Record.EvaluationSeconds);
+            var bytes = entry.Bytes + (_states.Count * _stateBytes) + _broadcasts.Sum(broadcast => (long)broadcast.Dense.Length);
+            return CommitPolicy.IsDue(_time.GetElapsedTime(_lastCommit), TimeSpan.FromSeconds(_longestRoundSeconds), bytes, _states.Count);
+        }
+    }
+
+    /// <summary>Commits all finished rounds, or none. After a failure of storage, the call can be repeated.</summary>
+    /// <returns>False if another process has committed one of them first.</returns>
+    /// <exception cref="OrleansException">A silo has lost states, so the rounds must be recomputed.</exception>
+    public Task<bool> Flush() => Task.Run(() => Commit(storesStates: true));
+
+    /// <summary>Commits the last rounds of a run whose files are stored. Nobody will read its client states.</summary>
+    /// <inheritdoc cref="Flush"/>
+    public Task<bool> FlushPublished() => Task.Run(() => Commit(storesStates: false));
+
+    /// <summary>Frees the memory of rounds that could not be committed.</summary>
+    public void Discard() => experiment.Cache.Drop(_serverState);
+
+    private bool Commit(bool storesStates)
+    {
+        lock (_gate)
+        {
+            if (_rounds.Count == 0)
+                return true;
+            if (_store.RoundsDone(experiment.Id) != _rounds[0].Record.Round - 1)
+                return false;
+            Participant[] held = [.. _states.Values.Where(state => storesStates && state.Holder is not null)];
+            Task.WhenAll(held.GroupBy(state => state.Holder!).Select(StoreStates)).GetAwaiter().GetResult();
+            foreach (var broadcast in _broadcasts.Where(broadcast => storesStates && !_storedBroadcasts.Contains(broadcast.Round)))
+                StoredBroadcasts.WriteRecord(_store, experiment.Id, broadcast.ToBroadcast());
+
+            using var serverState = experiment.Cache.Borrow(_serverState!)
+                ?? throw new OperationCanceledException("The experiment has been unloaded.");
+            if (!_store.Add(experiment.Id, _rounds, serverState.Message))
+                return false;
+            _rounds.ForEach(committed);
+            StartNextGroup(held);
+            return true;
+        }
+    }
+
+    private async Task StoreStates(IGrouping<string, Participant> states)
+    {
+        var holder = context.Grains.GetGrain<IHolderGrain>(states.Key);
+        foreach (var part in states.Chunk((int)Math.Clamp(BytesPerCall / _stateBytes, 1, StatesPerCall)))
+            await holder.StoreStates(experiment.Id, part);
+    }
+
+    // The records of the previous commit stay, in case a new one turns out to be damaged.
+    private void StartNextGroup(Participant[] stored)
+    {
+        var lastRound = _rounds[^1].Record.Round;
+        _rounds.Clear();
+        _states.Clear();
+        experiment.Cache.Drop(_serverState);
+        foreach (var state in stored)
+        {
+            executor.MarkStored(state);
+            _store.PruneClient(experiment.Id, state.Client, state.StateRound);
+        }
+
+        var open = Array.ConvertAll(_broadcasts, broadcast => broadcast.Round);
+        foreach (var round in _store.Broadcasts(experiment.Id).Where(round => round <= lastRound).Except(open).Except(_storedBroadcasts))
+            _store.DeleteBroadcast(experiment.Id, round);
+        _storedBroadcasts = open;
+        _store.DeleteProgress(experiment.Id);
+        _lastCommit = _time.GetTimestamp();
+    }
+}

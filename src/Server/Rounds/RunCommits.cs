@@ -1,0 +1,63 @@
+namespace Starling.Server.Rounds;
+
+/// <summary>
+/// Commits the rounds of a loaded run, either continuously or in groups. Its tasks return false if another process has committed one of the
+/// rounds first. Use it only within the aggregator's turns.
+/// </summary>
+internal sealed class RunCommits
+{
+    private readonly CommitWriter? _writer;
+    private readonly DeferredCommits? _deferred;
+    private readonly bool _mayTrail;
+
+    /// <param name="committed">Called for each round once it is committed, on any thread.</param>
+    public RunCommits(CommittedRun run, AggregatorContext context, Action<Commit> committed)
+    {
+        _mayTrail = run.MayTrail;
+        if (run.Executor.DefersCommits)
+            _deferred = new(run.Experiment, run.Executor, context, committed);
+        else
+            _writer = new(context.Silo.Store, context.Id, run.MayGather, context.Silo.Time, committed);
+    }
+
+    public bool IsDeferred => _deferred is not null;
+
+    /// <summary>Waits until another round may be added.</summary>
+    public Task<bool> WaitForRoom() => _writer?.Room() ?? Task.FromResult(true);
+
+    /// <summary>Adds a finished round, and waits until the next one may start.</summary>
+    /// <param name="state">The server's state after it, which is recycled; null without a server.</param>
+    /// <param name="mustBeVisible">Whether to wait until the API shows the round.</param>
+    public async Task<bool> Add(Commit round, WireBuffer? state, bool isLast, bool mustBeVisible)
+    {
+        bool mustFlush;
+        if (_deferred is not null)
+        {
+            var isDue = await Task.Run(() => _deferred.Add(round, state));
+            mustFlush = isDue && !isLast;
+        }
+        else
+        {
+            _writer!.Add(round, state);
+            mustFlush = !_mayTrail || isLast || mustBeVisible;
+        }
+
+        return !mustFlush || await Flush();
+    }
+
+    /// <summary>Waits until all rounds are committed.</summary>
+    public Task<bool> Flush() => _deferred?.Flush() ?? _writer!.Flush();
+
+    /// <inheritdoc cref="DeferredCommits.FlushPublished"/>
+    public Task<bool> FlushPublished() => _deferred?.FlushPublished() ?? _writer!.Flush();
+
+    /// <summary>Commits what can be committed before the run is loaded again. The rest is recomputed.</summary>
+    /// <exception cref="Exception">Storage is unavailable. Deferred rounds are minutes of work, so they are kept for a retry.</exception>
+    public async Task Close()
+    {
+        var flushed = await Task.WhenAny(Flush());
+        if (IsDeferred && flushed.Exception?.InnerException is { } failure && StorageException.IsUnavailable(failure))
+            await flushed;
+        _deferred?.Discard();
+    }
+}

@@ -1,0 +1,20 @@
+namespace Starling.Server.Silos;
+
+/// <summary>
+/// The folders in which a silo assembles the files of a run. They are in its data directory, because a container's temporary directory is
+/// in memory, and the models of all nodes may take gigabytes.
+/// </summary>
+internal sealed class RunFolders
+{
+    private readonly string _parent;
+
+    /// <summary>Deletes the folders that a crash has left.</summary>
+    public RunFolders(string parent)
+    {
+        _parent = parent;
+        Folders.DeleteTree(parent);
+    }
+
+    /// <summary>Creates an empty folder, which the caller deletes.</summary>
+    public DirectoryInfo CreateFolder() => Directory.CreateDirectory(Path.Combine(_parent, Path.GetRandomFileName()));
+}
