@@ -2,16 +2,14 @@ namespace Starling.Client.Remote;
 
 /// <summary>The options --server and --token-file.</summary>
 /// <param name="isAsked">Whether there is a server to talk to without --server too.</param>
-/// <param name="allowsSeveral">Whether --server may list several servers of a cluster.</param>
-internal sealed class ServerOption(bool isAsked = true, bool allowsSeveral = false)
+internal sealed class ServerOption(bool isAsked = true)
 {
     private const string Usual = "http://127.0.0.1:5080";
 
     private readonly Option<string?> _server = new("--server")
     {
-        Description = allowsSeveral
+        Description = isAsked
             ? $"The server address, or several addresses of one cluster separated by commas. Default: STARLING_SERVER, or {Usual}."
-            : isAsked ? $"The server address. Default: STARLING_SERVER, or {Usual}."
             : "Run on this server instead of in this process.",
         HelpName = "URL",
     };

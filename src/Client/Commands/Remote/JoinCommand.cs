@@ -5,7 +5,7 @@ namespace Starling.Client.Commands.Remote;
 /// <summary><c>starling join</c>: takes part in a server's experiment with data that stay here.</summary>
 internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
 {
-    private readonly ServerOption _server = new(allowsSeveral: true);
+    private readonly ServerOption _server = new();
     private readonly Option<string> _experiment = new("--experiment")
     {
         Description = "The experiment id. Default: the only experiment that is waiting for clients.",
