@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 using Starling.Protos.V1;
 using Xunit;
@@ -56,6 +57,21 @@ public sealed class TokenNameTests : IDisposable
         await using var browser = await Browser.OpenAsync(server.Server.HttpUrl);
 
         await browser.WaitAsync($"document.querySelector('#runs small')?.textContent.includes(\"by {Name}\")");
+    }
+
+    [PostgresFact]
+    public async Task ConcurrentRequestsToAnIdleSilo_AllSeeANewToken()
+    {
+        var database = SharedPostgres.NewDatabase();
+        DatabaseStart.Prepare(database);
+        var time = new FakeTimeProvider();
+        var idle = new Tokens(new TokenTable(database, time), time);
+        var token = new Tokens(new TokenTable(database, time), time).Create(Role.Admin, null, null, Name);
+        time.Advance(TimeSpan.FromHours(1));
+
+        await Task.WhenAny(idle.Refresh(), idle.Refresh());
+
+        Assert.Equal(Name, idle.Check(token).Caller?.Name);
     }
 
     [PostgresFact]

@@ -15,6 +15,7 @@ internal sealed class TokenTable : ITokenList
     private readonly Lock _turn = new();
     private volatile Known _known;
     private Task _refreshing = Task.CompletedTask;
+    private long _refreshStart;
 
     public TokenTable(string connection, TimeProvider time)
     {
@@ -65,20 +66,31 @@ internal sealed class TokenTable : ITokenList
         return isThere;
     }
 
-    // The query has its own thread, so it holds up neither the thread pool nor other callers while the database hangs.
+    // An idle silo's cache may be hours old, so requests that arrive together all wait for the query, unless it seems to hang.
     public Task Refresh()
     {
         lock (_turn)
         {
-            return _time.GetElapsedTime(_known.Since) < _fresh || !_refreshing.IsCompleted
-                ? Task.CompletedTask
-                : _refreshing = Task.Factory.StartNew(TryFetch, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            _ = StartRefresh();
+            return _time.GetElapsedTime(_refreshStart) < _fresh ? _refreshing : Task.CompletedTask;
+        }
+    }
+
+    // The query has its own thread, so it holds up neither the thread pool nor other callers while the database hangs.
+    private Task StartRefresh()
+    {
+        lock (_turn)
+        {
+            if (_time.GetElapsedTime(_known.Since) < _fresh || !_refreshing.IsCompleted)
+                return Task.CompletedTask;
+            _refreshStart = _time.GetTimestamp();
+            return _refreshing = Task.Factory.StartNew(TryFetch, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
     }
 
     private Known Look()
     {
-        Refresh().GetAwaiter().GetResult();
+        StartRefresh().GetAwaiter().GetResult();
         return _known;
     }
 
