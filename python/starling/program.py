@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import base64
 import functools
+import hashlib
 import importlib.util
 import inspect
 import sys
@@ -16,6 +18,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Optional,
 from . import options, seeds
 from .algorithm import Algorithm
 from .client import Client
+from .sources import Sources
 from .task import Task, Workload, require_module
 from .task_data import has_client_datasets
 
@@ -38,8 +41,9 @@ _BASES = (Algorithm, Task, Client)
 class Program:
     """A plug-in: the user's Python file."""
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, files: Optional[Dict[str, bytes]] = None) -> None:
         self.path, self._home = path, path.parent
+        self.sources = Sources(self._home, files or {}, self._is_own)
 
     def load(self) -> None:
         """Import the file as a module named after it. It sees no command-line arguments, and seeded random number generators."""
@@ -96,7 +100,7 @@ class Program:
         return argument is not None and argument.default is options.EMPTY and values.get(CLIENT) is None
 
     def describe(self) -> Dict[str, Any]:
-        """Describe the plug-in's models, data sources, algorithms, tasks, clients and local imports for the engine."""
+        """Describe the plug-in's models, data sources, algorithms, tasks and clients for the engine."""
         return {
             **(self._torch_kinds() if sys.modules.get("torch") else dict(models=[], sources=[])),
             "algorithms": self._kinds(
@@ -104,7 +108,16 @@ class Program:
             ),
             "tasks": self._kinds(Task, lambda name, kind: dict(options=options.of_attributes(name, kind))),
             "clients": [*self._kinds(Client, lambda name, kind: dict(options=options.of_attributes(name, kind))), *self._flower_clients()],
-            "imports": sorted(self._imports()),
+        }
+
+    def describe_sources(self) -> Dict[str, Any]:
+        """Return the plug-in's files for other workers, and the hash of those that it has imported, which a run's manifest records."""
+        imported = [self._home / name for name in sorted(self._imports())]
+        digests = [hashlib.sha256(self.sources.read(file)).digest() for file in [self.path, *imported]]
+        files = self.sources.collect_files(self.path, imported)
+        return {
+            "sha256": hashlib.sha256(b"".join(digests)).hexdigest() if imported else digests[0].hex(),
+            "files": [dict(name=self._name(str(file)), content=base64.b64encode(self.sources.read(file)).decode()) for file in files],
         }
 
     def explain(self, failure: BaseException) -> str:

@@ -26,6 +26,9 @@ class PlugInCalls:
     def describe(self) -> Dict[str, Any]:
         return self._program.describe()
 
+    def sources(self) -> Dict[str, Any]:
+        return self._program.describe_sources()
+
     def signature(self) -> str:
         """Return the versions and the CPU instruction set, which must match for results to be bit-identical."""
         python = f"python {sys.version.split()[0]}"
@@ -34,13 +37,14 @@ class PlugInCalls:
         instructions = torch.__config__.show().split("CPU capability usage: ")[-1].split()[0].lower()
         return f"{python}; torch {torch.__version__}; {instructions}"
 
-    def task_samples(self, kind: str, options: Dict[str, Any], train: List[int], test: List[int]) -> Dict[str, Any]:
-        return TaskData(self._program.task(kind, options), {}).describe(train, test)
+    def task_samples(self, kind: str, options: Dict[str, Any], train: List[int], test: List[int], as_numpy2: bool) -> Dict[str, Any]:
+        return TaskData(self._program.task(kind, options), {}).describe(train, test, as_numpy2)
 
 
-def main(path: str, torch_fault: str) -> None:
+def main(path: str, files: Dict[str, bytes], torch_fault: str) -> None:
     """Load a plug-in and serve the engine. `torch_fault` says why PyTorch cannot be imported, which only a `starling.Client` can do without."""
-    connection, arena, program = Connection(), Arena(), Program(Path(path))
+    connection, arena, program = Connection(), Arena(), Program(Path(path), files)
+    program.sources.install()
     engine.IS_WORKER = True
     lacks_torch = torch_fault and f"{program.path.name}: {torch_fault}"
     when_imported("torch", _configure_torch)

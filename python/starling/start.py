@@ -1,13 +1,20 @@
 """The script with which the engine starts a worker. It checks the interpreter first, so it imports nothing but the standard library."""
 
+import base64
 import gc
 import importlib
 import json
 import os
 import re
+import signal
 import sys
+import threading
+import time
 
 _NAMES_CLIENT = re.compile(rb"starling\.Client\b|from starling import [^\n]*\bClient\b")
+
+# After SIGTERM, a worker lives at most this long, so that a stuck one cannot keep the engine from stopping.
+_STOP_SECONDS = 60
 
 
 def _fault(name: str, package: str) -> str:
@@ -25,29 +32,72 @@ def _fault(name: str, package: str) -> str:
 
 
 # Only the workers of a starling.Client do without PyTorch.
-def _may_use_torch(path: str) -> bool:
-    with open(path, "rb") as file:
-        text = file.read()
+def _may_use_torch(text: bytes) -> bool:
     return b"torch" in text or not _NAMES_CLIENT.search(text)
 
 
+def _leave_sigterm_to_engine() -> None:
+    """A supervisor may signal all processes at once, but the engine needs its workers until it has stopped."""
+    parent = os.getppid()
+
+    def exit_after_parent() -> None:
+        deadline = time.monotonic() + _STOP_SECONDS
+        while os.getppid() == parent and time.monotonic() < deadline:
+            time.sleep(0.2)
+        os._exit(128 + signal.SIGTERM)
+
+    def unblock() -> None:
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
+
+    def restore_default() -> None:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        unblock()
+
+    # Child processes would inherit SIG_IGN, but multiprocessing ends them with SIGTERM.
+    signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=exit_after_parent, daemon=True).start())
+    if hasattr(os, "register_at_fork"):
+        os.register_at_fork(
+            before=lambda: signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM]), after_in_parent=unblock, after_in_child=restore_default)
+
+
+# A buffered read would also consume the first call.
+def _read_input(count: int) -> bytes:
+    data = bytearray()
+    while len(data) < count:
+        part = os.read(0, count - len(data))
+        if not part:
+            sys.exit()
+        data += part
+    return bytes(data)
+
+
 def _main() -> None:
-    # The engine's own copy of the package comes before an installed one. The working directory follows, as with `python -c`.
+    _leave_sigterm_to_engine()
+    preamble = json.loads(_read_input(int(_read_input(10))))
+    files = {name: base64.b64decode(content) for name, content in preamble["files"].items()}
+    name = os.path.basename(sys.argv[1])
+    if not files:
+        with open(sys.argv[1], "rb") as file:
+            files[name] = file.read()
+
+    # The engine's own copy of the package comes before an installed one. The working directory follows, as with `python -c`, except
+    # for submitted code, which must not import the server's version of a module that it lacks.
     here = os.path.dirname(os.path.realpath(__file__))
-    sys.path[:] = [os.path.dirname(here), "", *(folder for folder in sys.path if os.path.realpath(folder) != here)]
+    working = [] if preamble["is_submitted"] else [""]
+    sys.path[:] = [os.path.dirname(here), *working, *(folder for folder in sys.path if os.path.realpath(folder) != here)]
 
     # PyTorch's import creates many objects that never die. Garbage collections that scan them take a third of a worker's start.
     gc.disable()
     fault = _fault("numpy", "NumPy")
     if fault:
         sys.stdin.readline()
-        print(json.dumps(["error", f"{os.path.basename(sys.argv[1])}: {fault}"]))
+        print(json.dumps(["error", f"{name}: {fault}"]))
         return
-    torch_fault = _fault("torch", "PyTorch") if _may_use_torch(sys.argv[1]) else ""
+    torch_fault = _fault("torch", "PyTorch") if _may_use_torch(files[name]) else ""
     from starling.serving import main
     gc.freeze()
     gc.enable()
-    main(sys.argv[1], torch_fault)
+    main(sys.argv[1], files, torch_fault)
 
 
 if __name__ == "__main__":

@@ -72,7 +72,7 @@ class TaskData:
             self._verify(number)
         return [self._read(sample) for sample in samples]
 
-    def describe(self, train: Sequence[int], test: Sequence[int]) -> Dict[str, Any]:
+    def describe(self, train: Sequence[int], test: Sequence[int], as_numpy2: bool = False) -> Dict[str, Any]:
         """Return what the engine needs to partition the datasets of the given clients: their sizes, fingerprints, labels and groups."""
         parts = []
         for split, clients in enumerate((train, test)):
@@ -80,7 +80,7 @@ class TaskData:
                 if (data := self.dataset(number)) is None:
                     continue
                 labels, groups = self._column("labels", data), self._column("groups", data)
-                fingerprint = self._fingerprint(number, max(1, _FINGERPRINTED // len(clients)))
+                fingerprint = self._fingerprint(number, max(1, _FINGERPRINTED // len(clients)), as_numpy2)
                 parts.append(dict(dataset=number, count=len(data), fingerprint=fingerprint, labels=labels, groups=groups and list(map(str, groups))))
         notes = [] if self._is_repeatable else [
             f"{self._name}.data returns other samples each time, even with the global generators seeded, so the run cannot be reproduced; "
@@ -97,16 +97,20 @@ class TaskData:
 
     def _verify(self, number: int) -> None:
         expected = self._expected.get(str(number))
-        if expected is not None and self._fingerprint(number, int(expected.split(":")[0])) != expected:
+        if expected is not None and not self._has_fingerprint(number, expected):
             raise ValueError(f"{self._name}.data returns other samples than when the run started; it must give the same data in every process")
         self._expected.pop(str(number), None)
 
-    def _fingerprint(self, number: int, samples: int) -> str:
+    def _has_fingerprint(self, number: int, expected: str) -> bool:
+        samples = int(expected.split(":")[0])
+        return any(self._fingerprint(number, samples, as_numpy2) == expected for as_numpy2 in (False, True))
+
+    def _fingerprint(self, number: int, samples: int, as_numpy2: bool) -> str:
         count = len(self.dataset(number))
         rows = sorted({i * count // samples for i in range(samples)}) if count else []
-        digests = [_digest([self._read(Reference(number, row, row))]) for row in rows]
+        digests = [_digest([self._read(Reference(number, row, row))], as_numpy2) for row in rows]
         # A few second readings reveal a generator that the task creates itself.
-        if digests[:8] != [_digest([self._read(Reference(number, row, row))]) for row in rows[:8]]:
+        if digests[:8] != [_digest([self._read(Reference(number, row, row))], as_numpy2) for row in rows[:8]]:
             self._is_repeatable, digests = False, []
         return f"{samples}:{count}:{_digest(digests)}"
 
@@ -152,9 +156,17 @@ def default_labels(data: Any) -> Any:
     return labels if labels.shape == (len(data),) and labels.dtype.kind in "biu" else None
 
 
-def feed(digest: Any, value: Any) -> None:
-    """Add a value to a hash. Of an object that is neither data nor a container, only the type counts."""
-    digest.update(type(value).__name__.encode())
+def feed(digest: Any, value: Any, as_numpy2: bool = False) -> None:
+    """
+    Add a value to a hash. Of an object that is neither data nor a container, only the type counts.
+
+    NumPy scalars are hashed as NumPy 1 prints them, whichever version is installed. `as_numpy2` gives the hash of runs that earlier
+    versions started with NumPy 2.
+    """
+    name = type(value).__name__
+    if isinstance(value, np.bool_):
+        name = "bool" if as_numpy2 else "bool_"
+    digest.update(name.encode())
     if _is_instance(value, "torch", "Tensor"):
         import torch
 
@@ -162,18 +174,21 @@ def feed(digest: Any, value: Any) -> None:
         digest.update(f"{value.dtype}{tuple(value.shape)}".encode())
         if dense.numel():
             digest.update(dense.detach().cpu().contiguous().reshape(-1).view(torch.uint8).numpy())
+    elif isinstance(value, (np.float64, np.str_, np.bytes_)):
+        text = repr(value.item())
+        digest.update((f"np.{name}({text})" if as_numpy2 else text).encode())
     elif isinstance(value, (str, bytes, int, float)):
         digest.update(repr(value).encode())
     elif isinstance(value, (Mapping, list, tuple)):
         for item in value.items() if isinstance(value, Mapping) else value:
-            feed(digest, item)
+            feed(digest, item, as_numpy2)
     elif hasattr(value, "__array_interface__") and not (array := np.asarray(value)).dtype.hasobject:
         digest.update(f"{array.dtype}{array.shape}".encode() + array.tobytes())
 
 
-def _digest(value: Any) -> str:
+def _digest(value: Any, as_numpy2: bool = False) -> str:
     digest = hashlib.sha256()
-    feed(digest, value)
+    feed(digest, value, as_numpy2)
     return digest.hexdigest()
 
 

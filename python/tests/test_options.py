@@ -89,7 +89,7 @@ Alias, Part = Small, functools.partial(Small, 2, 3)
     assert set(models) == {"Small", "small", "Block", "unknown", "Alias", "Part"}
     assert set(described(program, "sources")) == {"TensorDataset", "load", "unknown"}
     assert [name for name, kind in models.items() if kind["fault"]] == ["Block"] and "Block requires config" in models["Block"]["fault"]
-    assert program.describe()["imports"] == ["layers_of_test.py"]
+    assert [file["name"] for file in program.describe_sources()["files"]] == ["net.py", "layers_of_test.py"]
     assert program.module("Part", {}, {}).weight.shape == (3, 2)
     with pytest.raises(TypeError, match="unknown returned a int, but a model must be a torch.nn.Module"):
         program.module("unknown", {}, {})

@@ -24,6 +24,11 @@ public sealed record Catalogue
     /// <summary>The plug-in that extended this catalogue, or null if there is none.</summary>
     public ProgramSource? Program { get; init; }
 
+    /// <summary>
+    /// Creates the workers of a submitted Python plug-in, given the path of its file. Null, the default, if a server accepts no code.
+    /// </summary>
+    internal Func<string, PlugInCode, IPlugInWorkers>? CodeLoader { get; init; }
+
     /// <summary>The algorithms for <c>algorithm.name</c>.</summary>
     public IReadOnlyList<AlgorithmEntry> Algorithms { get; init => field = WithoutReplaced(value); } = AlgorithmCatalogue.All;
 
@@ -115,7 +120,16 @@ public sealed record Catalogue
 public sealed record ProgramSource(string Name, string Path, string Sha256)
 {
     /// <summary>The files that the plug-in imports, relative to its directory. The default is none.</summary>
-    internal IReadOnlyList<string> Imports { get; init; } = [];
+    internal IEnumerable<string> Imports => Code?.Files.Skip(1).Select(file => file.Name) ?? [];
+
+    /// <summary>The contents of its files as they were loaded. Null if an application created this record.</summary>
+    internal PlugInCode? Code { get; init; }
+
+    /// <summary>The hash by which servers and clients compare their code.</summary>
+    internal string CodeHash => Code?.Sha256 ?? Sha256;
+
+    /// <summary>The processes of a Python plug-in, or null for a C# plug-in.</summary>
+    internal IPlugInWorkers? Workers { get; init; }
 
     /// <summary>The definitions of the plug-in that cannot be selected under a key, because built-in kinds have their names.</summary>
     internal IReadOnlyList<(string Key, string Name)> Shadowed { get; init; } = [];

@@ -203,6 +203,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
             Samples = (uint)work.Samples,
             KernelSignature = work.Kernels,
             LaterKeys = { _welcome!.LaterKeys },
+            ProgramSha256 = work.ProgramHash,
             LeastSum = (uint)(request.Secure ?? 0),
         },
     });

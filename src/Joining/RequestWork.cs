@@ -21,6 +21,9 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     /// <summary>Signature of the kernels that this client computes with; empty before <see cref="Prepare"/>.</summary>
     public string Kernels => _setup?.Kernels.ToString() ?? "";
 
+    /// <summary>The hash of this client's plug-in if the server has sent its own, and otherwise empty.</summary>
+    public string ProgramHash { get; private set; } = "";
+
     /// <summary>The number of training samples; known after <see cref="Prepare"/>.</summary>
     public int Samples => _setup?.Objective.SampleCount ?? 0;
 
@@ -50,6 +53,7 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     /// <exception cref="InputException">The samples do not fit the experiment, or it has no secure sums as asked for.</exception>
     public void Prepare(Welcome welcome)
     {
+        CompareCode(welcome.ProgramSha256);
         var initial = Downloads.Read(welcome.Initial);
         var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
         initial.Recycle();
@@ -114,6 +118,20 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     // A step of a secure sum is never taken for a plain one, whatever a server says later.
     private byte[] FingerprintOf(Order order) =>
         RequestFingerprint.Compute(order, IsSecure ? [.. "secure"u8] : StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
+
+    // A difference is not an error, because sites may load their data differently.
+    private void CompareCode(string serverHash)
+    {
+        if (!PlugInCode.IsHash(serverHash) || request.Catalogue.Program is not { } program)
+            return;
+        ProgramHash = program.CodeHash;
+        if (ProgramHash != serverHash)
+        {
+            request.Report(
+                $"note: client {request.Client} has other code than the server. {program.Name} has SHA-256 {ProgramHash}, but the "
+                + $"experiment's plug-in has {serverHash}. The run records this.");
+        }
+    }
 }
 
 /// <summary>What leaves the client for an order.</summary>

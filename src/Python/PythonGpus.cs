@@ -2,7 +2,8 @@ namespace Starling.Python;
 
 /// <summary>The GPUs as the workers' PyTorch sees them. The engine's own libtorch need not support CUDA.</summary>
 /// <param name="workers">Lends the process of each GPU.</param>
-internal sealed class PythonGpus(ModelWorkers workers)
+/// <param name="cancellation">The token of the experiment.</param>
+internal sealed class PythonGpus(ModelWorkers workers, CancellationToken cancellation)
 {
     /// <summary>Returns the model of some GPUs and the version of CUDA, on which results depend.</summary>
     /// <param name="gpus">At least one index, as in cuda:N.</param>
@@ -19,7 +20,7 @@ internal sealed class PythonGpus(ModelWorkers workers)
     {
         Open(process);
         return process.GpuVectors!;
-    }).Place(values);
+    }).Place(values, cancellation);
 
     /// <summary>Makes a process use its GPU, unless it does already, and returns the GPU's description.</summary>
     /// <exception cref="InputException">The GPU cannot be used.</exception>
@@ -40,7 +41,8 @@ internal sealed class PythonGpus(ModelWorkers workers)
 
     private T With<T>(int gpu, Func<PythonProcess, T> work)
     {
-        var process = workers.Take(gpu);
+        using var lease = new WorkerLease(workers.Take(gpu, cancellation), workers.Return, cancellation);
+        var process = lease.Process;
         try
         {
             return work(process);
@@ -48,11 +50,8 @@ internal sealed class PythonGpus(ModelWorkers workers)
         catch (StarlingException e) when (e is not InputException)
         {
             process.Retire();
+            cancellation.ThrowIfCancellationRequested();
             throw new InputException(e.Message);
-        }
-        finally
-        {
-            workers.Return(process);
         }
     }
 }

@@ -7,25 +7,20 @@ namespace Starling.Python;
 /// One process of Python, used by one thread at a time: calls are lines of JSON through its pipes, numbers lie in memory that both share.
 /// First there come vectors of the model's length, the first two being its parameters and its gradient, then buffers and samples.
 /// </summary>
-internal sealed class PythonProcess : IDisposable
+/// <param name="pipe">The started process. The first call tells what is wrong with the file.</param>
+/// <param name="gpu">The index of its GPU, or null for the CPU.</param>
+internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
 {
-    private readonly Process _process;
     private SharedMemory? _arena;
     private long _size;
     private int _dim;
-    private bool _hasAnswered;
+    private bool _isIdle = true;
+    private volatile bool _isRetired;
     private PythonRule? _algorithm;
     private (long Done, TimeSpan Duration) _creation;
-    private long _lastCall;
-
-    /// <summary>Starts one. The first call tells what is wrong with the file.</summary>
-    /// <param name="path">The user's file.</param>
-    /// <param name="gpu">The index of its GPU, or null for the CPU.</param>
-    /// <exception cref="InputException">There is no Python.</exception>
-    public PythonProcess(string path, int? gpu = null) => (_process, Gpu) = (WorkerStart.Run(path, gpu), gpu);
 
     /// <summary>The index of its GPU, or null if it computes on the CPU.</summary>
-    public int? Gpu { get; }
+    public int? Gpu => gpu;
 
     /// <summary>The description of its GPU, once that has been opened.</summary>
     public string? GpuName { get; set; }
@@ -33,8 +28,16 @@ internal sealed class PythonProcess : IDisposable
     /// <summary>The vectors on its GPU, once that has been opened.</summary>
     public WorkerVectors? GpuVectors { get; set; }
 
-    /// <summary>Whether it waits for a call.</summary>
-    public bool IsIdle { get; private set; } = true;
+    /// <summary>Whether it waits for a call, and may be lent again.</summary>
+    public bool IsReusable => _isIdle && !_isRetired;
+
+    /// <summary>The <see cref="Stopwatch"/> timestamp of its last answer.</summary>
+    public long LastAnswer { get; private set; }
+
+    public bool IsDisposed => pipe.IsDisposed;
+
+    /// <summary>Called before it is killed for not returning from a cancelled call.</summary>
+    public Action? OnOverdue { get; init; }
 
     /// <summary>The model that it has; null: none.</summary>
     public PythonModel? Model { get; private set; }
@@ -44,7 +47,7 @@ internal sealed class PythonProcess : IDisposable
     /// Otherwise two experiments that share a process would recreate their models for every call.
     /// </summary>
     public bool MayChangeModel => Model is null
-        || Stopwatch.GetElapsedTime(_lastCall) > _creation.Duration || Stopwatch.GetElapsedTime(_creation.Done) > 10 * _creation.Duration;
+        || Stopwatch.GetElapsedTime(LastAnswer) > _creation.Duration || Stopwatch.GetElapsedTime(_creation.Done) > 10 * _creation.Duration;
 
     /// <summary>Number of vectors that there is room for.</summary>
     public int Vectors { get; private set; }
@@ -73,18 +76,19 @@ internal sealed class PythonProcess : IDisposable
     /// <summary>Makes a call without sending the queued vector operations first.</summary>
     public JsonElement Exchange(Action<JsonElement> serve, string name, object?[] arguments)
     {
-        IsIdle = false;
-        Say(JsonSerializer.Serialize<object?[]>([name, .. arguments]));
+        var isFirstCall = !pipe.HasAnswered;
+        _isIdle = false;
+        pipe.WriteLine(JsonSerializer.Serialize<object?[]>([name, .. arguments]));
         while (true)
         {
-            using var document = JsonDocument.Parse(ReadAnswer());
+            using var document = JsonDocument.Parse(pipe.ReadAnswer());
             var answer = document.RootElement;
-            (_hasAnswered, _lastCall) = (true, Stopwatch.GetTimestamp());
-            IsIdle = answer[0].GetString() is "ok" or "error";
-            if (IsIdle)
-                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw Failed(answer[1].GetString()!);
+            LastAnswer = Stopwatch.GetTimestamp();
+            _isIdle = answer[0].GetString() is "ok" or "error";
+            if (_isIdle)
+                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw Failed(answer[1].GetString()!, isFirstCall);
             serve(answer);
-            Say("");
+            pipe.WriteLine("");
         }
     }
 
@@ -159,7 +163,7 @@ internal sealed class PythonProcess : IDisposable
         {
             Retire();
             throw new StarlingException(
-                $"Cannot open the memory that '{_process.StartInfo.FileName}' shares: {e.Message} STARLING_PYTHON must start Python on "
+                $"Cannot open the memory that '{pipe.Interpreter}' shares: {e.Message} STARLING_PYTHON must start Python on "
                 + "this machine, as the same user and not in a container.", e);
         }
     }
@@ -177,7 +181,14 @@ internal sealed class PythonProcess : IDisposable
     }
 
     /// <summary>Lets it end after this use, since it holds memory that nobody needs any more.</summary>
-    public void Retire() => IsIdle = false;
+    public void Retire() => _isRetired = true;
+
+    /// <summary>Kills it, so that its current call fails. Thread-safe.</summary>
+    public void Kill()
+    {
+        Retire();
+        pipe.Kill();
+    }
 
     /// <summary>Writes numbers of 4 bytes each.</summary>
     public void Write<T>(long place, ReadOnlySpan<T> numbers)
@@ -208,12 +219,11 @@ internal sealed class PythonProcess : IDisposable
     /// <summary>Ends it: at once where it is at work.</summary>
     public void Dispose()
     {
-        if (!IsIdle && !_process.HasExited)
+        if (!IsReusable)
             Kill();
-        _process.StandardInput.Dispose();
+        pipe.Dispose();
         _arena?.Dispose();
         GpuVectors?.Dispose();
-        _process.Dispose();
     }
 
     // Gives it a model in place of the one that it has.
@@ -229,56 +239,12 @@ internal sealed class PythonProcess : IDisposable
             _ => model);
     }
 
-    // A wrapper script or the interpreter may print something before the worker takes over the standard output.
-    private string ReadAnswer()
+    // A worker that cannot import the plug-in exits after its first answer. After an error such as a device-side assertion, every later
+    // CUDA call of the process fails.
+    private StarlingException Failed(string message, bool isFirstCall)
     {
-        while (_process.StandardOutput.ReadLine() is { } line)
-        {
-            var start = _hasAnswered ? 0
-                : Math.Max(line.IndexOf("[\"ok\", ", StringComparison.Ordinal), line.IndexOf("[\"error\", ", StringComparison.Ordinal));
-            if (start >= 0)
-                return line[start..];
-            Console.Error.WriteLine(line);
-        }
-
-        throw Ended();
-    }
-
-    // Python may be the child of a wrapper script.
-    private void Kill() => _process.Kill(entireProcessTree: true);
-
-    private void Say(string line)
-    {
-        try
-        {
-            _process.StandardInput.WriteLine(line);
-            _process.StandardInput.Flush();
-        }
-        catch (IOException)
-        {
-            throw Ended();
-        }
-    }
-
-    // After an error such as a device-side assertion, every later CUDA call of the process fails.
-    private StarlingException Failed(string message)
-    {
-        if (Gpu is not null && message.Contains("CUDA error", StringComparison.Ordinal))
+        if (isFirstCall || (Gpu is not null && message.Contains("CUDA error", StringComparison.Ordinal)))
             Retire();
         return new(message);
-    }
-
-    private StarlingException Ended()
-    {
-        _process.WaitForExit();
-        var hint = _process.ExitCode switch
-        {
-            137 =>
-                "That usually means that it ran out of memory. Lower local.batch_size, parallelism, or a task's model.micro_batch.",
-            _ when _hasAnswered => "See its output above.",
-            _ => $"See its output above, and check that '{_process.StartInfo.FileName}' has NumPy and PyTorch (pip install numpy torch), "
-                + "or set STARLING_PYTHON to a Python that does.",
-        };
-        return new($"A Python worker process ended within a call, with exit code {_process.ExitCode}. {hint}");
     }
 }

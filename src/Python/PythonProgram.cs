@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 
 namespace Starling.Python;
 
-/// <summary>A user's file of Python: its classes as words of the experiment file, and the processes that compute with them.</summary>
+/// <summary>
+/// A Python plug-in as one command, or one experiment of a server, uses it: its catalogue entries, their cached datasets, and their calls
+/// to workers.
+/// </summary>
 internal sealed class PythonProgram : IDisposable
 {
     /// <summary>
@@ -13,28 +15,36 @@ internal sealed class PythonProgram : IDisposable
     /// </summary>
     public const int WorkerVersion = 2;
 
-    private readonly string _path;
-    private readonly List<PythonProcess> _idle = [];
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
     private readonly PythonKinds _kinds;
-    private readonly ModelWorkers _workers;
+    private readonly CancellationToken _cancellation;
     private readonly PythonGpus _gpus;
 
     /// <summary>Starts a first process, which runs the file.</summary>
     /// <param name="path">Full path of the file.</param>
     /// <exception cref="InputException">There is no Python with PyTorch, or the file has a fault.</exception>
     public PythonProgram(string path)
+        : this(new WorkerPool(path, PlugInOrigin.Command), CancellationToken.None)
     {
-        (_path, _workers) = (path, new(gpu => gpu is null ? Take(null) : new(path, gpu)));
-        _gpus = new(_workers);
-        (var content, Signature) = Checked(process => (process.Ask("describe"), process.Ask("signature").GetString()!));
+    }
+
+    /// <summary>Uses the processes of a pool, which other experiments may share.</summary>
+    /// <param name="pool">The processes.</param>
+    /// <param name="cancellation">Cancels all waits for a worker, and all calls.</param>
+    /// <exception cref="InputException">There is no Python with PyTorch, or the file has a fault.</exception>
+    public PythonProgram(WorkerPool pool, CancellationToken cancellation)
+    {
+        Pool = pool;
+        _cancellation = cancellation;
+        _gpus = new(pool.Limited, cancellation);
+        var description = pool.Describe(this);
+        var content = description.Content;
+        Signature = description.Signature;
         _kinds = new(this, content, isEarlier: false);
-        var folder = Path.GetDirectoryName(path)!;
-        var imports = PythonDefinition.Texts(content.GetProperty("imports"));
-        var hash = HashOf([path, .. imports.Select(name => Path.Combine(folder, name))]);
-        var source = new ProgramSource(Path.GetFileName(path), path, hash)
+        var source = new ProgramSource(description.Code.Name, pool.Path, description.Sha256)
         {
-            Imports = imports,
+            Code = description.Code,
+            Workers = pool,
             Shadowed = _kinds.Shadowed,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
             RequireGpus = gpus => _gpus.Describe(gpus),
@@ -45,6 +55,8 @@ internal sealed class PythonProgram : IDisposable
             Earlier = new(() => new PythonKinds(this, content, isEarlier: true).AddTo(Catalogue.BuiltIn) with { Program = source }),
         };
     }
+
+    public WorkerPool Pool { get; }
 
     /// <summary>The file, and those beside it that it reads code from.</summary>
     public ProgramSource Source { get; }
@@ -79,8 +91,8 @@ internal sealed class PythonProgram : IDisposable
     /// <exception cref="StarlingException">The user's code failed, or the process ended.</exception>
     public T With<T>(PythonModel? model, Func<PythonProcess, T> work)
     {
-        var isLimited = model is { IsTask: true } or { Gpus.Count: > 0 };
-        var process = isLimited ? _workers.Take(model!) : Take(model);
+        using var lease = Pool.Lease(model, _cancellation);
+        var process = lease.Process;
         try
         {
             if (process.Gpu is null)
@@ -91,46 +103,14 @@ internal sealed class PythonProgram : IDisposable
             model!.Load.Add(start);
             return result;
         }
-        finally
+        catch (StarlingException) when (_cancellation.IsCancellationRequested)
         {
-            if (isLimited)
-            {
-                _workers.Return(process);
-            }
-            else if (process.IsIdle)
-            {
-                lock (_idle)
-                    _idle.Add(process);
-            }
-            else
-            {
-                process.Dispose();
-            }
+            throw new OperationCanceledException(_cancellation);
         }
     }
 
-    public void Dispose()
-    {
-        _idle.ForEach(process => process.Dispose());
-        _workers.Dispose();
-    }
-
-    private PythonProcess Take(PythonModel? model)
-    {
-        lock (_idle)
-        {
-            var place = _idle.FindLastIndex(process => process.Model == model);
-            place = place < 0 ? _idle.Count - 1 : place;
-            if (place >= 0)
-            {
-                var process = _idle[place];
-                _idle.RemoveAt(place);
-                return process;
-            }
-        }
-
-        return new(_path);
-    }
+    /// <summary>Ends all processes of the pool.</summary>
+    public void Dispose() => Pool.Dispose();
 
     /// <summary>The same before the first round, when what is wrong with the file is a fault of the input.</summary>
     /// <param name="work">What to do.</param>
@@ -146,15 +126,5 @@ internal sealed class PythonProgram : IDisposable
         {
             throw new InputException(e.Message);
         }
-    }
-
-    private static string HashOf(IReadOnlyList<string> files)
-    {
-        if (files.Count == 1)
-            return Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(files[0])));
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var file in files)
-            hash.AppendData(SHA256.HashData(File.ReadAllBytes(file)));
-        return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 }

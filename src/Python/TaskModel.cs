@@ -9,9 +9,6 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
 {
     private const string InPython = "keeps its samples in Python";
 
-    // An experiment is loaded more than once, and creating its model may take minutes.
-    private Findings? _last;
-
     /// <summary>The key with which a resolved experiment records the tensors that the run does not store.</summary>
     public static Option BaseHash { get; } = new(
         "base_sha256", OptionKind.Text, "Expected SHA-256 of the task's frozen tensors. A model with a different hash is rejected.")
@@ -82,10 +79,10 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
     private (JsonElement Found, PythonModel Model) Probe(PythonModel plain)
     {
         var text = JsonSerializer.Serialize(plain.Description) + plain.Gpus.Count;
-        if (_last is { } last && last.Text == text)
+        if (program.Pool.LastProbe is { } last && last.Text == text)
             return (last.Report, Complete(last.Report));
         var found = program.Checked(process => process.Create(() => process.Ask("probe_task", plain.Description), Complete), plain);
-        _last = new(text, found);
+        program.Pool.LastProbe = new(text, found);
         return (found, Complete(found));
 
         PythonModel Complete(JsonElement report) => plain.With(report, []);
@@ -102,6 +99,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
             throw new InputException($"model.init: {path} lacks the buffers {Names.List(missing, "in all")}; load it in the task's model.");
         return [.. tensors.Select(tensor => names.Contains(tensor.Name) ? tensor with { IsInteger = false } : tensor)];
     }
-
-    private sealed record Findings(string Text, JsonElement Report);
 }
+
+/// <summary>A worker's report on a task, and the text that identifies the task with its options and data.</summary>
+internal sealed record TaskFindings(string Text, JsonElement Report);

@@ -34,14 +34,14 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
 
     private bool HasGroups => definition.Content.GetProperty("has_groups").GetBoolean() && !HasClientDatasets;
 
-    // Several experiments of a process read the same.
+    // The experiments of one command often read the same data. On a server, each experiment has its own instance.
     private SourceData Read(OptionValues options, DataTask task)
     {
         var (context, clients) = (task.Context!, options.IntegerOrNull("clients") ?? 1);
         int[] train = !HasClientDatasets ? [0] : context.OwnClient is { } own ? [own] : [.. Enumerable.Range(0, clients)];
         int[] test = context.OwnClient is not null ? []
             : [.. Enumerable.Range(0, HasClientDatasets ? clients + context.ExternalClients : 1)];
-        object[] arguments = [definition.Name, definition.Arguments(context.Model), train, test];
+        object[] arguments = [definition.Name, definition.Arguments(context.Model), train, test, task.LaterRules.ReadsAsBefore];
         var text = JsonSerializer.Serialize(arguments);
         lock (_lock)
         {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace Starling.Python;
 
@@ -8,11 +9,29 @@ internal static class WorkerStart
 {
     private const string VisibleDevices = "CUDA_VISIBLE_DEVICES";
 
+    private static readonly string[] _secrets = ["STARLING_DATABASE", "STARLING_DATABASE_FILE", "STARLING_CERT_PASSWORD", "STARLING_TOKEN"];
+
+    // The server's libraries read these. The operator's own plug-in may need them too, for example to read its dataset.
+    private static readonly string[] _librarySecrets =
+    [
+        "PGPASSWORD", "PGPASSFILE", "PGSSLKEY", "OTEL_EXPORTER_OTLP_HEADERS", "OTEL_EXPORTER_OTLP_METRICS_HEADERS",
+        "OTEL_EXPORTER_OTLP_TRACES_HEADERS", "OTEL_EXPORTER_OTLP_LOGS_HEADERS",
+    ];
+
+    /// <summary>Returns what start.py reads first: a length of 10 digits, and the plug-in's files as ASCII JSON.</summary>
+    public static string CreatePreamble(PlugInCode? code, PlugInOrigin origin)
+    {
+        var files = (code?.Files ?? []).ToDictionary(file => file.Name, file => file.Content);
+        var json = JsonSerializer.Serialize(new { files, is_submitted = origin == PlugInOrigin.Submission });
+        return $"{json.Length:D10}{json}";
+    }
+
     /// <summary>Starts a worker for a plug-in.</summary>
     /// <param name="path">The user's file.</param>
     /// <param name="gpu">The only GPU that it sees, as in cuda:N, or null for a worker on the CPU.</param>
+    /// <param name="origin">Where the plug-in comes from.</param>
     /// <exception cref="InputException">There is no Python.</exception>
-    public static Process Run(string path, int? gpu)
+    public static Process Run(string path, int? gpu, PlugInOrigin origin)
     {
         var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named
             : OperatingSystem.IsWindows() ? "python" : "python3";
@@ -33,6 +52,8 @@ internal static class WorkerStart
                 ["STARLING_HAS_TERMINAL"] = Console.IsInputRedirected ? "0" : "1",
             },
         };
+        foreach (var name in ListHiddenVariables(origin))
+            start.Environment.Remove(name);
         if (gpu is { } index)
         {
             // If the user has restricted the GPUs, cuda:N counts within that list.
@@ -54,4 +75,24 @@ internal static class WorkerStart
                 $"{path}: cannot start '{python}': {e.Message}. Install Python, or set STARLING_PYTHON to a Python interpreter.");
         }
     }
+
+    private static string[] ListHiddenVariables(PlugInOrigin origin) => origin switch
+    {
+        PlugInOrigin.Server => _secrets,
+        PlugInOrigin.Submission => [.. _secrets, .. _librarySecrets],
+        _ => [],
+    };
+}
+
+/// <summary>Where a plug-in comes from, which determines the environment of its workers.</summary>
+internal enum PlugInOrigin
+{
+    /// <summary>It is the argument of a command other than <c>serve</c>.</summary>
+    Command,
+
+    /// <summary>It is the argument of <c>serve</c>.</summary>
+    Server,
+
+    /// <summary>It was sent to a server with an experiment.</summary>
+    Submission,
 }

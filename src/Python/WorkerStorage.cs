@@ -8,7 +8,11 @@ internal sealed class WorkerStorage : VectorStorage
     private readonly bool _isView;
 
     /// <summary>Allocates a tensor with undefined content.</summary>
-    public WorkerStorage(WorkerVectors vectors, int length) => (_tensor, Length) = (new(vectors, length), length);
+    public WorkerStorage(WorkerVectors vectors, int length, CancellationToken cancellation)
+    {
+        _tensor = new(vectors, length, cancellation);
+        Length = length;
+    }
 
     private WorkerStorage(Allocation tensor, int offset, int length) =>
         (_tensor, _offset, Length, _isView) = (tensor, offset, length, true);
@@ -17,10 +21,13 @@ internal sealed class WorkerStorage : VectorStorage
 
     public WorkerVectors Vectors => _tensor.Vectors;
 
+    /// <summary>The token of the experiment that it belongs to.</summary>
+    public CancellationToken Cancellation => _tensor.Cancellation;
+
     /// <summary>How the worker finds the numbers: the ID of the tensor, the offset and the length.</summary>
     public long[] Name => [_tensor.Id, _offset, Length];
 
-    public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length);
+    public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, Cancellation);
 
     public override void Recycle()
     {
@@ -72,13 +79,15 @@ internal sealed class WorkerStorage : VectorStorage
 
     public override bool AllFinite() => Vectors.Compute("all_finite", this) != 0;
 
-    private sealed class Allocation(WorkerVectors vectors, int length) : IDisposable
+    private sealed class Allocation(WorkerVectors vectors, int length, CancellationToken cancellation) : IDisposable
     {
         private int _isFreed;
 
         ~Allocation() => Free();
 
         public WorkerVectors Vectors => vectors;
+
+        public CancellationToken Cancellation => cancellation;
 
         public long Id { get; } = vectors.Allocate(length);
 

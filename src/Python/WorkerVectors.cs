@@ -27,9 +27,9 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
         "The Python worker that kept this run's vectors on its GPU has ended. Resume the run to continue from its last checkpoint.");
 
     /// <summary>Copies numbers to a new vector on the GPU.</summary>
-    public Vector Place(float[] values)
+    public Vector Place(float[] values, CancellationToken cancellation)
     {
-        var vector = new Vector(new WorkerStorage(this, values.Length));
+        var vector = new Vector(new WorkerStorage(this, values.Length, cancellation));
         vector.Storage.CopyFromHost(values);
         return vector;
     }
@@ -69,15 +69,16 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     }
 
     /// <summary>Runs an operation that returns a number, and waits for it.</summary>
-    public double Compute(string name, params object?[] arguments)
+    public double Compute(string name, WorkerStorage vector, params object?[] others)
     {
-        using var lease = Lease();
+        object?[] arguments = [vector, .. others];
+        using var lease = Lease(vector.Cancellation);
         return BitConverter.Int64BitsToDouble(Flush([name, .. arguments.Select(Encoded)], arguments)!.Value);
     }
 
     public void Upload(WorkerStorage into, ReadOnlySpan<float> values)
     {
-        using var lease = Lease();
+        using var lease = Lease(into.Cancellation);
         for (var start = 0; start < values.Length; start += TransferLength)
         {
             var count = Math.Min(TransferLength, values.Length - start);
@@ -88,7 +89,7 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
 
     public void Download(WorkerStorage from, Span<float> values)
     {
-        using var lease = Lease();
+        using var lease = Lease(from.Cancellation);
         for (var start = 0; start < values.Length; start += TransferLength)
         {
             var (count, area) = (Math.Min(TransferLength, values.Length - start), Transfer);
@@ -102,11 +103,15 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
 
     /// <summary>Returns the name by which the worker knows a vector, or null for one in host memory.</summary>
     /// <exception cref="StarlingException">The vector belongs to a worker that has ended.</exception>
-    public long[]? NameOf(VectorStorage storage) => storage switch
+    public long[]? NameOf(VectorStorage storage)
     {
-        WorkerStorage own => own.Vectors == this ? own.Name : throw Lost,
-        _ => null,
-    };
+        if (storage is not WorkerStorage stored)
+            return null;
+        if (stored.Vectors == this)
+            return stored.Name;
+        stored.Cancellation.ThrowIfCancellationRequested();
+        throw Lost;
+    }
 
     public void Dispose() => _transfer?.Dispose();
 
@@ -143,17 +148,6 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
         _ => argument,
     };
 
-    private Loan Lease()
-    {
-        var taken = workers.Take(process.Gpu!.Value);
-        if (taken == process)
-            return new(workers, taken);
-        workers.Return(taken);
-        throw Lost;
-    }
-
-    private readonly struct Loan(ModelWorkers workers, PythonProcess process) : IDisposable
-    {
-        public void Dispose() => workers.Return(process);
-    }
+    private WorkerLease Lease(CancellationToken cancellation) =>
+        workers.TryTake(process, cancellation) ? new(process, workers.Return, cancellation) : throw Lost;
 }

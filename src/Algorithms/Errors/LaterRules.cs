@@ -18,6 +18,7 @@ internal sealed class LaterRules
 
     /// <summary>
     /// Whether features are rounded to float32 before they are normalised, and Parquet durations and legacy times count as numbers.
+    /// A task's NumPy scalars are then hashed as NumPy 2 prints them.
     /// </summary>
     public bool ReadsAsBefore { get; private init; }
 

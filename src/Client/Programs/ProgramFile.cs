@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Runtime.Loader;
-using System.Security.Cryptography;
 using Starling.Python;
 
 namespace Starling.Client.Programs;
@@ -43,8 +42,9 @@ internal sealed class ProgramFile(string path)
         string[] others = [.. args.Take(PlaceIn(args)), .. args.Skip(PlaceIn(args) + 1)];
         if (Path.GetExtension(path) == ".py")
             return RunPython(others);
+        var source = new PlugInCode([new(Path.GetFileName(path), File.ReadAllBytes(path))]);
         var assembly = Path.GetExtension(path) == ".cs" ? new ProgramBuild(path).Assembly(error) : path;
-        Running = new(Path.GetFileName(path), path, Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(path))));
+        Running = new(source.Name, path, source.Sha256) { Code = source };
         var packages = new AssemblyDependencyResolver(assembly);
         AssemblyLoadContext.Default.Resolving += (context, name) =>
             packages.ResolveAssemblyToPath(name) is { } found ? context.LoadFromAssemblyPath(found) : null;
@@ -69,7 +69,8 @@ internal sealed class ProgramFile(string path)
     // Its code runs in processes of its own.
     private int RunPython(string[] args)
     {
-        using var program = new PythonProgram(path);
+        using var pool = new WorkerPool(path, args is ["serve", ..] ? PlugInOrigin.Server : PlugInOrigin.Command);
+        var program = new PythonProgram(pool, CancellationToken.None);
         Running = program.Source;
         return StarlingTool.RunAsync(args, program.AddTo).GetAwaiter().GetResult();
     }

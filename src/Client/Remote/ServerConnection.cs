@@ -16,6 +16,7 @@ internal sealed class ServerConnection : IDisposable
     private readonly FailoverInvoker _servers;
     private readonly Api.Experiments.ExperimentsClient _experiments;
     private readonly Metadata _headers = [];
+    private bool _hasWarned;
 
     /// <param name="patience">As for <see cref="ServerChannel.Open"/>.</param>
     public ServerConnection(Uri server, string? token, TimeSpan? patience = null)
@@ -147,9 +148,11 @@ internal sealed class ServerConnection : IDisposable
         {
             using (call)
             {
+                var experiments = files.ToArray();
+                var plugIn = Array.Exists(experiments, file => file.Program is not null) ? await GetPlugIn(cancellation) : null;
                 try
                 {
-                    foreach (var message in files.SelectMany(SubmitMessages.Create))
+                    foreach (var message in experiments.SelectMany(file => SubmitMessages.Create(file, plugIn)))
                         await call.RequestStream.WriteAsync(message, cancellation);
                     await call.RequestStream.CompleteAsync();
                 }
@@ -162,6 +165,21 @@ internal sealed class ServerConnection : IDisposable
             }
         },
         cancellation);
+
+    // Null for an earlier server, which ignores the hash of the plug-in.
+    private async Task<GetPlugInResponse?> GetPlugIn(CancellationToken cancellation)
+    {
+        try
+        {
+            return await Heard(_experiments.GetPlugInAsync(new(), With(cancellation)).ResponseAsync, cancellation);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            if (!Interlocked.Exchange(ref _hasWarned, true))
+                await Console.Error.WriteLineAsync($"note: {Address} is too old to check that its plug-in is yours; update the server.");
+            return null;
+        }
+    }
 
     private async Task<T> Call<T>(Func<Task<T>> call, CancellationToken cancellation)
     {

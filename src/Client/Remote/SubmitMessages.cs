@@ -8,13 +8,27 @@ namespace Starling.Client.Remote;
 internal static class SubmitMessages
 {
     private const int ChunkBytes = 1 << 20;
+    private const string ArchiveName = "starling-plug-in.zip";
 
     /// <summary>The messages to send. Files are read as they are sent.</summary>
-    public static IEnumerable<SubmitRequest> Create(ResolvedFile file)
+    /// <param name="file">The experiment.</param>
+    /// <param name="server">What the server has said about plug-ins, or null. Code is sent only to a server that accepts it.</param>
+    /// <exception cref="InputException">The plug-in must be sent, but is too large or has a file outside its folder.</exception>
+    public static IEnumerable<SubmitRequest> Create(ResolvedFile file, GetPlugInResponse? server)
     {
-        var header = new SubmitHeader { Experiment = file.Text };
+        var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = file.Program?.CodeHash ?? "" };
+        var archive = PackCode(file.Program, server);
+        if (archive.Length > 0)
+        {
+            var hash = ByteString.CopyFrom(SHA256.HashData(archive));
+            header.Attachments.Add(new Attachment { Name = ArchiveName, Length = (ulong)archive.Length, Sha256 = hash });
+            header.ProgramAttachment = ArchiveName;
+        }
+
         header.Attachments.Add(file.Inputs.Select(Announce));
         yield return new() { Header = header };
+        foreach (var part in archive.Chunk(ChunkBytes))
+            yield return new() { Chunk = ByteString.CopyFrom(part) };
         foreach (var input in file.Inputs)
         {
             using var content = input.Open();
@@ -22,6 +36,16 @@ internal static class SubmitMessages
             while (content.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false) is > 0 and var read)
                 yield return new() { Chunk = ByteString.CopyFrom(chunk, 0, read) };
         }
+    }
+
+    // Code that the server has is sent too if possible, so that the experiment survives a restart with another plug-in.
+    private static byte[] PackCode(ProgramSource? program, GetPlugInResponse? server)
+    {
+        if (program is not { Workers: not null, Code: { } code } || server is not { AcceptsCode: true })
+            return [];
+        if (PlugInArchive.FindFault(code) is not { } fault)
+            return PlugInArchive.Pack(code);
+        return server.ProgramSha256 == code.Sha256 ? [] : throw new InputException(fault);
     }
 
     private static Attachment Announce(ResolvedInput input)

@@ -29,13 +29,15 @@ internal static class DeviceSetup
     {
         var (names, gpus) = (devices.Split(',', StringSplitOptions.TrimEntries), ComputeTarget.GpusOf(devices));
         var forWorkers = gpus.Length > 0 ? OfWorkers(devices).Device : names.Contains("auto") ? "auto" : "cpu";
+        var mayRunPython = catalogue.Program?.RequireGpus is not null || catalogue.CodeLoader is not null;
         try
         {
             return Array.ConvertAll(names, name => ComputeTarget.Of(name) with { WorkerDevices = forWorkers });
         }
-        catch (InputException) when (catalogue.Program?.RequireGpus is { } require && gpus.Length == names.Length)
+        catch (InputException) when (mayRunPython && gpus.Length == names.Length)
         {
-            require(gpus);
+            // Submitted code is checked against the GPUs when it arrives.
+            catalogue.Program?.RequireGpus?.Invoke(gpus);
             return [ComputeTarget.Host with { WorkerDevices = forWorkers }];
         }
     }

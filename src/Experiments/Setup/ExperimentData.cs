@@ -20,7 +20,7 @@ internal static class ExperimentData
             if (Matching(experiment, LaterRules.OfNew) is { } today)
                 return today;
             if (Matching(experiment, LaterRules.OfPreviousReading) is { } previous)
-                return previous with { Notes = [.. previous.Notes, PreviousReading] };
+                return previous.Train.Task is not null ? previous : previous with { Notes = [.. previous.Notes, PreviousReading] };
         }
 
         var data = Read(experiment, experiment.LaterRules);

@@ -21,7 +21,11 @@ public sealed partial class ResolvedFile
         Text = ResolvedExperimentWriter.Write(experiment, path => Find(path) is { } input ? $"inputs/{input.Name}" : "../..");
         Hash = HashOf(WithoutIdle(Text));
         HashWithoutRounds = HashOf(WithoutRounds(WithoutIdle(Text)));
+        Program = PlugInUse.FindProgram(experiment);
     }
+
+    /// <summary>The plug-in that defines something that the experiment uses, or null.</summary>
+    internal ProgramSource? Program { get; }
 
     /// <summary>The file's text.</summary>
     public string Text { get; }

@@ -13,6 +13,9 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     // Of the first rounds, which stay as they are.
     private (int Rounds, Timeline? Timeline) _begin;
 
+    /// <summary>What only the server knows about the run, one sentence each. The manifest lists it with the observations.</summary>
+    internal IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <summary>The experiment as resolved, its inputs, and a manifest that says running.</summary>
     /// <param name="output">The output directory, whose runs share their inputs; null: the run has copies of its own.</param>
     public void Begin(string? output = null)
@@ -20,12 +23,8 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         setup.File.CopyInputs(folder.Inputs, output);
         if (Program is { } program)
         {
-            foreach (var name in (string[])[program.Name, .. program.Imports])
-            {
-                var copy = Path.Combine(folder.Inputs, name);
-                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
-                File.Copy(Path.Combine(Path.GetDirectoryName(program.Path)!, name), copy);
-            }
+            var code = program.Code ?? new([new(program.Name, File.ReadAllBytes(program.Path))]);
+            code.WriteTo(folder.Inputs);
         }
 
         AtomicFile.Write(folder.Experiment, setup.File.Text);
@@ -64,7 +63,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             Times = run.Schedule?.Times,
             Resolution = SecureObservations.ResolutionOf(run),
         };
-        var manifest = ManifestOf("complete", records, hash) with { Observations = Observation.Collect(observed) };
+        var manifest = ManifestOf("complete", records, hash) with { Observations = [.. Notes, .. Observation.Collect(observed)] };
         var timeline = Timeline.Create(setup, records.Count, run.Participants);
         if (timeline is not null)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
@@ -111,7 +110,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     public void Stopped(string status, IReadOnlyList<RoundRecord> records, ClientTotals? totals = null)
     {
         var observations = totals is null ? [] : Observation.Collect(ObservedRun.From(folder, setup, records, totals));
-        (ManifestOf(status, records, finalHash: null) with { Observations = observations }).Write(folder.Manifest);
+        (ManifestOf(status, records, finalHash: null) with { Observations = [.. Notes, .. observations] }).Write(folder.Manifest);
     }
 
     private ProgramSource? Program => setup.Experiment.Catalogue.Program;

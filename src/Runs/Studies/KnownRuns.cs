@@ -32,10 +32,13 @@ internal sealed class KnownRuns
     public RunFolder? FindComplete(RunSetup setup) => new[] { setup.File.Hash, setup.File.HashWithoutBackend }.Distinct()
         .Select(hash => Find(setup, hash, manifest => manifest.Hashes.Final is not null)).FirstOrDefault(run => run is not null);
 
+    // A server records no plug-in for an experiment that uses none.
+    private static bool HasSameCode(Manifest run, RunSetup setup) =>
+        run.Program is null ? setup.File.Program is null : run.Program.Sha256 == setup.Experiment.Catalogue.Program?.Sha256;
+
     // The hash of an experiment has the names of its files alone: links or first parameters may have changed under them.
     private RunFolder? Find(RunSetup setup, string hash, Func<Manifest, bool> fits) => _runs
-        .Where(run => run.Value.Hashes.Experiment == hash
-            && run.Value.Program?.Sha256 == setup.Experiment.Catalogue.Program?.Sha256 && fits(run.Value))
+        .Where(run => run.Value.Hashes.Experiment == hash && HasSameCode(run.Value, setup) && fits(run.Value))
         .OrderBy(run => run.Value.Hashes.Final is null).ThenByDescending(run => run.Key, StringComparer.Ordinal)
         .Select(run => new RunFolder(run.Key))
         .FirstOrDefault(folder => setup.File.Inputs.All(input => IsIn(folder, input)));

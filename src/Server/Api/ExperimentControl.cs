@@ -190,7 +190,8 @@ internal sealed class ExperimentControl(
         if (!info.Status.IsActive)
             return info;
         var waiting = health.Faults.Count > 0 ? "" : await Waiting(info.Id);
-        return info with { Status = info.Status with { Message = $"{health.Text} {waiting}".Trim() } };
+        string[] parts = [health.Text, waiting, info.Status.Message];
+        return info with { Status = info.Status with { Message = string.Join(' ', parts.Where(part => part != "").Distinct()) } };
     }
 
     private async Task<string> Waiting(string id)
@@ -210,6 +211,12 @@ internal sealed class ExperimentControl(
         if (SubmissionOf(id) is not { } submission)
             return null;
         var status = store.Status(id);
+        if (submission is { Program: not null, ExternalClients: > 0 } && store.DescribeOtherCode(id) is [var note])
+        {
+            submission = submission with { Notes = [.. submission.Notes, note] };
+            status = status with { Message = $"{status.Message} {note}".Trim() };
+        }
+
         var done = status.IsActive ? store.RoundsFinished(id) : store.RoundsDone(id);
         try
         {

@@ -38,6 +38,13 @@ internal sealed class ExperimentsService(
     public override Task<SubmitAllResponse> CheckAll(IAsyncStreamReader<SubmitRequest> requestStream, ServerCallContext context) =>
         Receive(requestStream, context, MaxAtOnce, async (all, cancellation) => (await Check(all, cancellation)).Response);
 
+    public override Task<GetPlugInResponse> GetPlugIn(GetPlugInRequest request, ServerCallContext context) =>
+        Task.FromResult(new GetPlugInResponse
+        {
+            ProgramSha256 = submissions.Catalogue.Program?.CodeHash ?? "",
+            AcceptsCode = submissions.Catalogue.CodeLoader is not null,
+        });
+
     public override async Task<Proto.Experiment> Get(GetRequest request, ServerCallContext context) =>
         (await control.Get(request.Id)).ToProto();
 
@@ -146,7 +153,7 @@ internal sealed class ExperimentsService(
         try
         {
             for (; await requests.MoveNext(either.Token); patience.CancelAfter(_patience))
-                Take(requests.Current, all, max);
+                Take(requests.Current, all, max, context.GetHttpContext().Features.Get<Caller>());
             if (all.Count == 0)
                 throw new InputException("The first message of a submission must be its header.");
             patience.CancelAfter(Timeout.InfiniteTimeSpan);
@@ -165,12 +172,14 @@ internal sealed class ExperimentsService(
         }
     }
 
-    private void Take(SubmitRequest message, List<IncomingFiles> all, int max)
+    private void Take(SubmitRequest message, List<IncomingFiles> all, int max, Caller? caller)
     {
         if (message.ContentCase == SubmitRequest.ContentOneofCase.Header && all.Count < max)
         {
             all.LastOrDefault()?.End();
+            var plugIn = AnnouncedPlugIn.From(message.Header, submissions.Catalogue, caller);
             all.Add(submissions.Begin(message.Header.Experiment, [.. message.Header.Attachments.Select(ProtoMapping.ToAnnounced)]));
+            all[^1].PlugIn = plugIn;
         }
         else if (all.Count == 0)
         {

@@ -5,10 +5,14 @@ internal sealed class Submissions(
     SiloResources silo, ServerOptions options, IGrainFactory grains, TimeProvider time, ILogger<Submissions> log) : IDisposable
 {
     private readonly string _folder = Path.Combine(options.Data, "incoming");
+    private readonly SubmissionLoader _loader = new(silo, options.Catalogue);
 
-    // Validation loads the data, of one experiment at a time to bound memory.
-    private readonly SemaphoreSlim _loading = new(1);
+    // Two submissions must not choose the same id.
+    private readonly SemaphoreSlim _storing = new(1);
     private int _number;
+
+    /// <summary>The server's own plug-in and components.</summary>
+    public Catalogue Catalogue => options.Catalogue;
 
     /// <summary>Prepares to receive the files of an experiment.</summary>
     public IncomingFiles Begin(string text, IReadOnlyList<AnnouncedFile> files)
@@ -19,13 +23,8 @@ internal sealed class Submissions(
 
     /// <summary>Says what an experiment whose files have arrived would cost. Nothing is stored.</summary>
     /// <exception cref="InputException">It cannot be run.</exception>
-    public Task<(string Name, string Text)[]> Plan(IncomingFiles files, CancellationToken cancellation) => Alone(
-        () =>
-        {
-            var setup = Load(files);
-            return PlanRows.Create(setup, RunPlan.Of(setup)).ToArray();
-        },
-        cancellation);
+    public Task<(string Name, string Text)[]> Plan(IncomingFiles files, CancellationToken cancellation) =>
+        _loader.Load(files, loaded => PlanRows.Create(loaded.Setup, RunPlan.Of(loaded.Setup)).ToArray(), cancellation);
 
     /// <summary>Stores an experiment whose files have arrived, and starts it.</summary>
     /// <returns>The experiment's id.</returns>
@@ -39,19 +38,17 @@ internal sealed class Submissions(
     }
 
     /// <summary>Reads an experiment whose files have arrived as a run would. Nothing is stored.</summary>
-    public Task<CheckedExperiment> Check(IncomingFiles files, CancellationToken cancellation) => Alone(
-        () =>
+    public async Task<CheckedExperiment> Check(IncomingFiles files, CancellationToken cancellation)
+    {
+        try
         {
-            try
-            {
-                return new CheckedExperiment(files, Read(files), []);
-            }
-            catch (InputException e)
-            {
-                return new CheckedExperiment(files, null, e.Faults);
-            }
-        },
-        cancellation);
+            return new(files, await _loader.Load(files, loaded => Read(files, loaded), cancellation), []);
+        }
+        catch (InputException e)
+        {
+            return new(files, null, e.Faults);
+        }
+    }
 
     /// <summary>Stores experiments without faults, all or none, and starts them.</summary>
     /// <returns>Their ids.</returns>
@@ -69,14 +66,14 @@ internal sealed class Submissions(
 
     private async Task<T> Alone<T>(Func<T> work, CancellationToken cancellation)
     {
-        await _loading.WaitAsync(cancellation);
+        await _storing.WaitAsync(cancellation);
         try
         {
             return await Task.Run(work, cancellation);
         }
         finally
         {
-            _loading.Release();
+            _storing.Release();
         }
     }
 
@@ -93,26 +90,35 @@ internal sealed class Submissions(
         }
     }
 
-    public void Dispose() => _loading.Dispose();
+    public void Dispose()
+    {
+        _loader.Dispose();
+        _storing.Dispose();
+    }
 
     // What is stored of an experiment, but for its inputs.
-    private Submission Read(IncomingFiles files)
+    private Submission Read(IncomingFiles files, LoadedSubmission loaded)
     {
-        var setup = Load(files);
+        var setup = loaded.Setup;
+        var program = setup.File.Program;
+        var archive = program is null ? null : files.PlugIn?.Archive;
         var experiment = setup.Experiment;
         return new(files.Text, experiment.Name, experiment.Rounds, time.GetUtcNow(), [])
         {
-            Resolved = setup.File.Text,
-            Version = Submission.VersionFor(setup),
+            Resolved = loaded.Resolved,
+            Version = archive is null ? Submission.VersionFor(setup) : Submission.VersionWithCode,
             Algorithm = experiment.Algorithm.Name,
-            Program = options.Catalogue.Program?.Sha256,
+            Program = program?.CodeHash,
+            ProgramName = program?.Name,
+            ProgramArchive = archive,
+            HasGpuWorkers = loaded.HasGpuWorkers,
             Submitter = files.Submitter,
             Clients = setup.Clients,
             ResidentBytes = MemoryEstimate.Of(setup).EstimateResident(Environment.ProcessorCount),
             ExternalClients = experiment.Data.ExternalClients,
-            Kernels = setup.Kernels.ToString(),
+            Kernels = loaded.Kernels,
             Parameters = setup.Architecture.Parameters.Dim,
-            Notes = WithoutFolder(setup.Notes, files.Folder),
+            Notes = loaded.Notes,
         };
     }
 
@@ -157,33 +163,6 @@ internal sealed class Submissions(
         using var content = File.OpenRead(files.PathOf(file));
         return silo.Files.Store(id, Table.Input, number, file.Name, content);
     }
-
-    private RunSetup Load(IncomingFiles files)
-    {
-        files.End();
-        try
-        {
-            var experiment = ExperimentFile.ParseSubmitted(files.Text, files.Folder, options.Catalogue);
-            var target = silo.Trainers.First.Target;
-            SubmissionRules.Check(experiment, target);
-            var setup = MemoryBudget.RetryIfExhausted(() => ExperimentSetup.Load(experiment, target));
-            MemoryCheck.CheckMinimum(setup);
-            RoundOutputs.CheckSize(setup);
-            return setup;
-        }
-        catch (InputException e)
-        {
-            throw new InputException(WithoutFolder(e.Faults, files.Folder));
-        }
-        catch (Exception e) when (MemoryBudget.IsExhausted(e))
-        {
-            throw new InputException($"The server cannot load the data and the model. {MemoryBudget.Exhausted}");
-        }
-    }
-
-    // Hide the server's paths from the sender.
-    private static string[] WithoutFolder(IReadOnlyList<string> texts, string folder) =>
-        [.. texts.Select(text => text.Replace(folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))];
 
     // The same experiment may be submitted twice within a second.
     private string FreeId(IncomingFiles files, Submission submission, List<string> taken)
@@ -234,6 +213,12 @@ internal sealed class IncomingFiles : IDisposable
     /// <summary>The name of the sender's token, or null.</summary>
     public string? Submitter { get; set; }
 
+    /// <summary>The plug-in that the sender expects, or null for the server's.</summary>
+    public AnnouncedPlugIn? PlugIn { get; set; }
+
+    /// <summary>The Python workers that validate the experiment. They are kept until it has been stored.</summary>
+    public PlugInLease? Lease { get; set; }
+
     public string PathOf(AnnouncedFile file) => Path.Combine(Folder, "inputs", file.Name);
 
     /// <summary>Appends the next bytes of the current file.</summary>
@@ -262,6 +247,7 @@ internal sealed class IncomingFiles : IDisposable
 
     public void Dispose()
     {
+        Lease?.Dispose();
         _file?.Dispose();
         _hash?.Dispose();
         Directory.Delete(Folder, recursive: true);

@@ -118,12 +118,14 @@ internal sealed class ClientSession : IDisposable
         var other => throw Incoming.Violation($"The message {other} is not allowed at this point."),
     };
 
-    private Task Begin(Ready ready)
+    private async Task Begin(Ready ready)
     {
         if (ready.Samples is < 1 or > int.MaxValue)
             throw Incoming.Violation($"A client with {ready.Samples} samples cannot take part.");
         if (ready.KernelSignature.Length > MaxSignature)
             throw Incoming.Violation($"A kernel signature may have at most {MaxSignature} characters.");
+        if (ready.ProgramSha256 != "" && !PlugInCode.IsHash(ready.ProgramSha256))
+            throw Incoming.Violation("The hash of a plug-in must have 64 lower-case hexadecimal digits.");
         if (Lacking(ready) is [_, ..] keys)
         {
             throw new RpcException(new(
@@ -133,8 +135,10 @@ internal sealed class ClientSession : IDisposable
 
         if (Slot.IsSecure)
             SecureReplies.Admit(Slot, ready);
+        if (Slot.HasOtherCode(ready))
+            await Task.Run(() => _services.Silo.Store.RecordOtherCode(Slot.Experiment.Id, Slot.Client, ready.ProgramSha256));
         Ready = ready;
-        return Attach();
+        await Attach();
     }
 
     // Starling's own clients read the configuration strictly; the first of them did not say so.

@@ -7,6 +7,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
     : Protos.V1.Federation.FederationBase
 {
     private const uint Protocol = 1;
+    private const string Unloaded = "The server has unloaded the experiment; connect again.";
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
     private readonly SiloResources _silo = services.Silo;
 
@@ -15,8 +16,8 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
     {
         if (gateway.Obstacle is { } obstacle)
             throw Error(StatusCode.Unavailable, obstacle);
-        var slot = await Admit(requestStream, context);
-        if (await Task.Run(() => _silo.Store.Status(slot.Experiment.Id)) is { IsActive: false } status)
+        var (slot, status) = await Admit(requestStream, context);
+        if (slot is null || !status.IsActive)
         {
             await responseStream.WriteAsync(new() { Finished = status.ToFinished() });
             return;
@@ -26,6 +27,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         context.CancellationToken.ThrowIfCancellationRequested();
         using var session = gateway.Open(slot);
         using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, "The connection was lost."));
+        using var unloaded = slot.Experiment.Unloaded.Register(() => EndIfVectorsAreLost(session).Ignore());
         using var writing = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         Welcome(session);
         var sending = Send(session, responseStream, writing.Token);
@@ -44,7 +46,17 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
             throw new RpcException(end);
     }
 
-    private async Task<Slot> Admit(IAsyncStreamReader<ClientMessage> requests, ServerCallContext context)
+    // An active experiment is unloaded when its GPU worker is killed. The client then reconnects to the reloaded one.
+    private async Task EndIfVectorsAreLost(ClientSession session)
+    {
+        var experiment = session.Slot.Experiment;
+        if (experiment.Setup.Architecture.Place is not null && (await ReadStatus(experiment.Id)).IsActive)
+            session.End(StatusCode.Unavailable, Unloaded);
+    }
+
+    private Task<ExperimentStatus> ReadStatus(string id) => Task.Run(() => _silo.Store.Status(id));
+
+    private async Task<Admission> Admit(IAsyncStreamReader<ClientMessage> requests, ServerCallContext context)
     {
         try
         {
@@ -61,6 +73,10 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
             services.Rejections.Add(new(ProblemKind.Hello, e.Status.Detail), context.Method);
             throw;
         }
+        catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
+        {
+            throw Error(StatusCode.Unavailable, Unloaded);
+        }
         catch (Exception e) when (e is TimeoutException or InputException)
         {
             Status status = e is TimeoutException
@@ -72,7 +88,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
     }
 
     // The client's slot in its experiment.
-    private async Task<Slot> Find(Hello hello)
+    private async Task<Admission> Find(Hello hello)
     {
         if (hello.Protocol != Protocol)
         {
@@ -81,38 +97,52 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 $"The server uses protocol version {Protocol}, but the client uses version {hello.Protocol}; update the older one.");
         }
 
-        var id = hello.Experiment;
-        if (id == "")
-            id = await OnlyOne();
-        else if (!ExperimentId.IsOne(id) || await Task.Run(() => _silo.Store.Submission(id)) is null)
+        var id = hello.Experiment == "" ? await Task.Run(OnlyOne) : hello.Experiment;
+        if (!ExperimentId.IsOne(id) || await Task.Run(() => _silo.Store.Submission(id)) is not { } submission)
             throw Error(StatusCode.NotFound, "There is no such experiment; run `starling list` to see all experiments.");
-        var experiment = await _silo.LoadAsync(id);
-        var setup = experiment.Setup;
-        if (hello.Client < setup.Clients && setup.IsExternal((int)hello.Client))
+
+        // An experiment that is over is not loaded: its inputs may be gone, and its code must not run again.
+        if (await ReadStatus(id) is { IsActive: false } status)
         {
-            var slot = new Slot(experiment, (int)hello.Client);
-            return !slot.IsSecure || hello.SecureSums >= 1
-                ? slot
-                : throw Error(
-                    StatusCode.FailedPrecondition,
-                    $"Experiment {id} uses secure_aggregation, but this client cannot mask its updates; update the client.");
+            RequireExternal(id, hello.Client, submission.Clients - submission.CountExternalClients(), submission.Clients);
+            return new(null, status);
         }
 
-        var (first, last) = (setup.SimulatedClients, setup.Clients - 1);
-        var found = hello.Client < first ? $"Client {hello.Client} is simulated" : $"There is no client {hello.Client}";
-        var why = setup.HasExternalClients ? $"{found}; external clients are {first} to {last}." : "All its clients are simulated.";
+        var slot = new Slot(await _silo.LoadAsync(id), (int)hello.Client);
+        RequireExternal(id, hello.Client, slot.Setup.SimulatedClients, slot.Setup.Clients);
+        return !slot.IsSecure || hello.SecureSums >= 1
+            ? new(slot, await ReadStatus(id))
+            : throw Error(
+                StatusCode.FailedPrecondition,
+                $"Experiment {id} uses secure_aggregation, but this client cannot mask its updates; update the client.");
+    }
+
+    private static void RequireExternal(string id, uint client, int simulated, int clients)
+    {
+        // A submission need not record its number of clients.
+        if (clients == 0 || (client >= simulated && client < clients))
+            return;
+        var found = client < simulated ? $"Client {client} is simulated" : $"There is no client {client}";
+        var why = simulated < clients ? $"{found}; external clients are {simulated} to {clients - 1}." : "All its clients are simulated.";
         throw Error(StatusCode.FailedPrecondition, $"Experiment {id}: {why}");
     }
 
-    private async Task<string> OnlyOne()
+    // Loads nothing, so that an experiment that cannot run here does not affect the clients of others.
+    private string OnlyOne()
     {
-        var waiting = new List<string>();
-        foreach (var id in await Task.Run(() => _silo.Store.Active().Where(id => _silo.Store.Status(id).IsActive).ToArray()))
+        List<string> runnable = [];
+        List<string> paused = [];
+        foreach (var id in _silo.Store.Active().Where(id => _silo.Store.Status(id).IsActive))
         {
-            if ((await _silo.LoadAsync(id)).Setup.HasExternalClients)
-                waiting.Add(id);
+            if (TryReadSubmission(id) is not { } submission || submission.CountExternalClients() == 0)
+                continue;
+            if (submission.ProgramName is null || _silo.Experiments.CanRun(submission))
+                runnable.Add(id);
+            else
+                paused.Add(id);
         }
 
+        var waiting = runnable.Count > 0 ? runnable : paused;
         return waiting.Count switch
         {
             1 => waiting[0],
@@ -121,6 +151,18 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 StatusCode.FailedPrecondition,
                 $"Several experiments are waiting for clients ({string.Join(", ", waiting)}); specify which one to join."),
         };
+    }
+
+    private Submission? TryReadSubmission(string id)
+    {
+        try
+        {
+            return _silo.Store.Submission(id);
+        }
+        catch (Exception e) when (e is StorageException or NewerVersionException)
+        {
+            return null;
+        }
     }
 
     private static RpcException Error(StatusCode code, string why) => new(new(code, why));
@@ -140,6 +182,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 Initial = initial.Announcement,
                 HeartbeatSeconds = Gateway.HeartbeatSeconds,
                 KernelSignature = slot.Kernels,
+                ProgramSha256 = slot.ProgramHash,
                 LaterKeys = { laterKeys },
             },
         });
@@ -176,6 +219,9 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
             session.End(StatusCode.Cancelled, $"The connection was lost: {e.Message}");
         }
     }
+
+    // The slot is null if the experiment is over.
+    private sealed record Admission(Slot? Slot, ExperimentStatus Status);
 }
 
 /// <summary>Reads messages of clients.</summary>

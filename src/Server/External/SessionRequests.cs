@@ -243,7 +243,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
         var message = file is { InMemory: null } ? new StoredReply(session.Address.Silo, KeyOf(order), (int)file.Length) : null;
         var answer = new RemoteReply(
             order.At, order.Work, order.Phase, (int)ready.Samples, message, Slot.IsSecure ? [] : reply.Digest.ToByteArray(),
-            ready.KernelSignature != Slot.Kernels, null, Slot.IsSecure ? new(file!.InMemory ?? [], (int)ready.LeastSum, []) : null);
+            Slot.MayDiffer(ready), null, Slot.IsSecure ? new(file!.InMemory ?? [], (int)ready.LeastSum, []) : null);
         return Answer(answer, Slot.IsSecure && order.Work != RemoteWork.Unmask ? null : new() { Accepted = new() { Order = reply.Order } });
     }
 

@@ -10,10 +10,19 @@ internal sealed record Slot(LoadedExperiment Experiment, int Client)
     /// <summary>The server's kernel signature.</summary>
     public string Kernels => Setup.Kernels.ToString();
 
+    /// <summary>The hash of the experiment's plug-in, or empty if it uses none.</summary>
+    public string ProgramHash => Setup.File.Program?.CodeHash ?? "";
+
     public RunSetup Setup => Experiment.Setup;
 
     /// <summary>Whether its updates come with masks.</summary>
     public bool IsSecure => Setup.Experiment.SecureAggregation is not null;
+
+    /// <summary>Whether a client has reported another plug-in than the experiment's.</summary>
+    public bool HasOtherCode(Protos.V1.Ready ready) => ProgramHash != "" && ready.ProgramSha256 != "" && ready.ProgramSha256 != ProgramHash;
+
+    /// <summary>Whether a client's results may differ from those of a simulated one, because of its kernels or its code.</summary>
+    public bool MayDiffer(Protos.V1.Ready ready) => ready.KernelSignature != Kernels || HasOtherCode(ready);
 
     /// <summary>Whether another slot is of the same client and experiment.</summary>
     public bool IsSame(Slot other) => Client == other.Client && Experiment.Id == other.Experiment.Id;

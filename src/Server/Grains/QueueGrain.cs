@@ -17,6 +17,7 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
     private Dictionary<string, int> _line = [];
     private HashSet<string> _tooLarge = [];
     private MemoryAdmission _memory = new(MemoryBudget.Limit);
+    private HashSet<string> _waitingForGpu = [];
     private int _places;
     private int _free;
     private long _read;
@@ -26,6 +27,8 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
     {
         if (_places == 0 || silo.Time.GetElapsedTime(_read) > _pause)
             await Read();
+        if (_waitingForGpu.Contains(experiment))
+            return false;
 
         // One that was submitted since is the last.
         if (!_line.ContainsKey(experiment) && !_tooLarge.Contains(experiment) && await Task.Run(() => TakesPlace(experiment)))
@@ -37,6 +40,7 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
     {
         _ when _tooLarge.Contains(experiment) =>
             $"Queued: it does not fit beside the running experiments in the {MemoryBudget.Limit / 1e9:0.##} GB that a silo may use.",
+        _ when _waitingForGpu.Contains(experiment) => GpuTurns.Message,
         < 0 => "",
         0 => $"Queued: {_places} experiments run at a time; this one is next.",
         var before => $"Queued: {_places} experiments run at a time; {before} ahead of this one in the queue.",
@@ -75,6 +79,9 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
             .ToDictionary(entry => entry.Id, entry => entry.Status.Phase);
         foreach (var over in _submissions.Keys.Where(id => !phases.ContainsKey(id)).ToArray())
             _submissions.Remove(over);
+        _waitingForGpu = GpuTurns.FindWaiting(phases
+            .Select(entry => (Id: entry.Key, Phase: entry.Value, Submission: SubmissionOf(entry.Key)))
+            .Where(entry => silo.Experiments.CanRun(entry.Submission)));
         var counted = phases.Where(entry => entry.Value is ExperimentPhase.Queued or ExperimentPhase.Running && TakesPlace(entry.Key))
             .ToLookup(entry => entry.Value, entry => entry.Key);
         return (
@@ -82,8 +89,9 @@ internal sealed class QueueGrain(SiloResources silo) : Grain, IQueueGrain
             [.. counted[ExperimentPhase.Queued].OrderBy(id => SubmissionOf(id).SubmittedAt).ThenBy(id => id, StringComparer.Ordinal)]);
     }
 
-    // Others would hold it while they wait: for clients from outside, or for the silos to be restarted with their program.
-    private bool TakesPlace(string id) => SubmissionOf(id) is { ExternalClients: 0 } submission && silo.Experiments.CanRun(submission);
+    // Others would hold it while they wait: for external clients, for a GPU, or for the silos to be restarted with their program.
+    private bool TakesPlace(string id) =>
+        SubmissionOf(id) is { ExternalClients: 0 } submission && silo.Experiments.CanRun(submission) && !_waitingForGpu.Contains(id);
 
     // Without its text, which may be long. A damaged one begins and fails, which says what is wrong with it.
     private Submission SubmissionOf(string id)

@@ -14,7 +14,8 @@ internal static class IncompleteRun
         {
             Directory.CreateDirectory(folder.Path);
             var run = await LoadRun(context, records.Count);
-            RunPublisher.WriteIncomplete(folder, run, status.Phase == ExperimentPhase.Diverged ? "diverged" : "interrupted");
+            RunPublisher.WriteIncomplete(
+                context.Silo.Store, folder, run, status.Phase == ExperimentPhase.Diverged ? "diverged" : "interrupted");
             contents = $"These are its metrics and its model after round {run.Commits.Count} of {submission.Rounds}.";
         }
         catch (Exception e) when (e is StarlingException or OutOfMemoryException)

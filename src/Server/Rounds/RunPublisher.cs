@@ -7,7 +7,7 @@ internal static class RunPublisher
     public static RunResult Publish(SiloResources silo, CommittedRun run) => InFolder(silo, folder =>
     {
         var id = run.Experiment.Id;
-        var (files, soFar) = WriteRounds(folder, run);
+        var (files, soFar) = WriteRounds(silo.Store, folder, run);
         var result = files.Complete(soFar);
         var paths = Directory.EnumerateFiles(folder.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
         silo.Store.SetRunFiles(id, [.. paths.Select((path, number) =>
@@ -24,9 +24,9 @@ internal static class RunPublisher
 
     /// <summary>Writes the rounds and the current model of an experiment that has stopped early. Its manifest has no final hash.</summary>
     /// <param name="status">The manifest's status: interrupted or diverged.</param>
-    public static void WriteIncomplete(RunFolder folder, CommittedRun run, string status)
+    public static void WriteIncomplete(ExperimentStore store, RunFolder folder, CommittedRun run, string status)
     {
-        var (files, soFar) = WriteRounds(folder, run);
+        var (files, soFar) = WriteRounds(store, folder, run);
         ModelFiles.Write(folder, soFar.Setup, soFar.Models);
         files.Stopped(status, soFar.Records, soFar.Totals);
     }
@@ -49,11 +49,11 @@ internal static class RunPublisher
     });
 
     // Writes the experiment file, its inputs, and the files that have an entry for each round.
-    private static (RunFiles Files, RunSoFar Run) WriteRounds(RunFolder folder, CommittedRun run)
+    private static (RunFiles Files, RunSoFar Run) WriteRounds(ExperimentStore store, RunFolder folder, CommittedRun run)
     {
         var (soFar, timings) = Replay(run);
         var setup = soFar.Setup;
-        var files = new RunFiles(folder, setup);
+        var files = new RunFiles(folder, setup) { Notes = store.DescribeOtherCode(run.Experiment.Id) };
         files.Begin();
         if (setup is { Time: not null, IsGossip: false })
             EventsFile.Write(folder, timings, soFar.Records);

@@ -5,15 +5,20 @@ namespace Starling.Server.Silos;
 /// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
 /// <param name="folder">Folder into which input files are copied.</param>
 internal sealed partial class LoadedExperiments(
-    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, CancellationToken stopping)
+    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, CancellationToken stopping)
 {
-    private readonly ConcurrentDictionary<(string Id, string Device), Lazy<LoadedExperiment>> _loaded = [];
+    private readonly ConcurrentDictionary<(string Id, string Device), Entry> _loaded = [];
+    private readonly StoredPlugIns _code = new(catalogue, plugIns);
+
+    /// <summary>The Python plug-ins that experiments and submissions are using.</summary>
+    public PlugInCache PlugIns => plugIns;
 
     /// <summary>An experiment on a device, loaded outside the caller's turn where it must be.</summary>
     /// <exception cref="InputException">This server cannot run the experiment.</exception>
     public async ValueTask<LoadedExperiment> Get(string id, ComputeTarget target)
     {
-        var entry = _loaded.GetOrAdd((id, target.Device), _ => new(() => MemoryBudget.RetryIfExhausted(() => Load(id, target))));
+        var entry = _loaded.GetOrAdd(
+            (id, target.Device), _ => new(forgotten => MemoryBudget.RetryIfExhausted(() => Load(id, target, forgotten)), new()));
         if (entry.IsValueCreated)
             return entry.Value;
         try
@@ -22,7 +27,8 @@ internal sealed partial class LoadedExperiments(
         }
         catch
         {
-            _loaded.TryRemove((id, target.Device), out _);
+            _loaded.TryRemove(KeyValuePair.Create((id, target.Device), entry));
+            entry.Forget();
             throw;
         }
     }
@@ -31,14 +37,14 @@ internal sealed partial class LoadedExperiments(
     public string[] Ids => [.. _loaded.Select(entry => entry.Key.Id).Distinct()];
 
     /// <summary>Whether this silo has the program that the experiment was submitted to.</summary>
-    public bool CanRun(Submission submission) => submission.Program == catalogue.Program?.Sha256;
+    public bool CanRun(Submission submission) => _code.HasCode(submission);
 
     public void Forget(string id)
     {
         foreach (var key in _loaded.Keys.Where(key => key.Id == id))
         {
-            if (_loaded.TryRemove(key, out var entry) && entry.IsValueCreated)
-                entry.Value.Unload();
+            if (_loaded.TryRemove(key, out var entry))
+                entry.Forget();
         }
     }
 
@@ -46,11 +52,9 @@ internal sealed partial class LoadedExperiments(
     public LoadedExperiment[] FindLoaded(string id) =>
         [.. _loaded.Where(entry => entry.Key.Id == id && entry.Value.IsValueCreated).Select(entry => entry.Value.Value)];
 
-    private LoadedExperiment Load(string id, ComputeTarget target)
+    private LoadedExperiment Load(string id, ComputeTarget target, CancellationToken forgotten)
     {
         var submission = store.Submission(id)!;
-        if (!CanRun(submission))
-            throw new OtherProgramException(submission.Program, catalogue.Program);
         var home = Path.Combine(folder, ExperimentId.Require(id));
         Directory.CreateDirectory(Path.Combine(home, "inputs"));
         foreach (var (number, input) in submission.Inputs.Index())
@@ -64,7 +68,7 @@ internal sealed partial class LoadedExperiments(
             file.Commit();
         }
 
-        var experiment = ExperimentFile.ParseStored(submission.Text, home, catalogue);
+        var experiment = ExperimentFile.ParseStored(submission.Text, home, _code.Open(submission, home, () => Forget(id), forgotten));
 
         // The hash of its data tells with which reading of the files it began.
         var hash = DataHash().Match(submission.Resolved);
@@ -73,11 +77,13 @@ internal sealed partial class LoadedExperiments(
 
         // A Python model stays on the kind of device on which it was submitted. Earlier versions ran it on the CPU, whatever it asked for.
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
-            experiment = experiment with { Device = OnGpu().IsMatch(submission.Resolved) ? "cuda" : "cpu" };
+            experiment = experiment with { Device = submission.IsOnGpu ? "cuda" : "cpu" };
         experiment = BackendSetup.AsResolved(experiment, submission.Resolved);
         var setup = ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target);
         store.CompareKernels(id, submission, setup);
-        return new(id, setup, store, folder, stopping);
+        var loaded = new LoadedExperiment(id, setup, store, folder, stopping);
+        forgotten.Register(loaded.Unload);
+        return loaded;
     }
 
     // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.
@@ -92,9 +98,18 @@ internal sealed partial class LoadedExperiments(
     [GeneratedRegex("^  (python_semantics): ([0-9])$", RegexOptions.Multiline)]
     private static partial Regex Semantics();
 
-    [GeneratedRegex("^device: \"?cuda", RegexOptions.Multiline)]
-    private static partial Regex OnGpu();
-
     [GeneratedRegex("^  sha256: \"?([0-9a-f]{64})", RegexOptions.Multiline)]
     private static partial Regex DataHash();
+
+    // The token exists before the experiment does, so that a cancellation also stops the loading.
+    private sealed class Entry(Func<CancellationToken, LoadedExperiment> load, CancellationTokenSource forgotten)
+    {
+        private readonly Lazy<LoadedExperiment> _experiment = new(() => load(forgotten.Token));
+
+        public bool IsValueCreated => _experiment.IsValueCreated;
+
+        public LoadedExperiment Value => _experiment.Value;
+
+        public void Forget() => forgotten.Cancel();
+    }
 }

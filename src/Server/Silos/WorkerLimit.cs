@@ -11,7 +11,7 @@ internal sealed record WorkerLimit(string Pool, int Workers)
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
         if (!model.IsInPython)
             return null;
-        var pool = $"{experiment.Catalogue.Program?.Sha256} {experiment.Device}";
+        var pool = $"{experiment.Catalogue.Program?.CodeHash} {experiment.Device}";
         if (ComputeTarget.GpusOf(experiment.Device) is { Length: > 0 } gpus)
             return new(pool, gpus.Length);
         return model.IsTask ? new(pool, experiment.Parallelism ?? 1) : null;

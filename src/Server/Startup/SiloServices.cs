@@ -41,9 +41,13 @@ internal static class SiloServices
             : new FileRecordStore(Path.Combine(folder, "experiments")));
         services.AddSingleton<ExperimentStore>();
         services.AddSingleton<FileChunks>();
+        services.AddSingleton(provider => new PlugInCache(
+            catalogue ?? Catalogue.BuiltIn, Path.Combine(folder, "submitted-code"),
+            provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         services.AddSingleton(provider => new LoadedExperiments(
             provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
-            catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+            catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(),
+            provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         services.AddSingleton(_ => new DeviceTrainers(DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn)));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
         services.AddSingleton<ClusterView>();

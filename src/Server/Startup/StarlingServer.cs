@@ -43,6 +43,7 @@ public sealed class StarlingServer : IAsyncDisposable
         ListenRules.CheckPlaces(options);
         await PrepareDatabase(options, cancellation);
         var tokens = options.Tokens(TimeProvider.System);
+        RequireTokensForCode(options, tokens);
         var missing = ListenRules.Check(options, tokens);
         var taken = Lock(options.Data);
         WebApplication? app = null;
@@ -77,6 +78,17 @@ public sealed class StarlingServer : IAsyncDisposable
         await _app.StopAsync();
         await _app.DisposeAsync();
         _lock.Dispose();
+    }
+
+    // Without tokens, every user of the machine or the network could run code as the server.
+    private static void RequireTokensForCode(ServerOptions options, Tokens tokens)
+    {
+        if (options.Catalogue.CodeLoader is not null && tokens.AreNone)
+        {
+            throw new InputException(
+                "--accept-code: this option requires tokens, even on localhost or with --insecure; create one with `starling token create "
+                + "--role admin` and the server's --data or --database.");
+        }
     }
 
     // Stop a started silo before disposing it, or it would use disposed services.

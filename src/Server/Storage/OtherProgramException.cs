@@ -1,9 +1,19 @@
 namespace Starling.Server.Storage;
 
-/// <summary>This silo runs with another program of the user's than the experiment was submitted to: it waits for the right one.</summary>
-/// <param name="wanted">SHA-256 of the experiment's program; null: it had none.</param>
-/// <param name="here">This silo's.</param>
-internal sealed class OtherProgramException(string? wanted, ProgramSource? here) : StarlingException(
-    $"The experiment was submitted to a server {(wanted is null ? "without a plug-in" : $"with the plug-in of SHA-256 {wanted}")}, but "
-    + $"this server has {(here is null ? "none" : $"{here.Name}, SHA-256 {here.Sha256}")}; restart it with the matching plug-in: `starling "
-    + "serve FILE.cs`.");
+/// <summary>This silo cannot run an experiment's plug-in at present. The experiment waits until it can.</summary>
+internal sealed class OtherProgramException(string message) : StarlingException(message)
+{
+    /// <summary>Returns the error for a silo that lacks an experiment's code, or may not import it.</summary>
+    /// <param name="served">The silo's own plug-in, if any.</param>
+    public static OtherProgramException ForMissingCode(Submission submission, ProgramSource? served)
+    {
+        if (submission.ProgramArchive is not null)
+            return new("The experiment was submitted with its own code, which this server does not accept; restart it with --accept-code.");
+        return new(
+            $"The experiment needs the plug-in with SHA-256 {submission.Program}, but this server has {Describe(served)}; restart it with "
+            + $"the matching plug-in: `starling serve {submission.ProgramName ?? served?.Name ?? "FILE"}`.");
+    }
+
+    /// <summary>Names a server's plug-in, for the end of "this server has …".</summary>
+    public static string Describe(ProgramSource? served) => served is null ? "none" : $"{served.Name} with SHA-256 {served.CodeHash}";
+}

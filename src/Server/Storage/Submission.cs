@@ -8,10 +8,14 @@ namespace Starling.Server.Storage;
 /// <summary>An experiment as it was submitted.</summary>
 /// <param name="Text">The experiment file; files are named inputs/NAME.</param>
 /// <param name="Inputs">The files that it refers to.</param>
-internal sealed record Submission(string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
+internal sealed partial record Submission(
+    string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 8;
+    public const int Newest = 9;
+
+    /// <summary>The <see cref="Version"/> of a submission with a <see cref="ProgramArchive"/>.</summary>
+    public const int VersionWithCode = 9;
 
     /// <summary>Version of the document; null, and not written, for 1.</summary>
     [JsonPropertyOrder(-1)]
@@ -27,8 +31,27 @@ internal sealed record Submission(string Text, string Name, int Rounds, DateTime
     [JsonIgnore]
     public string ResolvedOrText => Resolved.Length > 0 ? Resolved : Text;
 
-    /// <summary>SHA-256 of the user's program that the server ran with, lower-case hexadecimal; null: it had none.</summary>
+    /// <summary>
+    /// The hash of the plug-in that the experiment uses, or null if it uses none. Earlier versions, which wrote no
+    /// <see cref="ProgramName"/>, recorded the server's plug-in even if it was not used.
+    /// </summary>
     public string? Program { get; init; }
+
+    /// <summary>The file name of that plug-in.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ProgramName { get; init; }
+
+    /// <summary>The name of the input with that plug-in's code, or null if the server must be started with it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ProgramArchive { get; init; }
+
+    /// <summary>Whether the Python workers of that plug-in need GPUs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasGpuWorkers { get; init; }
+
+    /// <summary>Whether its resolved device is a GPU.</summary>
+    [JsonIgnore]
+    public bool IsOnGpu => GpuDevice().IsMatch(Resolved);
 
     /// <summary>The name of the token that submitted the experiment, or null. Earlier versions ignore it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -84,6 +107,17 @@ internal sealed record Submission(string Text, string Name, int Rounds, DateTime
             : experiment.SecureAggregation is not null ? 2
             : null;
     }
+
+    /// <summary>Returns <see cref="ExternalClients"/>, from the experiment file if an earlier version did not store it.</summary>
+    public int CountExternalClients() => ExternalClients == 0 && ExternalClientsKey().Match(ResolvedOrText) is { Success: true } key
+        ? int.Parse(key.Groups[1].Value, CultureInfo.InvariantCulture)
+        : ExternalClients;
+
+    [GeneratedRegex("^device: \"?cuda", RegexOptions.Multiline)]
+    private static partial Regex GpuDevice();
+
+    [GeneratedRegex("^[^#\n]*\\bexternal_clients\"?: *([0-9]{1,9})", RegexOptions.Multiline)]
+    private static partial Regex ExternalClientsKey();
 }
 
 /// <summary>A file kept in pieces.</summary>

@@ -56,9 +56,11 @@ internal sealed class RunningServer : IAsyncDisposable
         return Send([new() { Header = header }, .. files.Where(file => file.Content.Length > 0).Select(file => Chunk(file.Content))]);
     }
 
-    public async Task<Proto.Experiment> Send(params SubmitRequest[] messages)
+    public Task<Proto.Experiment> Send(params SubmitRequest[] messages) => SendAs(token: null, messages);
+
+    public async Task<Proto.Experiment> SendAs(string? token, params SubmitRequest[] messages)
     {
-        using var call = Experiments.Submit(Call());
+        using var call = Experiments.Submit(Call(token));
         try
         {
             foreach (var message in messages)

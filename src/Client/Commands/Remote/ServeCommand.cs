@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Starling.Python;
 
 namespace Starling.Client.Commands.Remote;
 
@@ -33,12 +34,18 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         HelpName = "NAME",
         AllowMultipleArgumentsPerToken = true,
     };
+    private readonly Option<bool> _acceptCode = new("--accept-code")
+    {
+        Description = "Run the Python plug-ins that administrators submit with their experiments. There is no sandbox: the code has all "
+            + "rights of the server. Requires tokens. Set it on every server of a cluster.",
+    };
     private readonly ClusterOption _cluster = new();
     private readonly Option<bool> _reflection =
         new("--reflection") { Description = "Let gRPC clients with a token list services and messages (gRPC server reflection)." };
     private readonly Option<bool> _dashboard = new("--dashboard")
     {
-        Description = "Serve the Orleans dashboard to administrators at /dashboard on the HTTP port. Set it on every server of a cluster.",
+        Description = "Also serve the Orleans dashboard (silos and grains, not experiments) to administrators at /dashboard on the HTTP "
+            + "port. Set it on every server of a cluster.",
     };
     private readonly Option<bool> _clientGrains = new("--client-grains")
     {
@@ -54,12 +61,14 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
 
     public Command Create() => new ExampleCommand(
         "serve",
-        "Start a server that accepts experiments over gRPC and HTTP, runs them, and resumes them after a restart.",
+        "Start a server that accepts experiments over gRPC and HTTP, runs them, and resumes them after a restart. Starling's dashboard is "
+        + "at its HTTP address. To serve a Python or C# plug-in, name its file first: `starling serve net.py`.",
         "starling serve",
+        "starling serve --accept-code",
         "starling serve --data /var/lib/starling --urls https://0.0.0.0:5080,https://0.0.0.0:5081 --cert server.pem --key server.key")
     {
         _storage.All, _urls, _insecure, _certificate, _key, _devices, _hosts, _reflection, _dashboard, _clientGrains, _level, _json,
-        _cluster.All,
+        _acceptCode, _cluster.All,
     }.Does(ExecuteAsync);
 
     private async Task ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
@@ -84,7 +93,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         var urls = Urls(parsed.GetValue(_urls) ?? $"{scheme}://127.0.0.1:5080,{scheme}://127.0.0.1:5081");
         return _storage.Read(parsed) with
         {
-            Catalogue = catalogue,
+            Catalogue = parsed.GetValue(_acceptCode) ? catalogue with { CodeLoader = CreateWorkers } : catalogue,
             Cluster = _cluster.Read(parsed),
             GrpcUrl = urls[0],
             HttpUrl = urls[1],
@@ -99,6 +108,8 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
             LogsJson = parsed.GetValue(_json),
         };
     }
+
+    private static WorkerPool CreateWorkers(string path, PlugInCode code) => new(path, PlugInOrigin.Submission, code);
 
     private static Uri[] Urls(string text)
     {

@@ -1,0 +1,19 @@
+namespace Starling.Experiments;
+
+/// <summary>The processes of a Python plug-in, which the experiments of a server share. Disposing it ends all of them.</summary>
+internal interface IPlugInWorkers : IDisposable
+{
+    /// <summary>Raised just before a GPU worker is killed because it did not return from a cancelled call.</summary>
+    event EventHandler? KillingGpuWorker;
+
+    /// <summary>Returns a catalogue with the plug-in's classes for one experiment. It shares no cached dataset with any other.</summary>
+    /// <param name="cancellation">Cancels every wait for a worker, and every call to one, that is made through this catalogue.</param>
+    /// <exception cref="InputException">The plug-in cannot be imported.</exception>
+    Catalogue OpenCatalogue(CancellationToken cancellation);
+
+    /// <summary>Ends all workers, each as soon as it is idle. Later calls start new ones.</summary>
+    void RetireWorkers();
+
+    /// <summary>Ends the idle workers on GPUs, and returns whether none is left.</summary>
+    bool TryReleaseGpus();
+}

@@ -1,0 +1,136 @@
+using System.Text.Json;
+
+namespace Starling.Python;
+
+/// <summary>All processes of one Python plug-in. Each imports the source code that the first one imported.</summary>
+internal sealed class WorkerPool : IPlugInWorkers
+{
+    private readonly Lock _lock = new();
+    private readonly List<PythonProcess> _started = [];
+    private readonly List<PythonProcess> _idle = [];
+    private readonly PlugInOrigin _origin;
+    private PlugInCode? _code;
+    private PlugInDescription? _description;
+    private bool _isDisposed;
+
+    /// <summary>Creates a pool without starting a process.</summary>
+    /// <param name="path">Full path of the plug-in's file.</param>
+    /// <param name="origin">Where the plug-in comes from.</param>
+    /// <param name="code">The contents of its files, or null to let the first worker read them.</param>
+    public WorkerPool(string path, PlugInOrigin origin, PlugInCode? code = null)
+    {
+        Path = path;
+        _origin = origin;
+        _code = code;
+        Limited = new(gpu => gpu is null ? TakeUnlimited(null) : StartWorker(gpu));
+    }
+
+    public event EventHandler? KillingGpuWorker;
+
+    public string Path { get; }
+
+    /// <summary>The workers that hold a task or use a GPU.</summary>
+    public ModelWorkers Limited { get; }
+
+    /// <summary>The last probe of a task. An experiment is loaded more than once, and creating its model may take minutes.</summary>
+    public TaskFindings? LastProbe { get; set; }
+
+    /// <summary>Imports the plug-in, unless that has been done, and returns what it defines.</summary>
+    public PlugInDescription Describe(PythonProgram program) => _description ??= program.Checked(process =>
+    {
+        var content = process.Ask("describe");
+        var sources = process.Ask("sources");
+        _code ??= new(sources.GetProperty("files").Deserialize<PlugInFile[]>(JsonSerializerOptions.Web)!);
+        return new PlugInDescription(content, process.Ask("signature").GetString()!, _code, sources.GetProperty("sha256").GetString()!);
+    });
+
+    public Catalogue OpenCatalogue(CancellationToken cancellation)
+    {
+        var program = new PythonProgram(this, cancellation);
+        return program.AddTo(Catalogue.BuiltIn) with { Program = program.Source };
+    }
+
+    /// <summary>Waits for a worker that nobody else uses until the lease is disposed.</summary>
+    /// <param name="model">The model that the work needs, if any. A worker that has it is preferred.</param>
+    /// <param name="cancellation">The token of the experiment.</param>
+    public WorkerLease Lease(PythonModel? model, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        return model is { IsTask: true } or { Gpus.Count: > 0 }
+            ? new(Limited.Take(model, cancellation), Limited.Return, cancellation)
+            : new(TakeUnlimited(model), ReturnUnlimited, cancellation);
+    }
+
+    public void RetireWorkers()
+    {
+        // Idle workers end first, because a retired one is killed and would not run the plug-in's exit handlers.
+        Limited.EndIdle(_ => true);
+        lock (_lock)
+        {
+            _idle.ForEach(process => process.Dispose());
+            _idle.Clear();
+            _started.ForEach(process => process.Retire());
+            LastProbe = null;
+        }
+
+        // A worker may have been returned in between.
+        Limited.EndIdle(_ => true);
+    }
+
+    public bool TryReleaseGpus() => Limited.EndIdle(process => process.Gpu is not null);
+
+    public void Dispose()
+    {
+        lock (_lock)
+            _isDisposed = true;
+        RetireWorkers();
+        lock (_lock)
+            _started.ForEach(process => process.Kill());
+    }
+
+    private PythonProcess TakeUnlimited(PythonModel? model)
+    {
+        lock (_lock)
+        {
+            var process = _idle.FindLast(idle => idle.Model == model) ?? _idle.LastOrDefault();
+            if (process is null)
+                return StartWorker(gpu: null);
+            _idle.Remove(process);
+            return process;
+        }
+    }
+
+    private void ReturnUnlimited(PythonProcess process)
+    {
+        lock (_lock)
+        {
+            if (process.IsReusable)
+                _idle.Add(process);
+            else
+                process.Dispose();
+        }
+    }
+
+    private PythonProcess StartWorker(int? gpu)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+                throw new OperationCanceledException("The plug-in has been unloaded.");
+            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin), WorkerStart.CreatePreamble(_code, _origin)), gpu)
+            {
+                OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),
+            };
+            _started.RemoveAll(other => other.IsDisposed);
+            _started.Add(process);
+            return process;
+        }
+    }
+}
+
+/// <summary>What the first worker reports about a plug-in.</summary>
+/// <param name="Content">Its classes and functions.</param>
+/// <param name="Signature">The versions of Python and PyTorch, and the instruction set.</param>
+/// <param name="Code">Its files.</param>
+/// <param name="Sha256">The hash that a run's manifest records.</param>
+internal sealed record PlugInDescription(JsonElement Content, string Signature, PlugInCode Code, string Sha256);

@@ -1,0 +1,118 @@
+namespace Starling.Server.Api;
+
+/// <summary>Validates a submitted experiment by loading it as a run would, with the plug-in that its sender expects.</summary>
+/// <param name="served">The server's catalogue.</param>
+internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : IDisposable
+{
+    // Python code may never return, or may wait for a worker that is training. The next validation then starts beside it.
+    private static readonly TimeSpan _pythonTurn = TimeSpan.FromSeconds(10);
+
+    // Validation loads the data, of one experiment at a time to bound memory. Built-in experiments never wait for Python.
+    private readonly SemaphoreSlim _loading = new(1);
+    private readonly SemaphoreSlim _loadingPython = new(1);
+
+    /// <summary>Loads an experiment whose files have arrived, and returns what a function reads from it.</summary>
+    /// <exception cref="InputException">It cannot be run.</exception>
+    public async Task<T> Load<T>(IncomingFiles files, Func<LoadedSubmission, T> read, CancellationToken cancellation)
+    {
+        files.End();
+        try
+        {
+            files.Lease = await Task.Run(() => AcquirePlugIn(files), cancellation);
+            await using var registration = cancellation.Register(() => files.Lease?.Dispose());
+            return await RunInTurn(() => read(LoadSetup(files)), isPython: files.Lease is not null, cancellation);
+        }
+        catch (InputException e)
+        {
+            throw new InputException(HideFolder(e.Faults, files.Folder));
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new ApiProblem(ProblemKind.Unavailable, "The server is stopping; submit the experiment again after its restart.");
+        }
+    }
+
+    public void Dispose()
+    {
+        _loading.Dispose();
+        _loadingPython.Dispose();
+    }
+
+    private async Task<T> RunInTurn<T>(Func<T> work, bool isPython, CancellationToken cancellation)
+    {
+        var gate = isPython ? _loadingPython : _loading;
+        await gate.WaitAsync(cancellation);
+        Task working = Task.Run(work, cancellation);
+        await working.WaitAsync(isPython ? _pythonTurn : Timeout.InfiniteTimeSpan, silo.Time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        gate.Release();
+        return await (Task<T>)working;
+    }
+
+    // Runs none of the user's code. Returns null if the experiment needs no Python.
+    private PlugInLease? AcquirePlugIn(IncomingFiles files)
+    {
+        var cache = silo.Experiments.PlugIns;
+        if (files.PlugIn is { Archive: { } archive, Sha256: var hash })
+        {
+            var code = PlugInArchive.Read(Path.Combine(files.Folder, "inputs", archive), hash);
+            return cache.Acquire(served.Program is { Workers: not null } own && own.CodeHash == hash ? null : code, isSubmission: true);
+        }
+
+        if (files.PlugIn is { } wanted && wanted.Sha256 != served.Program?.CodeHash)
+            throw DescribeMismatch(files, wanted);
+        var usesPython = served.Program?.Workers is not null && PlugInUse.FindProgram(Parse(files, served)) is not null;
+        return usesPython ? cache.Acquire(code: null, isSubmission: true) : null;
+    }
+
+    private InputException DescribeMismatch(IncomingFiles files, AnnouncedPlugIn wanted)
+    {
+        var fault = $"The code differs: the experiment was submitted with a plug-in with SHA-256 {wanted.Sha256}, but this server has "
+            + $"{OtherProgramException.Describe(served.Program)}. Restart the server with your plug-in or, for Python, with --accept-code.";
+        try
+        {
+            Parse(files, served);
+            return new(fault);
+        }
+        catch (InputException e)
+        {
+            // If the model is unknown here, `submit` may send only its parameters.
+            return new([.. e.Faults, fault]);
+        }
+    }
+
+    private LoadedSubmission LoadSetup(IncomingFiles files)
+    {
+        var experiment = Parse(files, files.Lease?.OpenCatalogue() ?? served);
+        var target = silo.Trainers.First.Target;
+        SubmissionRules.Check(experiment, target);
+        var device = DeviceSetup.TargetOf(experiment, target);
+        var hasGpuWorkers = files.Lease is not null && device is { UsesTensors: false, Gpus.Count: > 0 };
+
+        // While another plug-in has the GPU, the experiment is validated on the CPU. It then waits in the queue.
+        var isGpuBusy = hasGpuWorkers && !silo.Experiments.PlugIns.TryClaimGpus(files.Lease!);
+        var setup = ExperimentSetup.Load(isGpuBusy ? experiment with { Device = "cpu" } : experiment, target);
+        RoundOutputs.CheckSize(setup);
+        var resolved = setup.File.Text;
+        if (isGpuBusy)
+            resolved = resolved.Replace("\ndevice: cpu\n", $"\ndevice: \"{device.Device}\"\n", StringComparison.Ordinal);
+        List<string> notes = [.. HideFolder(setup.Notes, files.Folder)];
+        if (files.PlugIn is null && setup.File.Program is { } program)
+            notes.Add($"The submission names no plug-in, so it uses the server's plug-in {OtherProgramException.Describe(program)}.");
+        return new(setup, resolved, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());
+    }
+
+    private static Experiment Parse(IncomingFiles files, Catalogue catalogue) =>
+        ExperimentFile.ParseSubmitted(files.Text, files.Folder, catalogue);
+
+    // Hide the server's paths from the sender.
+    private static string[] HideFolder(IReadOnlyList<string> texts, string folder) =>
+        [.. texts.Select(text => text.Replace(folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))];
+}
+
+/// <summary>A submitted experiment that has passed validation.</summary>
+/// <param name="Resolved">Its resolved file.</param>
+/// <param name="Notes">What its sender should know, one sentence each.</param>
+/// <param name="HasGpuWorkers">Whether Python workers will compute it on GPUs.</param>
+/// <param name="Kernels">Its kernel signature, or null if it was validated on another device than it will run on.</param>
+internal sealed record LoadedSubmission(RunSetup Setup, string Resolved, IReadOnlyList<string> Notes, bool HasGpuWorkers, string? Kernels);

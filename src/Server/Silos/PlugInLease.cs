@@ -1,0 +1,38 @@
+namespace Starling.Server.Silos;
+
+/// <summary>One experiment's use of a Python plug-in. Its calls are cancelled when the lease is disposed or the silo stops.</summary>
+internal sealed class PlugInLease : IDisposable
+{
+    private readonly IPlugInWorkers _workers;
+    private readonly Action<PlugInLease> _release;
+    private readonly CancellationTokenSource _calls;
+    private readonly CancellationToken _cancellation;
+    private int _isDisposed;
+
+    public PlugInLease(IPlugInWorkers workers, Action<PlugInLease> release, CancellationToken stopping)
+    {
+        _workers = workers;
+        _release = release;
+        _calls = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        _cancellation = _calls.Token;
+    }
+
+    /// <summary>Whether <see cref="PlugInCache.TryClaimGpus"/> has succeeded for it.</summary>
+    public bool UsesGpus { get; set; }
+
+    /// <summary>Called when the GPU worker is killed because of another experiment.</summary>
+    public Action? OnVectorsLost { get; set; }
+
+    /// <summary>Imports the plug-in if necessary, and returns a catalogue with its classes.</summary>
+    /// <exception cref="InputException">The plug-in cannot be imported.</exception>
+    public Catalogue OpenCatalogue() => _workers.OpenCatalogue(_cancellation);
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+            return;
+        _calls.Cancel();
+        _calls.Dispose();
+        _release(this);
+    }
+}

@@ -1,0 +1,61 @@
+namespace Starling.Server.Silos;
+
+/// <summary>Gives each stored experiment the code that it was submitted with, or none at all.</summary>
+/// <param name="served">The server's catalogue.</param>
+internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
+{
+    /// <summary>Whether this silo is known to have an experiment's code. Only <see cref="Open"/> can tell for an earlier version.</summary>
+    public bool HasCode(Submission submission) => submission.Program is null || IsServed(submission) || MayImport(submission);
+
+    /// <summary>Returns the catalogue of an experiment.</summary>
+    /// <param name="home">The directory that contains its <c>inputs</c>.</param>
+    /// <param name="unload">Unloads it, because its vectors on the GPU are lost.</param>
+    /// <param name="unloaded">Releases its workers.</param>
+    /// <exception cref="OtherProgramException">This silo lacks the code, or another plug-in uses the GPUs.</exception>
+    public Catalogue Open(Submission submission, string home, Action unload, CancellationToken unloaded)
+    {
+        // An application may extend the catalogue without a plug-in file.
+        if (submission.Program is null)
+            return served.Program is null ? served : Catalogue.BuiltIn;
+        if (!HasCode(submission))
+            return IsBuiltIn(submission, home) ? Catalogue.BuiltIn : throw OtherProgramException.ForMissingCode(submission, served.Program);
+        if (IsServed(submission) && served.Program!.Workers is null)
+            return served;
+
+        var code = IsServed(submission)
+            ? null
+            : PlugInArchive.Read(Path.Combine(home, "inputs", InputName.Require(submission.ProgramArchive!)), submission.Program);
+        var lease = cache.Acquire(code, isSubmission: false);
+        lease.OnVectorsLost = unload;
+        unloaded.Register(lease.Dispose);
+
+        // Earlier versions did not record whether the GPU is that of a Python worker.
+        var usesGpus = submission.ProgramName is null ? submission.IsOnGpu : submission.HasGpuWorkers;
+        if (usesGpus && !cache.TryClaimGpus(lease))
+            throw new OtherProgramException("An experiment with another plug-in is using the GPU.");
+        return lease.OpenCatalogue();
+    }
+
+    private bool IsServed(Submission submission) =>
+        submission.Program == (submission.ProgramName is null ? served.Program?.Sha256 : served.Program?.CodeHash);
+
+    private bool MayImport(Submission submission) => submission.ProgramArchive is not null && served.CodeLoader is not null;
+
+    // Earlier versions recorded the server's plug-in even if the experiment used nothing from it.
+    private static bool IsBuiltIn(Submission submission, string home)
+    {
+        if (submission.ProgramName is not null)
+            return false;
+        try
+        {
+            // That plug-in may have had its own component under a replaceable name. Version 8 marks the built-in ResNet.
+            var experiment = ExperimentFile.ParseStored(submission.Text, home, Catalogue.BuiltIn);
+            return PlugInUse.SelectKinds(experiment, Catalogue.BuiltIn)
+                .All(kind => !Catalogue.IsReplaceable(kind) || (kind == ResNetModel.WithBatchNorm && submission.Version == 8));
+        }
+        catch (InputException)
+        {
+            return false;
+        }
+    }
+}
