@@ -130,9 +130,12 @@ internal sealed class ExperimentControl(
     public async Task<IReadOnlyList<StoredFile>> Files(string id)
     {
         var info = await Stored(id);
+        var remedy = info.Status.IsActive
+            ? "wait until it has ended, or cancel it to fetch its last committed round"
+            : "to get the files of an incomplete run, use the current `starling fetch`, or set allow_incomplete in the request";
         return info.Status.Phase == ExperimentPhase.Complete && await Task.Run(() => store.RunFiles(id)) is { } found
             ? found
-            : throw await Reject(id, "its files are available only when it is complete");
+            : throw await Reject(id, remedy);
     }
 
     /// <summary>The content of a file of a complete run, piece by piece, each at most 1 MiB.</summary>

@@ -141,7 +141,7 @@ internal enum Table
     Deletion,
 
     /// <summary>A silo's kernel signature that differs from the submitted one: <see cref="KernelMismatch"/>.</summary>
-    OtherKernels = 15,
+    OtherKernels = 16,
 
     /// <summary>The hash of an external client's plug-in, if it is not the server's. The round is the client's id.</summary>
     ClientCode = 20,

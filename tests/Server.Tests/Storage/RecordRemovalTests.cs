@@ -10,6 +10,9 @@ public sealed class RecordRemovalTests
 
     public static TheoryData<string> Kinds => RowStoreTests.Kinds;
 
+    [Fact]
+    public void EveryTable_HasItsOwnNumber() => Assert.Distinct(Enum.GetValues<Table>());
+
     [PostgresTheory]
     [MemberData(nameof(Kinds))]
     public void Clean_AfterACrash_RemovesStatesAndKeepsResults(string kind)
