@@ -32,11 +32,12 @@ internal static class RunPublisher
     }
 
     /// <summary>Stores what the page shows of an experiment that goes on.</summary>
-    public static void PublishInterim(SiloResources silo, CommittedRun run) => silo.Store.SetDetails(run.Experiment.Id, Describe(silo, run));
+    public static void PublishInterim(SiloResources silo, CommittedRun run) =>
+        silo.Store.SetDetails(run.Experiment.Id, Describe(silo, run));
 
     private static RunDetails Describe(SiloResources silo, CommittedRun run) => InFolder(silo, folder =>
     {
-        var (soFar, timings) = Replay(run);
+        var (soFar, timings) = Replay(silo.Store, run);
         var (setup, records) = (soFar.Setup, soFar.Records);
 
         // As IGrowingFile.PackInterim does in one process.
@@ -51,7 +52,7 @@ internal static class RunPublisher
     // Writes the experiment file, its inputs, and the files that have an entry for each round.
     private static (RunFiles Files, RunSoFar Run) WriteRounds(ExperimentStore store, RunFolder folder, CommittedRun run)
     {
-        var (soFar, timings) = Replay(run);
+        var (soFar, timings) = Replay(store, run);
         var setup = soFar.Setup;
         var files = new RunFiles(folder, setup) { Notes = store.DescribeOtherCode(run.Experiment.Id) };
         files.Begin();
@@ -77,9 +78,10 @@ internal static class RunPublisher
     }
 
     // The rounds in the form in which one process has them.
-    private static (RunSoFar Run, IReadOnlyList<RoundTiming> Timings) Replay(CommittedRun run)
+    private static (RunSoFar Run, IReadOnlyList<RoundTiming> Timings) Replay(ExperimentStore store, CommittedRun run)
     {
-        var setup = run.Experiment.Setup with { MixedKernels = run.Commits is [.., { MixedKernels: true }] };
+        var isMixed = run.Commits is [.., { MixedKernels: true }] || store.HasOtherKernels(run.Experiment.Id);
+        var setup = run.Experiment.Setup with { MixedKernels = isMixed };
         var (totals, timings) = (new ClientTotals(), new List<RoundTiming>());
         var clock = RoundClock.Create(setup);
         foreach (var (index, commit) in run.Commits.Index())
