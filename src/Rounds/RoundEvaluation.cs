@@ -124,7 +124,9 @@ internal sealed class ModelEvaluation
 
     public ModelEvaluation(RunSetup setup, Workers workers)
     {
-        (_setup, _evaluator, _requested) = (setup, new Evaluator(workers.Networks), new RequestedMetrics(setup.Experiment));
+        _setup = setup;
+        _evaluator = new(workers.Networks) { Cancellation = workers.Cancellation };
+        _requested = new(setup.Experiment);
         _personal = setup.Experiment.Evaluation.Personalised ? new PersonalEvaluation(setup, workers) : null;
         // Where the problem has two levels, the loss is that of the upper one.
         (_samples, _partition) = setup is { Architecture.Levels: not null, Data.Upper: { } upper }

@@ -8,6 +8,9 @@ internal sealed class Workers(int count, Architecture architecture, Dataset trai
 {
     private readonly INetwork[] _networks = [.. Enumerable.Range(0, count).Select(_ => architecture.CreateNetwork())];
 
+    /// <summary>Stops evaluations and other work on these threads between two items.</summary>
+    public CancellationToken Cancellation { get; init; }
+
     /// <summary>One network per thread.</summary>
     public IReadOnlyList<INetwork> Networks => _networks;
 
@@ -37,6 +40,7 @@ internal sealed class Workers(int count, Architecture architecture, Dataset trai
         {
             foreach (var client in portions[portion])
             {
+                Cancellation.ThrowIfCancellationRequested();
                 try
                 {
                     work(client, objectives[thread]);

@@ -31,7 +31,7 @@ public sealed partial class SnapshotTests : IDisposable
         Snapshot.Matches("algorithms", await PrintAsync("algorithms"));
         Snapshot.Matches("algorithms-econtrol", await PrintAsync("algorithms", "econtrol"));
         Snapshot.Matches("topology", await PrintAsync("topology", "ring", "--nodes", "16"));
-        Snapshot.Matches("plan", await PrintAsync("plan", file));
+        Snapshot.Matches("plan", await PrintAsync("plan", file, "--set", "parallelism=1"));
         Snapshot.Matches("data-show", await PrintAsync("data", "show", file));
         Snapshot.Matches("run", await PrintAsync("run", file, "--out", runs));
         await PrintAsync("run", file, "--out", _folder["others"], "--set", "algorithm.name=scaffold");

@@ -44,6 +44,7 @@ internal static class PlanCommand
         plan.Traffic,
         plan.Late,
         plan.Memory,
+        Resources = ResourcePlan.Estimate(setup, plan),
         plan.Topology,
         plan.Time,
         KernelSignature = setup.Kernels,

@@ -43,26 +43,37 @@ internal sealed class StateCache : IEvictable
     private StateCodec Codec => _runtime.Rows;
 
     /// <summary>Takes ownership of a state. Call it while the state from which it was computed is still borrowed.</summary>
-    /// <param name="isCopy">Whether it can be read again from elsewhere, so that it is discarded instead of spilled.</param>
-    public CacheEntry PutState(object state, bool isCopy = false) => Put(new Lease(state, Codec), isCopy);
+    public CacheEntry PutState(object state) => Put(new Lease(state, Codec), isCopy: false);
 
     /// <summary>Takes ownership of a message.</summary>
     public CacheEntry PutMessage(WireBuffer message) => Put(new Lease(message), isCopy: false);
 
     /// <summary>Takes over one reference to a state or message.</summary>
-    /// <inheritdoc cref="PutState"/>
+    /// <param name="isCopy">Whether it can be read again from elsewhere, so that it is discarded instead of spilled.</param>
     public CacheEntry Put(Lease value, bool isCopy)
     {
         var bytes = value.Value is WireBuffer message ? message.Length : Codec.Size(value.Value);
         var entry = new CacheEntry(value, bytes) { IsCopy = isCopy };
         lock (_gate)
             Link(entry);
-        Evict(ResidentBytes - _maxBytes);
+        try
+        {
+            Evict(ResidentBytes - _maxBytes);
 
-        // Small vectors and arrays do not pass the budget when they are allocated.
-        if (Interlocked.Add(ref _uncheckedBytes, bytes) > 16 * MemoryBudget.CheckedBytes)
-            MemoryBudget.MakeRoom(Interlocked.Exchange(ref _uncheckedBytes, 0));
-        return entry;
+            // Small vectors and arrays do not pass the budget when they are allocated.
+            if (Interlocked.Add(ref _uncheckedBytes, bytes) > 16 * MemoryBudget.CheckedBytes)
+            {
+                Volatile.Write(ref _uncheckedBytes, 0);
+                MemoryBudget.MakeRoom(0);
+            }
+
+            return entry;
+        }
+        catch
+        {
+            Drop(entry);
+            throw;
+        }
     }
 
     /// <summary>Creates the state of a client or node that has not taken part yet.</summary>
@@ -212,10 +223,9 @@ internal sealed class StateCache : IEvictable
         }
     }
 
-    // If the write fails, the entry stays in memory.
     private void Spill(CacheEntry entry, Lease value)
     {
-        var place = entry.IsCopy ? null : Write(value);
+        var place = entry.IsCopy ? null : Write(entry, value);
         lock (_gate)
         {
             // Whoever has peeked at the state may still read it, so it is left to the garbage collector.
@@ -227,10 +237,24 @@ internal sealed class StateCache : IEvictable
         }
     }
 
-    private FilePlace? Write(Lease value)
+    private FilePlace? Write(CacheEntry entry, Lease value)
     {
-        using var encoded = value.Value is WireBuffer ? value.Share() : new(Codec.Encode(value.Value));
-        return _file.Write(encoded.Message.Bytes);
+        try
+        {
+            using var encoded = entry.IsMessage ? value.Share() : new(Codec.Encode(value.Value));
+            return _file.Write(encoded.Message.Bytes);
+        }
+        catch
+        {
+            // A silo retries after a full disk, so the entry must stay usable and counted.
+            lock (_gate)
+            {
+                if (!entry.IsDropped)
+                    Link(entry);
+            }
+
+            throw;
+        }
     }
 
     private void Link(CacheEntry entry)

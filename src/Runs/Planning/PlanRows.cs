@@ -50,9 +50,10 @@ internal static class PlanRows
             yield return ("cloud", Cloud(tiers.EdgeServers, tiers.CloudEvery, plan.CloudBytes!.Value));
         var states = $"{NumberFormat.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
         yield return ("memory", $"{NumberFormat.Bytes(memory.Data)} of data, {states}");
-        yield return ("peak", ResourceRows.DescribePeak(setup, plan));
+        var resources = ResourcePlan.Estimate(setup, plan);
+        yield return ("peak", resources.DescribePeak());
         yield return ("disk", Disk(plan.Disk));
-        yield return ("server", ResourceRows.DescribeWrites(setup, plan));
+        yield return ("server", resources.DescribeWrites(setup, plan.Disk));
         yield return ("kernels", $"{setup.Kernels}");
         if (plan.Time is null && setup.Participation is GuidedParticipation)
             yield return TimeRows.Selection(setup);

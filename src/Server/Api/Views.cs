@@ -7,7 +7,7 @@ namespace Starling.Server.Api;
 /// <param name="Algorithm">Name of the algorithm.</param>
 /// <param name="Clients">Number of clients or nodes.</param>
 /// <param name="Parameters">Number of parameters.</param>
-/// <param name="RoundsDone">Committed rounds.</param>
+/// <param name="RoundsDone">Finished rounds.</param>
 /// <param name="Rounds">Total number of rounds.</param>
 /// <param name="Message">Why it failed or waits, or a warning about its result; else empty.</param>
 /// <param name="FinalHash">SHA-256 of the final parameters, or null before the end.</param>

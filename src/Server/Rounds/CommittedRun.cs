@@ -14,7 +14,7 @@ internal sealed class CommittedRun
     {
         (Experiment, _store, _roundsRun) = (experiment, context.Silo.Store, roundsDone);
         var threads = MemoryEstimate.Of(Setup).LimitThreads(Environment.ProcessorCount);
-        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train);
+        var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train) { Cancellation = experiment.Unloaded };
         (_evaluation, Outputs) = (new(Setup, workers), new(Setup, _store, experiment.Id));
         if (RoundEngine.IsAsynchronous(Setup))
         {

@@ -60,6 +60,8 @@ internal sealed class FairQueue<T>
     // A pool grows to the largest number of workers that one of its experiments asks for.
     private bool HasFreeWorker(Lane lane)
     {
+        if (lane.Running >= lane.MaxThreads)
+            return false;
         if (lane.Limit is not { } limit)
             return true;
         var busy = 0;
@@ -76,12 +78,15 @@ internal sealed class FairQueue<T>
     }
 
     /// <summary>The work of one experiment.</summary>
-    /// <param name="limit">Null if it may use every thread.</param>
-    internal sealed class Lane(WorkerLimit? limit)
+    /// <param name="limit">Null if it needs no Python worker.</param>
+    /// <param name="maxThreads">The number of its items that fit in memory at a time.</param>
+    internal sealed class Lane(WorkerLimit? limit, int maxThreads = int.MaxValue)
     {
         private long _chargedAt;
 
         public WorkerLimit? Limit => limit;
+
+        public int MaxThreads => maxThreads;
 
         public PriorityQueue<T, (int MinusSamples, long Order)> Items { get; } = new();
 

@@ -35,6 +35,12 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
 
     public ClientStates States => LazyInitializer.EnsureInitialized(ref field, () => new(Id, Setup.Runtime, Cache, store));
 
+    /// <summary>The number of clients that fit in memory at a time.</summary>
+    public int MaxThreads { get; } = MemoryEstimate.Of(setup).LimitThreads(int.MaxValue);
+
+    /// <summary>The idle networks, if there is not enough memory for one per thread.</summary>
+    public ConcurrentBag<ClientObjective> SharedObjectives { get; } = [];
+
     public HeldMessages Messages => LazyInitializer.EnsureInitialized(ref field, () => new(Cache));
 
     /// <summary>Stops the work on the experiment, and frees its cache. Stored states can still be read.</summary>

@@ -89,7 +89,7 @@ internal sealed class Trainers : IDisposable
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var (left, failure) = (pieces.Count, default(Exception));
-        var lane = _lanes.GetValue(experiment, static loaded => new(WorkerLimit.For(loaded.Setup.Experiment)));
+        var lane = _lanes.GetValue(experiment, static loaded => new(WorkerLimit.For(loaded.Setup.Experiment), loaded.MaxThreads));
         lock (_gate)
         {
             if (_isOver)
@@ -109,7 +109,10 @@ internal sealed class Trainers : IDisposable
         {
             try
             {
-                piece.Work(models.Get(experiment));
+                if (experiment.MaxThreads >= Threads)
+                    piece.Work(models.Get(experiment));
+                else
+                    RunOnSharedNetwork(experiment, piece);
             }
             catch (Exception e)
             {
@@ -119,6 +122,13 @@ internal sealed class Trainers : IDisposable
             if (Interlocked.Decrement(ref left) == 0)
                 _ = failure is null ? done.TrySetResult() : done.TrySetException(failure);
         }
+    }
+
+    private static void RunOnSharedNetwork(LoadedExperiment experiment, Piece piece)
+    {
+        var objective = experiment.SharedObjectives.TryTake(out var idle) ? idle : ResidentModels.Make(experiment);
+        piece.Work(objective);
+        experiment.SharedObjectives.Add(objective);
     }
 
     private void Run()
@@ -189,7 +199,7 @@ internal sealed class ResidentModels
         return _models.GetValue(experiment, Make);
     }
 
-    private static ClientObjective Make(LoadedExperiment experiment)
+    public static ClientObjective Make(LoadedExperiment experiment)
     {
         var setup = experiment.Setup;
         return new(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train);

@@ -6,6 +6,9 @@ namespace Starling.Training.Evaluation;
 /// <param name="networks">One network per thread.</param>
 public sealed class Evaluator(IReadOnlyList<INetwork> networks)
 {
+    /// <summary>Checked before each piece.</summary>
+    internal CancellationToken Cancellation { get; init; }
+
     /// <summary>Evaluates the named samples.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="data">The data set.</param>
@@ -51,9 +54,11 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
                 pieces.Add((start, Math.Min(size, end - start)));
         }
 
-        ThreadTeam.Share(
-            networks.Count, pieces.Count,
-            (thread, i) => evaluate(networks[thread], rows.Slice(pieces[i].Start, pieces[i].Length), pieces[i].Start));
+        ThreadTeam.Share(networks.Count, pieces.Count, (thread, i) =>
+        {
+            Cancellation.ThrowIfCancellationRequested();
+            evaluate(networks[thread], rows.Slice(pieces[i].Start, pieces[i].Length), pieces[i].Start);
+        });
         return into;
     }
 }

@@ -25,6 +25,7 @@ public sealed class JsonLinesTests : IDisposable
         Assert.Equal(records.Sum(r => r.BytesUp), (long)plan["bytes_up"]!);
         Assert.Equal(records.Sum(r => r.BytesDown), (long)plan["bytes_down"]!);
         Assert.Equal((records[^1].TrainLoss, records[^1].TestAccuracy), ((double)compared[0]["train_loss"]!, (double)compared[0]["test_accuracy"]!));
+        Assert.Equal((long)plan["memory"]!["server_state"]!, (long)plan["resources"]!["states_per_round"]!);
         Assert.Equal((650, 3), ((int)plan["parameters"]!, (int)plan["rounds"]!));
         Assert.True(File.Exists(_folder["figures/comparison.html"]));
     }

@@ -53,11 +53,26 @@ public sealed class StateCacheTests : IDisposable
     [Fact]
     public void ACopy_IsDiscardedInsteadOfSpilled()
     {
-        var copy = _cache.PutState(CreateState(7), isCopy: true);
+        var copy = _cache.Put(new(CreateState(7), _runtime.Rows), isCopy: true);
 
         _cache.Evict(long.MaxValue);
 
         Assert.Null(_cache.Borrow(copy));
+    }
+
+    [Fact]
+    public void AfterAFailedSpill_TheEarlierStatesAreIntact_AndCanBeSpilledLater()
+    {
+        var blocked = Path.Combine(_folder.Path, "blocked");
+        File.WriteAllText(blocked, "");
+        var cache = new StateCache(_runtime, StateBytes, blocked);
+        var first = cache.PutState(CreateState(7));
+
+        Assert.Contains(blocked, Assert.Throws<IOException>(() => cache.PutState(CreateState(8))).Message);
+
+        File.Delete(blocked);
+        Assert.Equal(StateBytes, cache.Evict(long.MaxValue));
+        Assert.Equal(7, ValueOf(cache.Borrow(first)!.Value));
     }
 
     [Fact]

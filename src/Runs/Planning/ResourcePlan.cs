@@ -1,0 +1,41 @@
+using Starling.Algorithms.Vectors;
+using static Starling.Runs.Formatting.NumberFormat;
+
+namespace Starling.Runs.Planning;
+
+/// <summary>Estimates, in bytes, for this process's memory limit and the experiment's threads.</summary>
+/// <param name="Peak">The peak of the heap, without the program itself, libtorch, Python workers and GPUs.</param>
+/// <param name="Spilled">The states and messages that do not fit in memory.</param>
+/// <param name="StatesPerRound">The states that change in a round, which a server writes unless it commits rounds in groups.</param>
+internal sealed record ResourcePlan(long Peak, long Spilled, long StatesPerRound)
+{
+    public static ResourcePlan Estimate(RunSetup setup, RunPlan plan)
+    {
+        var estimate = new MemoryEstimate(setup, plan.Memory.ServerState, plan.Memory.ClientState);
+        var threads = estimate.LimitThreads(setup.Experiment.Parallelism ?? 1);
+        var message = setup.IsGossip ? plan.Traffic.Max(traffic => traffic.MessageUp) / setup.Gossip.Phases : 0;
+        var inbox = message * (plan.Topology?.MaxDegree ?? 0);
+        var working = estimate.EstimateWorking(threads) + (threads * inbox);
+
+        var selected = double.IsNaN(plan.Participants) ? setup.Clients : plan.Participants;
+        var participants = selected * setup.SimulatedClients / setup.Clients;
+        var owners = Math.Min(setup.SimulatedClients, participants * setup.Experiment.Rounds);
+        var changed = (long)(participants * plan.Memory.ClientState);
+        var cached = (long)((owners * plan.Memory.ClientState) + changed + (participants * message));
+        var room = setup.IsOnHost ? Math.Clamp(MemoryBudget.Target - working, 0, setup.CacheBytes) : setup.CacheBytes;
+        var resident = Math.Min(cached, room);
+        return new(working + (setup.IsOnHost ? resident : 0), cached - resident, plan.Memory.ServerState + changed);
+    }
+
+    public string DescribePeak()
+    {
+        if (Peak > MemoryBudget.Limit)
+            return $"about {Bytes(Peak)} of memory, which exceeds the {Bytes(MemoryBudget.Limit)} that this process may use";
+        var spilled = Spilled > 0 ? $"; up to {Bytes(Spilled)} of states are spilled to disk" : "";
+        return $"about {Bytes(Peak)} of memory besides the program{spilled}";
+    }
+
+    public string DescribeWrites(RunSetup setup, DiskPlan disk) => CommitPolicy.DefersCommits(setup)
+        ? $"{Bytes(StatesPerRound)} of states change per round; a commit of several rounds writes at most {Bytes(disk.States)}"
+        : $"writes {Bytes(StatesPerRound)} of states per round";
+}
