@@ -44,7 +44,8 @@ x-silo: &silo
   restart: unless-stopped
   logging: *logging
   # Longer than a typical round. Work that has not finished by then is repeated later.
-  stop_grace_period: 30s
+  # A silo stores large states before it stops.
+  stop_grace_period: 5m
   deploy:
     resources:
       limits: { cpus: "${STARLING_SILO_CPUS:-2}", memory: "${STARLING_SILO_MEMORY:-4g}" }

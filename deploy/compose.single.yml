@@ -31,7 +31,7 @@ services:
     init: true
     logging: *logging
     restart: unless-stopped
-    stop_grace_period: 30s
+    stop_grace_period: 5m
     deploy:
       resources:
         limits: { cpus: "${STARLING_SILO_CPUS:-2}", memory: "${STARLING_SILO_MEMORY:-4g}" }
