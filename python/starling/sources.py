@@ -62,7 +62,7 @@ class Sources(importlib.abc.MetaPathFinder):
         return files
 
     def _resolve_import(self, importer: Path, statement: ast.AST) -> Iterator[Path]:
-        roots = [Path(folder) for folder in sys.path if str(folder).startswith(str(self._home))]
+        roots = [Path(folder) for folder in sys.path if str(folder).startswith(str(self._home)) and ".." not in Path(folder).parts]
         names = []
         if isinstance(statement, ast.Import):
             names = [alias.name for alias in statement.names]

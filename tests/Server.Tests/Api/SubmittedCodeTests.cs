@@ -69,7 +69,8 @@ public sealed class SubmittedCodeTests : IDisposable
         silo.Store.Add("earlier", stored with { Program = _hash });
         Assert.Equal(builtIn.FinalHash, (await server.End("earlier")).FinalHash);
 
-        silo.Store.Add("earlier-own", stored with { Program = _hash, Text = stored.Text.Replace("fedavg", "Own", StringComparison.Ordinal) });
+        var ownAlgorithm = stored.Text.Replace("fedavg", "Own", StringComparison.Ordinal);
+        silo.Store.Add("earlier-own", stored with { Program = _hash, Text = ownAlgorithm });
         await Assert.ThrowsAsync<OtherProgramException>(() => silo.LoadAsync("earlier-own").AsTask());
 
         silo.Store.Add("with-code", stored with { Program = _hash, ProgramName = "net.py", ProgramArchive = "code.zip" });
@@ -97,7 +98,8 @@ public sealed class SubmittedCodeTests : IDisposable
         var header = new SubmitHeader { Experiment = Digits.Of("fedavg"), ProgramSha256 = _hash, ProgramAttachment = "code.zip" };
         header.Attachments.Add(RunningServer.Announce("code.zip", archive));
 
-        var error = await Assert.ThrowsAsync<RpcException>(() => server.SendAs(token, new() { Header = header }, RunningServer.Chunk(archive)));
+        var error = await Assert.ThrowsAsync<RpcException>(
+            () => server.SendAs(token, new() { Header = header }, RunningServer.Chunk(archive)));
 
         Assert.Contains(reason, error.Status.Detail, StringComparison.Ordinal);
     }
