@@ -9,9 +9,9 @@ internal sealed class WorkerStorage : VectorStorage
 
     /// <summary>Allocates a tensor with undefined content.</summary>
     public WorkerStorage(WorkerVectors vectors, int length, CancellationToken cancellation)
+        : this(new Allocation(vectors, length, cancellation), offset: 0, length)
     {
-        _tensor = new(vectors, length, cancellation);
-        Length = length;
+        _isView = false;
     }
 
     private WorkerStorage(Allocation tensor, int offset, int length) =>

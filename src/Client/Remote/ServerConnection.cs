@@ -57,10 +57,12 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
-    public Task<Api.Experiment> Cancel(string id, CancellationToken cancellation) =>
-        Call(
-            () => Heard(_experiments.CancelAsync(new CancelRequest { Id = id }, With(cancellation)).ResponseAsync, cancellation),
-            cancellation);
+    /// <summary>Cancels an experiment. The server first commits its finished rounds, which it allows five minutes.</summary>
+    public Task<Api.Experiment> Cancel(string id, CancellationToken cancellation)
+    {
+        var options = With(cancellation).WithDeadline(TimeProvider.System.GetUtcNow().UtcDateTime.AddMinutes(7));
+        return Call(() => _experiments.CancelAsync(new CancelRequest { Id = id }, options).ResponseAsync, cancellation);
+    }
 
     public Task<Api.Experiment> Resume(string id, CancellationToken cancellation) =>
         Call(

@@ -15,6 +15,7 @@ internal sealed class StateCache : IEvictable
     private readonly StateFile _file;
     private readonly long _maxBytes;
     private readonly bool _recyclesInitialStates;
+    private readonly bool _areStatesOnDevice;
     private long _bytes;
     private long _uncheckedBytes;
 
@@ -33,8 +34,8 @@ internal sealed class StateCache : IEvictable
     {
         // A plug-in may put the same vector into the initial states of all clients.
         _recyclesInitialStates = !setup.IsOnHost || AlgorithmCatalogue.All.Contains(AlgorithmSetup.EntryOf(setup.Experiment));
-        if (setup.IsOnHost)
-            MemoryBudget.Register(this);
+        _areStatesOnDevice = !setup.IsOnHost;
+        MemoryBudget.Register(this);
     }
 
     /// <summary>The encoded size of the entries in memory.</summary>
@@ -58,7 +59,7 @@ internal sealed class StateCache : IEvictable
             Link(entry);
         try
         {
-            Evict(ResidentBytes - _maxBytes);
+            Evict(ResidentBytes - _maxBytes, onlyMessages: false);
 
             // Small vectors and arrays do not pass the budget when they are allocated.
             if (Interlocked.Add(ref _uncheckedBytes, bytes) > 16 * MemoryBudget.CheckedBytes)
@@ -168,10 +169,13 @@ internal sealed class StateCache : IEvictable
         _file.Close();
     }
 
-    public long Evict(long bytes)
+    // Messages are always in the heap. States on a GPU are not, and reading them may have to wait for a worker.
+    public long Evict(long bytes) => Evict(bytes, onlyMessages: _areStatesOnDevice);
+
+    private long Evict(long bytes, bool onlyMessages)
     {
         long freed = 0;
-        while (freed < bytes && TakeOldest() is var (entry, value))
+        while (freed < bytes && TakeOldest(onlyMessages) is var (entry, value))
         {
             using (value)
                 Spill(entry, value);
@@ -212,11 +216,11 @@ internal sealed class StateCache : IEvictable
         }
     }
 
-    private (CacheEntry Entry, Lease Value)? TakeOldest()
+    private (CacheEntry Entry, Lease Value)? TakeOldest(bool onlyMessages)
     {
         lock (_gate)
         {
-            if (_resident.First?.Value is not { } entry)
+            if (_resident.FirstOrDefault(entry => entry.IsMessage || !onlyMessages) is not { } entry)
                 return null;
             Unlink(entry);
             return (entry, entry.Value!.Share());

@@ -95,7 +95,8 @@ internal sealed class StateFile(string folder)
     private SafeFileHandle OpenNameless()
     {
         Directory.CreateDirectory(folder);
-        var path = Path.Combine(folder, $"states-{Environment.ProcessId}-{Environment.TickCount64}-{Interlocked.Increment(ref _opened)}.tmp");
+        var number = Interlocked.Increment(ref _opened);
+        var path = Path.Combine(folder, $"states-{Environment.ProcessId}-{Environment.TickCount64}-{number}.tmp");
         var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete);
         File.Delete(path);
         return file;

@@ -1,4 +1,3 @@
-using Starling.Algorithms.Vectors;
 using static Starling.Runs.Formatting.NumberFormat;
 
 namespace Starling.Runs.Planning;

@@ -26,6 +26,10 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         {
             throw new InputException(HideFolder(e.Faults, files.Folder));
         }
+        catch (Exception e) when (MemoryBudget.IsExhausted(e))
+        {
+            throw new InputException($"The server cannot load the data and the model. {MemoryBudget.Exhausted}");
+        }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new ApiProblem(ProblemKind.Unavailable, "The server is stopping; submit the experiment again after its restart.");
@@ -91,7 +95,10 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
 
         // While another plug-in has the GPU, the experiment is validated on the CPU. It then waits in the queue.
         var isGpuBusy = hasGpuWorkers && !silo.Experiments.PlugIns.TryClaimGpus(files.Lease!);
-        var setup = ExperimentSetup.Load(isGpuBusy ? experiment with { Device = "cpu" } : experiment, target);
+        var validated = isGpuBusy ? experiment with { Device = "cpu" } : experiment;
+        var setup = MemoryBudget.RetryIfExhausted(() => ExperimentSetup.Load(validated, target));
+        if (!isGpuBusy)
+            MemoryCheck.CheckMinimum(setup);
         RoundOutputs.CheckSize(setup);
         var resolved = setup.File.Text;
         if (isGpuBusy)

@@ -12,7 +12,12 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
     private ClientResult[] _results = [];
 
     /// <summary>Whether new states stay on their silos until several rounds are committed together.</summary>
-    public bool DefersCommits { get; } = CommitPolicy.DefersCommits(experiment.Setup) && context.Silo.Cluster.AllKnow(typeof(IHolderGrain));
+    public bool DefersCommits { get; } = experiment.HasLargeRounds && context.Silo.Cluster.AllConfirm(typeof(IHolderGrain));
+
+    /// <summary>Whether a silo that cannot defer commits has joined, or the last has left, so that the run must be loaded again.</summary>
+    public bool IsOutdated => DefersCommits
+        ? !context.Silo.Cluster.AllKnow(typeof(IHolderGrain))
+        : experiment.HasLargeRounds && context.Silo.Cluster.AllConfirm(typeof(IHolderGrain));
 
     /// <summary>The broadcasts that are needed to resume after the last round, besides the states.</summary>
     public virtual BroadcastMessage[] OpenBroadcasts => [];

@@ -123,7 +123,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         }
 
         var run = _run ??= await Load();
-        if (run.Experiment.Unloaded.IsCancellationRequested)
+        if (!_pause.IsCompleted || run.Experiment.Unloaded.IsCancellationRequested || run.Executor.IsOutdated)
         {
             _run = null;
             return false;
@@ -204,6 +204,7 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         _commits = null;
         await Context.Experiment.Published(result.FinalHash, result.Remark ?? "");
         await Task.Run(() => silo.Store.DeleteDetails(id));
+        await Task.Run(() => silo.Store.Records.DeleteAll(id, Table.Broadcast));
         await Task.Run(run.Outputs.Delete);
         Unload();
     }

@@ -16,8 +16,6 @@ internal static class RunPublisher
             var name = Path.GetRelativePath(folder.Path, path).Replace(Path.DirectorySeparatorChar, '/');
             return silo.Files.Store(id, Table.RunFile, number, name, content);
         })]);
-        foreach (var round in silo.Store.Broadcasts(id))
-            silo.Store.DeleteBroadcast(id, round);
         silo.Store.SecureSums(id).DeleteBefore(run.NextRound);
         return result;
     });

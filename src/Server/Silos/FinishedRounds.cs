@@ -4,9 +4,21 @@ namespace Starling.Server.Silos;
 internal static class FinishedRounds
 {
     /// <summary>Commits the rounds of every experiment whose states this silo may hold. Call it before the silo stops.</summary>
-    public static Task CommitAll(SiloResources silo, IGrainFactory grains) => Task.WhenAll(silo.Experiments.Ids
-        .Where(id => silo.Experiments.FindLoaded(id) is [var loaded, ..] && CommitPolicy.DefersCommits(loaded.Setup))
-        .Select(id => Commit(id, silo, grains)));
+    public static async Task CommitAll(SiloResources silo, IGrainFactory grains)
+    {
+        var ids = Array.FindAll(silo.Experiments.Ids, id => silo.Experiments.FindLoaded(id) is [{ HasLargeRounds: true }, ..]);
+        var commits = Array.ConvertAll(ids, id => Commit(id, silo, grains));
+        var all = Task.WhenAll(commits);
+        await Task.WhenAll(ids.Zip(commits, KeepPaused));
+
+        // An aggregator pauses only briefly, and must not finish further rounds while others are still committing.
+        async Task KeepPaused(string id, Task commit)
+        {
+            await commit;
+            while (await Task.WhenAny(all, Task.Delay(TimeSpan.FromSeconds(1), silo.Time)) != all)
+                await Commit(id, silo, grains);
+        }
+    }
 
     /// <summary>Commits the rounds of one experiment, if its aggregator can be reached.</summary>
     public static async Task Commit(string id, SiloResources silo, IGrainFactory grains)

@@ -35,6 +35,9 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
 
     public ClientStates States => LazyInitializer.EnsureInitialized(ref field, () => new(Id, Setup.Runtime, Cache, store));
 
+    /// <inheritdoc cref="CommitPolicy.DefersCommits"/>
+    public bool HasLargeRounds { get; } = CommitPolicy.DefersCommits(setup);
+
     /// <summary>The number of clients that fit in memory at a time.</summary>
     public int MaxThreads { get; } = MemoryEstimate.Of(setup).LimitThreads(int.MaxValue);
 

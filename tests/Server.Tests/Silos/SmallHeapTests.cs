@@ -38,7 +38,7 @@ public sealed class SmallHeapTests : IDisposable
     public async Task AnExperimentThatCannotFit_NamesTheLimit_AndTheSiloCarriesOn()
     {
         var dense = _folder.Write("dense.yaml", Describe("algorithm: { name: dfedavg }\ntopology: { kind: complete }"));
-        var wide = _folder.Write("wide.yaml", Describe("algorithm: { name: fedspeed }", width: 4000));
+        var wide = _folder.Write("wide.yaml", Describe("algorithm: { name: fedspeed }", width: 3500));
         var small = Digits.Of("scaffold");
         await StartServer();
 
