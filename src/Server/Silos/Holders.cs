@@ -7,8 +7,13 @@ internal sealed class Holders(IGrainFactory grains, Transfers transfers, Cluster
     public string Here => cluster.Here;
 
     /// <exception cref="OrleansException">The silo is gone, or no longer has the state.</exception>
-    public WireBuffer FetchState(string experiment, Participant who) =>
-        Fetch(grains.GetGrain<IHolderGrain>(who.Holder!).ReadState(experiment, who));
+    public WireBuffer FetchState(string experiment, Participant who)
+    {
+        // Orleans would retry the call for seconds, and would do so for each client of the round.
+        if (!cluster.Silos.Contains(who.Holder))
+            throw ClientStates.Lost(who);
+        return Fetch(grains.GetGrain<IHolderGrain>(who.Holder!).ReadState(experiment, who));
+    }
 
     /// <exception cref="OrleansException">The silo is gone, or no longer has the message.</exception>
     public WireBuffer FetchMessage(NeighbourMessage message) => Fetch(grains.GetGrain<IHolderGrain>(message.Holder!).ReadMessage(message));
