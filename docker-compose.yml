@@ -43,7 +43,6 @@ x-silo: &silo
   init: true
   restart: unless-stopped
   logging: *logging
-  # Longer than a typical round. Work that has not finished by then is repeated later.
   # A silo stores large states before it stops.
   stop_grace_period: 5m
   deploy:

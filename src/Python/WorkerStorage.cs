@@ -9,13 +9,17 @@ internal sealed class WorkerStorage : VectorStorage
 
     /// <summary>Allocates a tensor with undefined content.</summary>
     public WorkerStorage(WorkerVectors vectors, int length, CancellationToken cancellation)
-        : this(new Allocation(vectors, length, cancellation), offset: 0, length)
+        : this(new Allocation(vectors, length, cancellation), offset: 0, length, isView: false)
     {
-        _isView = false;
     }
 
-    private WorkerStorage(Allocation tensor, int offset, int length) =>
-        (_tensor, _offset, Length, _isView) = (tensor, offset, length, true);
+    private WorkerStorage(Allocation tensor, int offset, int length, bool isView = true)
+    {
+        _tensor = tensor;
+        _offset = offset;
+        Length = length;
+        _isView = isView;
+    }
 
     public override int Length { get; }
 

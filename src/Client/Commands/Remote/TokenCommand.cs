@@ -37,7 +37,7 @@ internal sealed class TokenCommand(Terminal terminal)
             new ExampleCommand(
                 "create",
                 "Create a token and print it once; only its hash is stored. A running server accepts it immediately.",
-                "starling token create --role admin --name alice",
+                "starling token create --role admin --name vision-team",
                 "starling token create --role client --client 3 --expires 30")
             {
                 _role, _name, _client, _expires, _storage.All,
