@@ -124,12 +124,19 @@ services:
     networks: [cluster]
 
   # Runs one command as the administrator and exits: docker compose run --rm admin list
-  # It depends on no silo, so that it works while one of them is down.
+  # It waits up to a minute for either silo, so it works during startup and while one of them is down.
   admin:
     image: starling/client:${STARLING_VERSION:-0.1.0}
     profiles: [admin]
     pull_policy: never
-    entrypoint: [/bin/sh, -c, 'STARLING_TOKEN=$$(cat /run/secrets/admin_token) exec /app/starling "$$@"', starling]
+    entrypoint:
+      - /bin/sh
+      - -c
+      - |
+        export STARLING_TOKEN="$$(cat /run/secrets/admin_token)"
+        timeout 60 sh -c 'until /app/starling list --limit 1; do sleep 2; done' >/dev/null 2>&1 </dev/null
+        exec /app/starling "$$@"
+      - starling
     environment:
       STARLING_SERVER: https://silo-1:5080,https://silo-2:5080
       SSL_CERT_FILE: /run/secrets/tls_authority
