@@ -217,6 +217,12 @@ def test_failures_in_a_round_are_said_with_their_lines(folder, starling):
     assert "ended within a call, with exit code 7" in output
 
 
+def test_an_argument_named_error_changes_no_bit(folder, runs):
+    (folder / "net.py").write_text(NET + "\n\ndef huber(error, width):\n    return min(error, width)\n")
+    code, output = call("run", "net.py", "digits.yaml")
+    assert code == 0 and runs["net1"].hash in output, output
+
+
 def test_a_wrapper_script_and_a_system_without_files_in_memory_change_no_bit(folder, runs, monkeypatch):
     (folder / "python").write_text(f'#!/bin/sh\necho activating\n"{sys.executable}" "$@"\nexit $?\n')
     (folder / "python").chmod(0o755)

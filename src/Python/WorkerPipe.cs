@@ -39,8 +39,7 @@ internal sealed class WorkerPipe(Process process, string preamble) : IDisposable
         // A wrapper script or the interpreter may print something before the worker takes over the standard output.
         while (process.StandardOutput.ReadLine() is { } line)
         {
-            var start = HasAnswered ? 0
-                : Math.Max(line.IndexOf("[\"ok\", ", StringComparison.Ordinal), line.IndexOf("[\"error\", ", StringComparison.Ordinal));
+            var start = HasAnswered ? 0 : FindAnswer(line);
             if (start >= 0)
             {
                 HasAnswered = true;
@@ -86,6 +85,13 @@ internal sealed class WorkerPipe(Process process, string preamble) : IDisposable
 
         process.StandardOutput.Dispose();
         process.Dispose();
+    }
+
+    // The first match counts, because the answer itself may contain a list that starts with the name "error" or "ok".
+    private static int FindAnswer(string line)
+    {
+        int[] starts = [line.IndexOf("[\"ok\", ", StringComparison.Ordinal), line.IndexOf("[\"error\", ", StringComparison.Ordinal)];
+        return starts.Where(start => start >= 0).DefaultIfEmpty(-1).Min();
     }
 
     private StarlingException DescribeExit()
