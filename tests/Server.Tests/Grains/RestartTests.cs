@@ -60,20 +60,23 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
-    public async Task AnExperimentOfAnotherProgram_WaitsForIt()
+    public async Task AnExperimentOfAnotherProgram_WaitsForIt_UnlessItUsesNothingFromIt()
     {
         await using var silo = await TestSilo.Start(_folder.FullName);
-        silo.Store.Add("other-0", new(Digits.Of("fedavg", rounds: 1), "other", 1, DateTimeOffset.UnixEpoch, []) { Program = "abc" });
+        var builtIn = new Submission(Digits.Of("fedavg", rounds: 1), "other", 1, DateTimeOffset.UnixEpoch, []) { Program = "abc" };
+        silo.Store.Add("built-in-0", builtIn);
+        silo.Store.Add("other-0", builtIn with { Text = builtIn.Text.Replace("{ kind: mlp, hidden: [16] }", "{ kind: Net }") });
 
         var waiting = "";
-        for (var tries = 0; tries < 6000 && !waiting.Contains("the plug-in of SHA-256 abc", StringComparison.Ordinal); tries++)
+        for (var tries = 0; tries < 6000 && !waiting.Contains("the plug-in with SHA-256 abc", StringComparison.Ordinal); tries++)
         {
             await Task.Delay(10);
             waiting = await silo.Grains.GetGrain<IAggregatorGrain>("other-0").Waiting();
         }
 
-        Assert.Contains("the plug-in of SHA-256 abc", waiting, StringComparison.Ordinal);
+        Assert.Contains("the plug-in with SHA-256 abc", waiting, StringComparison.Ordinal);
         Assert.True(silo.Store.Status("other-0").IsActive);
+        Assert.Equal(ExperimentPhase.Complete, (await silo.End("built-in-0")).Phase);
     }
 
     /// <summary>Counts how often the status of an experiment is read.</summary>
