@@ -139,7 +139,7 @@ internal sealed class StudyRunner
     // Each has its part of the memory; states that do not fit are kept on the disk.
     private string RunHere(Experiment experiment, Counter counter, CancellationToken cancellation)
     {
-        var most = experiment.MaxMemory ?? (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2);
+        var most = experiment.MaxMemory ?? (MemoryBudget.Limit / 2);
         var one = Places == 1 ? experiment : experiment with { MaxMemory = most / Places };
         return new Simulator(TimeProvider.System).RunMissing(one, _known.Value, counter, cancellation);
     }

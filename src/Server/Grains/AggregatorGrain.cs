@@ -46,7 +46,11 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     public Task Abandon()
     {
-        _abandoned = _run?.Experiment ?? silo.Experiments.FindLoaded(Id).FirstOrDefault(_ => !_pause.IsCompleted);
+        _abandoned = _run?.Experiment;
+
+        // CommitFinishedRounds has already unloaded the run.
+        if (!_pause.IsCompleted)
+            _abandoned ??= silo.Experiments.FindLoaded(Id).FirstOrDefault();
         _pause = Task.CompletedTask;
         Unload();
         _ = Work();

@@ -13,7 +13,7 @@ internal sealed class CommittedRun
     private CommittedRun(LoadedExperiment experiment, AggregatorContext context, int roundsDone)
     {
         (Experiment, _store, _roundsRun) = (experiment, context.Silo.Store, roundsDone);
-        var threads = MemoryEstimate.Of(Setup).LimitThreads(Environment.ProcessorCount);
+        var threads = Math.Min(experiment.MaxThreads, Environment.ProcessorCount);
         var workers = new Workers(threads, Setup.Architecture, Setup.Data.Train) { Cancellation = experiment.Unloaded };
         (_evaluation, Outputs) = (new(Setup, workers), new(Setup, _store, experiment.Id));
         if (RoundEngine.IsAsynchronous(Setup))

@@ -112,9 +112,16 @@ internal static class ResNetModel
             Layers = [Layer.Representation, Layer.Outputs],
             Buffers = [.. buffers.Select(slot => new ChangingBuffer(slot.Name, IsCounter: slot.Shape.Count == 0, IsSaved: true))],
             HasBatchNorm = hasBatchNorm,
-            ActivationBytes = usesTorch ? null : batch => layers.EstimateBytes(Math.Max(layers.Capacity, hasBatchNorm ? batch : 0)),
+            ActivationBytes = usesTorch ? null : EstimateActivations,
         };
         return usesTorch ? TorchResNet.From(task, model, layers, CreateMode) : model;
+
+        long EstimateActivations(int batchSize)
+        {
+            // BatchNorm needs the whole batch at once.
+            var samples = hasBatchNorm ? Math.Max(layers.Capacity, batchSize) : layers.Capacity;
+            return layers.EstimateBytes(samples);
+        }
 
         BatchNormMode? CreateMode() => hasBatchNorm ? new(areAlwaysFrozen: task.Context.Buffers != BufferMode.Moving) : null;
 
