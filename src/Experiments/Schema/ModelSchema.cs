@@ -15,7 +15,7 @@ internal static class ModelSchema
             "init", OptionKind.WordOrFile,
             "The initial parameters: random (from the seed), zeros, an NPZ file, a PyTorch state dict, or the final model of a run.")
         {
-            Words = ["kaiming_uniform", "zeros", ModelSection.Stored],
+            Words = ["kaiming_uniform", "zeros", ModelSection.Stored, ResNetModel.TorchvisionInit],
             Default = "kaiming_uniform",
             DefaultText = "kaiming_uniform; for torchscript, stored (the parameters in its file)",
             Format = FileFormat.Parameters,
@@ -36,6 +36,8 @@ internal static class ModelSchema
             v.Reject("model.init", $"{name} has no stored parameters; use kaiming_uniform");
         if (start == "kaiming_uniform" && kind.HasOwnStart)
             v.Reject("model.init", $"Starling cannot initialise the layers of {name}; use stored, which loads them from the model file");
+        if (start == ResNetModel.TorchvisionInit && kind != ResNetModel.Kind && kind != ResNetModel.WithBatchNorm)
+            v.Reject("model.init", $"torchvision's initialisation is for resnet18 and resnet18-gn, not for {name}; remove this key");
         if (!kind.IsInPython && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
             v.Reject("device", $"{name} runs on one GPU here; name one, or give several to a server with `serve --device`");
         if (!kind.IsInPython && kind != ExternalModel.Kind && kind != ResNetModel.WithBatchNorm)

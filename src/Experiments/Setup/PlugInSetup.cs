@@ -17,6 +17,7 @@ internal static class PlugInSetup
             Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving
                 : experiment.Bilevel is null ? BufferMode.Frozen
                 : BufferMode.Constant,
+            Initialisation = experiment.Model.Init.Word,
             Seed = experiment.Seed,
             Workers = experiment.Parallelism ?? 1,
             NeedsHostVectors = !Catalogue.BuiltIn.Algorithms.Intersect(experiment.Catalogue.Algorithms)

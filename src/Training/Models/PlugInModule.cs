@@ -85,6 +85,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
     /// <summary>How the module treats the buffers that training would change.</summary>
     public BufferMode Buffers { get; init; }
 
+    /// <summary>The value of <c>model.init</c>, or null if it names a file.</summary>
+    public string? Initialisation { get; init; }
+
     /// <summary>The experiment's seed.</summary>
     public ulong Seed { get; init; }
 

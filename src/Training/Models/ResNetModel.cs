@@ -11,6 +11,9 @@ internal static class ResNetModel
     /// <summary>The values of <see cref="CpuBackend"/>.</summary>
     public const string Native = "native", Libtorch = "libtorch";
 
+    /// <summary>The value of <c>model.init</c> that draws convolutions from N(0, 2/fan_out), as torchvision's ResNets do.</summary>
+    public const string TorchvisionInit = "torchvision";
+
     private static readonly int[] _widths = [64, 128, 256, 512];
 
     private static readonly Option _stem = Option.Choice(
@@ -92,6 +95,11 @@ internal static class ResNetModel
         return isNative ? model with { ResolvedOptions = o.With(CpuBackend.Name, Native) } : model;
     }
 
+    private static InitialValues ChooseInitialWeights(ConvolutionShape shape, ModelTask task) =>
+        task.Context.Initialisation == TorchvisionInit
+            ? Initialiser.NormalOf(Math.Sqrt(2.0 / (shape.Outputs * shape.Taps)))
+            : Initialiser.Uniform(shape.Input.Channels * shape.Taps);
+
     private static Architecture Create(string name, OptionValues o, ModelTask task, bool hasBatchNorm, bool usesTorch)
     {
         task.RequireBias(name);
@@ -101,7 +109,7 @@ internal static class ResNetModel
         InitialValues zeros = Initialiser.Constant(0), ones = Initialiser.Constant(1);
         InitialValues[] initial =
         [
-            .. layers.Units.SelectMany(unit => new[] { Initialiser.Uniform(unit.Shape.Input.Channels * unit.Shape.Taps), ones, zeros }),
+            .. layers.Units.SelectMany(unit => new[] { ChooseInitialWeights(unit.Shape, task), ones, zeros }),
             .. Initialiser.Uniform([classifier.Inputs, classifier.Inputs]),
             .. layers.Units.Where(_ => hasBatchNorm).SelectMany(_ => new[] { zeros, ones, zeros }),
         ];

@@ -7,7 +7,7 @@ data:
   partition: { kind: dirichlet-per-client, alpha: 0.1, refill: true }
   normalise: { mean: [0.491, 0.482, 0.447], deviation: [0.247, 0.243, 0.262] }
   augment: { flip: true, crop: 4, crop_share: 0.5 }
-model: { kind: resnet18-gn, stem: pooled }
+model: { kind: resnet18-gn, stem: pooled, init: torchvision }
 local: { epochs: 5, batch_size: 50, learning_rate: 0.1, learning_rate_decay: 0.998, weight_decay: 0.001, clip_norm: 10 }
 algorithm: { name: mofedsam, alpha: 0.1, rho: 0.1 }
 participation: { kind: bernoulli, probability: 0.1 }

@@ -78,7 +78,7 @@ public sealed class YamlFaultTests
     [InlineData("parallelism=0", "0 is out of range; allowed: an integer >= 1 and <= 4096 or auto")]
     [InlineData("name=Über", "'Über' is not allowed; allowed: lower-case letters, digits, hyphens and single dots")]
     [InlineData("max_memory=lots", "'lots' is not allowed; allowed: a size such as 8GB or 512MB")]
-    [InlineData("model.init={ file: a }", "this mapping is not allowed; allowed: kaiming_uniform, zeros, stored or { path: FILE } or { run: RUN_DIR }")]
+    [InlineData("model.init={ file: a }", "this mapping is not allowed; allowed: kaiming_uniform, zeros, stored, torchvision or { path: FILE } or { run: RUN_DIR }")]
     public void WrongValues_AreRefused(string set, string problem) =>
         Assert.Equal($"--set {set}: {set[..set.IndexOf('=')]}: {problem}", Sample.FaultOf(set));
 }
