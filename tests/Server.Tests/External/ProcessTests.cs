@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text;
 using Xunit;
 
 namespace Starling.Server.Tests.External;
@@ -95,16 +94,12 @@ public sealed class ProcessTests : IDisposable
 
     private static void Signal(string name, Process process) => Testing.Tool.Run("/", "kill", $"-{name}", $"{process.Id}");
 
-    private static bool HasJoined(StringBuilder output)
-    {
-        lock (output)
-            return output.ToString().Contains("joined ", StringComparison.Ordinal);
-    }
+    private static bool HasJoined(ProcessOutput output) => output.Contains("joined ");
 
     private Process Serve(int port) => _processes.Start(
         "serve", "--data", Folder("server"), "--urls", $"http://127.0.0.1:{port},http://127.0.0.1:0", "--device", "cpu").Process;
 
-    private (Process Process, StringBuilder Output) Join(int port, string id, int client, string path) => _processes.Start(
+    private (Process Process, ProcessOutput Output) Join(int port, string id, int client, string path) => _processes.Start(
         "join", "--server", $"http://127.0.0.1:{port}", "--client-id", client.ToString(CultureInfo.InvariantCulture),
         "--experiment", id, "--data", path, "--state", Folder($"states/{id}"), "--retry-seconds", "100");
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace Starling.Server.Tests.External;
 
@@ -13,7 +12,7 @@ internal sealed class StarlingProcesses : IDisposable
 
     /// <summary>Starts one.</summary>
     /// <returns>The process, and what it has written so far.</returns>
-    public (Process Process, StringBuilder Output) Start(params string[] arguments)
+    public (Process Process, ProcessOutput Output) Start(params string[] arguments)
     {
         var process = new Process
         {
@@ -25,9 +24,9 @@ internal sealed class StarlingProcesses : IDisposable
         };
         foreach (var (name, value) in Environment)
             process.StartInfo.Environment[name] = value;
-        var output = new StringBuilder();
-        process.OutputDataReceived += (_, line) => Append(output, line.Data);
-        process.ErrorDataReceived += (_, line) => Append(output, line.Data);
+        var output = new ProcessOutput();
+        process.OutputDataReceived += (_, line) => output.AppendLine(line.Data);
+        process.ErrorDataReceived += (_, line) => output.AppendLine(line.Data);
         process.Start();
         _processes.Add(process);
         process.BeginOutputReadLine();
@@ -43,11 +42,5 @@ internal sealed class StarlingProcesses : IDisposable
                 process.Kill();
             process.Dispose();
         }
-    }
-
-    private static void Append(StringBuilder output, string? line)
-    {
-        lock (output)
-            output.AppendLine(line);
     }
 }

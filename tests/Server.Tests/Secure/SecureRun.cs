@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Text;
 using Starling.Protos.V1;
 using Xunit;
 
@@ -46,7 +45,7 @@ internal sealed class SecureRun : IAsyncDisposable
     public bool IsServerAProcess { get; init; }
 
     /// <summary>The server, where it is a process, and its log.</summary>
-    public (Process Process, StringBuilder Output) Server { get; private set; }
+    public (Process Process, ProcessOutput Output) Server { get; private set; }
 
     public FederationHost Host => _host!;
 
