@@ -58,6 +58,12 @@ public sealed record Experiment(
     /// <summary>The keys <c>edge_servers</c> and <c>cloud_every</c> of the <c>hierarchy</c> section, or null without one.</summary>
     public OptionValues? Hierarchy { get; init; }
 
+    /// <summary>The corrected rules that the run started with, or null if none affects it. Loading a new experiment sets this.</summary>
+    public ValueList<string>? Corrections { get; init; }
+
+    /// <summary>Whether a new run uses only the listed <see cref="Corrections"/>, because it belongs to an earlier study.</summary>
+    internal bool SkipsCorrections { get; init; }
+
     /// <summary>The catalogue in which the names in the file are looked up.</summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 

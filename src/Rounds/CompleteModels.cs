@@ -42,16 +42,16 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
     /// <param name="read">Reads what <see cref="GossipRuntime.Model"/> says of a node.</param>
     public static IModels OfNodes(RunSetup setup, Func<int, Vector> read)
     {
-        var (nodes, dim) = (setup.Clients, setup.Problem.Layout.Dim);
+        var dim = setup.Problem.Layout.Dim;
         return setup.Problem.Parts is null
-            ? new NodeModels(nodes, dim, read)
-            : new CompleteModels(setup, new NodeModels(nodes, dim, i => read(i).Slice(0, dim)), i => read(i).ToArray()[dim..], MeanBuffers);
+            ? new NodeModels(setup, dim, read)
+            : new CompleteModels(setup, new NodeModels(setup, dim, i => read(i).Slice(0, dim)), i => read(i).ToArray()[dim..], MeanBuffers);
 
         float[] MeanBuffers()
         {
             var group = setup.Problem.AveragedBuffers!;
             var start = setup.Gossip.FirstModel.Length - group.Dim;
-            var mean = new NodeModels(nodes, group.Dim, i => read(i).Slice(start, group.Dim)).Model.ToArray();
+            var mean = new NodeModels(setup, group.Dim, i => read(i).Slice(start, group.Dim)).Model.ToArray();
             return group.Round(j => mean[j]);
         }
     }

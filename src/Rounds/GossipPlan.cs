@@ -22,16 +22,25 @@ internal sealed record GossipPlan(int[] Nodes, Wave[] Waves, long? EndTime)
     {
         HashSet<int> absent = [.. Enumerable.Range(0, setup.Clients).Except(present)];
         var isPushSum = AlgorithmSetup.EntryOf(setup.Experiment).IsPushSum;
+        var keepsShares = absent.Count > 0 && setup.Experiment.Lists(Corrections.TrackerShares);
         return new(present, [.. Enumerable.Range(0, setup.Gossip.Phases).Select(Phase)], null);
 
         Wave Phase(int phase)
         {
             var mixing = new Lazy<MixingMatrix>(() => setup.Mixing!.At(round, phase));
-            return new(
-                round, present, node => new(round, phase, node, default),
-                node => absent.Count == 0 ? mixing.Value.Row(node)
-                    : isPushSum ? mixing.Value.RowKeepingShares(node, absent.Contains)
-                    : mixing.Value.RowWithout(node, absent.Contains));
+            return new(round, present, CreateTask, node => FindSenders(mixing.Value, node));
+
+            NodeTask CreateTask(int node) => new(round, phase, node, default)
+            {
+                KeptShare = keepsShares ? mixing.Value.SumKeptShares(node, absent.Contains) : null,
+            };
+        }
+
+        IReadOnlyList<Edge> FindSenders(MixingMatrix w, int node)
+        {
+            if (absent.Count == 0)
+                return w.Row(node);
+            return isPushSum ? w.RowKeepingShares(node, absent.Contains) : w.RowWithout(node, absent.Contains);
         }
     }
 

@@ -4,8 +4,8 @@ namespace Starling.Rounds;
 public interface IModels
 {
     /// <summary>
-    /// The parameters after the last round. For decentralised algorithms, this is the average over the nodes, computed in double precision
-    /// and valid until the property is read again.
+    /// The parameters after the last round. For decentralised algorithms, this is the average over the honest nodes, computed in double
+    /// precision and valid until the property is read again.
     /// </summary>
     Vector Model { get; }
 

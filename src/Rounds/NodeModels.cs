@@ -3,11 +3,12 @@ using System.Collections;
 namespace Starling.Rounds;
 
 /// <summary>The parameters of all nodes, each read when it is asked for: together they may be more than memory holds.</summary>
-/// <param name="count">Number of nodes N.</param>
+/// <param name="setup">The experiment. The mean and the consensus distance cover its <see cref="RunSetup.EvaluatedNodes"/>.</param>
 /// <param name="dim">Number of parameters d.</param>
 /// <param name="read">Reads a node's parameters.</param>
-internal sealed class NodeModels(int count, int dim, Func<int, Vector> read) : IModels, IReadOnlyList<Vector>
+internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read) : IModels, IReadOnlyList<Vector>
 {
+    private readonly int[] _evaluated = setup.EvaluatedNodes;
     private readonly double[] _mean = new double[dim];
     private readonly float[] _row = new float[dim];
     private readonly Vector _average = Vector.Zeros(dim);
@@ -34,32 +35,32 @@ internal sealed class NodeModels(int count, int dim, Func<int, Vector> read) : I
         {
             FormMean();
             double sum = 0;
-            foreach (var node in this)
+            foreach (var node in _evaluated.Select(read))
             {
                 node.Storage.CopyToHost(_row);
                 for (var j = 0; j < dim; j++)
                     sum += (_row[j] - _mean[j]) * (_row[j] - _mean[j]);
             }
 
-            return sum / count;
+            return sum / _evaluated.Length;
         }
     }
 
     /// <inheritdoc/>
-    public int Count => count;
+    public int Count => setup.Clients;
 
     /// <inheritdoc/>
     public Vector this[int node] => read(node);
 
     /// <inheritdoc/>
-    public IEnumerator<Vector> GetEnumerator() => Enumerable.Range(0, count).Select(read).GetEnumerator();
+    public IEnumerator<Vector> GetEnumerator() => Enumerable.Range(0, Count).Select(read).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     private void FormMean()
     {
         Array.Clear(_mean);
-        foreach (var node in this)
+        foreach (var node in _evaluated.Select(read))
         {
             node.Storage.CopyToHost(_row);
             for (var j = 0; j < dim; j++)
@@ -67,6 +68,6 @@ internal sealed class NodeModels(int count, int dim, Func<int, Vector> read) : I
         }
 
         for (var j = 0; j < dim; j++)
-            _mean[j] /= count;
+            _mean[j] /= _evaluated.Length;
     }
 }

@@ -175,11 +175,11 @@ internal sealed class ModelEvaluation
             personal);
     }
 
-    /// <summary>Mean test accuracy of several models, or null where there is none.</summary>
+    /// <summary>Mean test accuracy of the honest nodes, given the models of all, or null where there is none.</summary>
     public double? MeanAccuracy(IReadOnlyList<Vector> models) =>
         models.Count == 0 || _testRows.Length == 0 || !CountsClasses
             ? null
-            : models.Sum(x => _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, _test).Accuracy) / models.Count;
+            : _setup.EvaluatedNodes.Average(node => _evaluator.Evaluate(models[node], _setup.Data.Test!, _testRows, _test).Accuracy);
 
     private double Regulariser(Vector x) => _setup.Architecture.Regulariser?.Value(x) ?? 0;
 

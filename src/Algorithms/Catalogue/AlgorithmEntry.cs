@@ -221,6 +221,9 @@ public sealed record AlgorithmEntry(
     /// </summary>
     internal Func<OptionValues, Problem, int, WorkerExchange>? ExchangeOf { get; init; }
 
+    /// <summary>Returns what the algorithm keeps track of with the given options.</summary>
+    internal Func<OptionValues, Bookkeeping> BookkeepingOf { get; init; } = _ => Bookkeeping.None;
+
     /// <summary>The class that implements the algorithm.</summary>
     public required Type Implementation { get; init; }
 

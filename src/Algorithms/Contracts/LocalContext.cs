@@ -33,6 +33,12 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
     /// </summary>
     public long Time { get; internal init; }
 
+    /// <summary>
+    /// The weight of a node's own message that makes its column of W sum to 1 over the nodes that are present. Null if the weight in the
+    /// node's inbox already does.
+    /// </summary>
+    internal float? KeptShare { get; init; }
+
     /// <summary>Local learning rate η_t of this round, after decay.</summary>
     public double LearningRate => Options.RateAt(Round);
 

@@ -12,6 +12,7 @@ internal sealed class Ef21(EstimateStart start) : IFederatedAlgorithm<EstimateSt
         [EstimateState.StartOption("gradient", "zero")],
         (o, s) => FederatedRuntime.Of(new Ef21(o.Choice<EstimateStart>("start")), s))
     {
+        BookkeepingOf = _ => Bookkeeping.TracksMean,
         Implementation = typeof(Ef21),
         PaperTitles = ["EF21: a new, simpler, theoretically better, and practically faster error feedback"],
         Description = "EF21 compresses the change of a gradient instead of the gradient itself. Each client keeps an estimate h_i of its "

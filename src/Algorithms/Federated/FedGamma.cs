@@ -15,6 +15,7 @@ internal sealed class FedGamma(double rho, double serverRate)
         (o, s) => FederatedRuntime.Of(new FedGamma(o.Number("rho"), o.Number("server_learning_rate")), s))
     {
         Passes = 2,
+        BookkeepingOf = Scaffold.Entry.BookkeepingOf,
         Implementation = typeof(FedGamma),
         PaperTitles = ["FedGAMMA: federated learning with global sharpness-aware minimization"],
         Description = "FedGAMMA is SCAFFOLD with sharpness-aware minimisation (SAM) on the clients. Each local step evaluates the "

@@ -31,6 +31,12 @@ internal static class FedLesam
             _ => On(new FedAvg(Weighting.Uniform, serverRate: 1), down => down.X, o, s),
         })
     {
+        BookkeepingOf = o => o.Text("variant") switch
+        {
+            "scaffold" => Scaffold.Entry.BookkeepingOf(o),
+            "dynamic" => FedDyn.Entry.BookkeepingOf(o),
+            _ => Bookkeeping.None,
+        },
         Implementation = typeof(FedLesam<ModelState, None, ModelMessage, DeltaMessage, WeightedSum>),
         PaperTitles =
         [

@@ -15,6 +15,7 @@ internal sealed class FedSmoo(double alpha, double rho)
         (o, s) => FederatedRuntime.Of(new FedSmoo(o.Number("alpha"), o.Number("rho")), s))
     {
         Passes = 2,
+        BookkeepingOf = FedDyn.Entry.BookkeepingOf,
         Implementation = typeof(FedSmoo),
         PaperTitles =
         [

@@ -22,6 +22,7 @@ internal sealed class FedVarp(double serverRate, double alpha)
         (o, s) => FederatedRuntime.Of(new FedVarp(o.Number("server_learning_rate"), o.Number("alpha")), s))
     {
         TakesOptimizer = true,
+        BookkeepingOf = Mifa.Entry.BookkeepingOf,
         Implementation = typeof(FedVarp),
         PaperTitles = ["FedVARP: tackling the variance due to partial client participation in federated learning"],
         Description = "FedVARP reduces the variance that partial participation causes. It remembers each client's most recent update y_i "

@@ -17,6 +17,7 @@ internal sealed class Mifa(double serverRate) : IFederatedAlgorithm<Mifa.Server,
         (o, s) => FederatedRuntime.Of(new Mifa(o.Number("server_learning_rate")), s))
     {
         TakesOptimizer = true,
+        BookkeepingOf = _ => Bookkeeping.TracksMean | Bookkeeping.FeedsErrorBack,
         Implementation = typeof(Mifa),
         PaperTitles = ["Fast federated learning in the presence of arbitrary device unavailability"],
         Description = "MIFA handles clients that are often unavailable by reusing their old updates. In every round, the server steps "

@@ -15,6 +15,7 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
         (o, s) => Create(o.Number("consensus_step"), s.Up.Compressor ?? new Identity(), s))
     {
         NeedsFixedTopology = true,
+        BookkeepingOf = _ => Bookkeeping.SumsMessages,
         Implementation = typeof(ChocoSgd),
         PaperTitles = ["Decentralized stochastic optimization and gossip algorithms with compressed communication"],
         Description = "CHOCO-SGD is decentralised SGD with compressed messages. After its local steps, each node sends the compressed "
@@ -28,6 +29,7 @@ internal sealed class ChocoSgd(double consensusStep, ICompressor compressor) : I
         Details =
         [
             "The copies x̂ start at 0, not at x₀, and are updated before the gossip step that uses them.",
+            "Every node must take part in every round, because a node that misses a message no longer knows its neighbour's copy.",
         ],
     };
 

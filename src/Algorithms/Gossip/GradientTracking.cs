@@ -37,6 +37,7 @@ internal sealed class GradientTracking(bool stepsFirst) : IGossipAlgorithm<Track
             : GossipRuntime.Of(new AugmentedTracking(), s))
     {
         NeedsSingleStep = true,
+        BookkeepingOf = _ => Bookkeeping.TracksMean,
         Implementation = typeof(GradientTracking),
         PaperTitles = ["Distributed stochastic gradient tracking methods"],
         Description = "In gradient tracking, each node steps along a tracker, its estimate of the mean gradient of all nodes, which "
@@ -53,6 +54,8 @@ internal sealed class GradientTracking(bool stepsFirst) : IGossipAlgorithm<Track
             "The tracker update subtracts the stored gradient of the previous batch at the previous model. That gradient is not "
                 + "recomputed.",
             "The initial tracker is the gradient at x₀ and is not mixed.",
+            "If a node is absent, its senders keep their share of the tracker, and its receivers give its weight to their own model. On an "
+                + "asymmetric graph, this is the push-pull form of gradient tracking.",
         ],
     };
 
@@ -70,7 +73,7 @@ internal sealed class GradientTracking(bool stepsFirst) : IGossipAlgorithm<Track
         var x = Mixing.Average(inbox, message => message.X);
         if (!stepsFirst)
             x.Add(-ctx.LearningRate, node.S);                           // x_i⁺ = Σ_l w_il x_l − η s_i
-        return node with { X = x, S = Mixing.Average(inbox, message => message.S) };
+        return node with { X = x, S = Mixing.PreserveSum(inbox, message => message.S, ctx) };
     }
 
     public Vector Model(TrackingState node) => node.X;
@@ -103,7 +106,7 @@ internal sealed class AugmentedTracking : IGossipAlgorithm<TrackingState, NodeMe
             return node with { X = Mixing.Average(inbox, message => message.Z) };           // x_i⁺ = Σ_l w_il (x_l − η s_l)
 
         // The first trackers are the gradients at x₀, not mixed; the messages are sent all the same.
-        return ctx.Round == 1 ? node : node with { S = Mixing.Average(inbox, message => message.Z) };
+        return ctx.Round == 1 ? node : node with { S = Mixing.PreserveSum(inbox, message => message.Z, ctx) };
     }
 
     public Vector Model(TrackingState node) => node.X;

@@ -19,4 +19,12 @@ public static class Mixing
         mean.Storage.WeightedSum(weights, vectors);
         return mean;
     }
+
+    /// <summary>Like <see cref="Average"/>, but preserves the sum over all nodes even if some are absent from a directed graph.</summary>
+    internal static Vector PreserveSum<TMessage>(IReadOnlyList<Inbound<TMessage>> inbox, Func<TMessage, Vector> vector, LocalContext ctx)
+    {
+        if (ctx.KeptShare is { } share)
+            inbox = [.. inbox.Select(inbound => inbound.From == ctx.Client ? inbound with { Weight = share } : inbound)];
+        return Average(inbox, vector);
+    }
 }

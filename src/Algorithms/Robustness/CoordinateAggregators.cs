@@ -6,6 +6,8 @@ internal sealed class Mean : IAggregator
     public static Kind<IAggregator, Problem> Kind { get; } =
         new("mean", "The mean, with the algorithm's own weighting.", [], (_, _) => new Mean());
 
+    int? IAggregator.LeastToFilter => null;
+
     public Vector Of(IReadOnlyList<Vector> vectors, Vector last) => Coordinates.Mean(vectors);
 }
 
@@ -18,6 +20,8 @@ internal sealed class Median : IAggregator
     public static Kind<IAggregator, Problem> Kind { get; } =
         new("median", "The coordinate-wise median (Yin et al., ICML 2018).", [], (_, _) => new Median());
 
+    int? IAggregator.LeastToFilter => 3;
+
     public Vector Of(IReadOnlyList<Vector> vectors, Vector last) => Coordinates.TrimmedMean(vectors, (vectors.Count - 1) / 2);
 }
 
@@ -27,6 +31,9 @@ internal sealed class Median : IAggregator
 /// <param name="beta">Share β that is left out at each end, 0 to below 0.5.</param>
 internal sealed class TrimmedMean(double beta) : IAggregator
 {
+    // A share such as 0.3 of 10 must leave out 3, whatever its last bit.
+    private const double Slack = 1e-9;
+
     public static Kind<IAggregator, Problem> Kind { get; } = new(
         "trimmed_mean",
         "The coordinate-wise trimmed mean (Yin et al., ICML 2018).",
@@ -34,7 +41,8 @@ internal sealed class TrimmedMean(double beta) : IAggregator
             "trim", null, "Fraction β of the values that is discarded at each end.") with { Max = 0.5, MaxExclusive = true }],
         (o, _) => new TrimmedMean(o.Number("trim")));
 
-    // A share such as 0.3 of 10 must leave out 3, whatever its last bit.
+    int? IAggregator.LeastToFilter => beta == 0 ? null : (int)Math.Ceiling((1 - Slack) / beta);
+
     public Vector Of(IReadOnlyList<Vector> vectors, Vector last) =>
-        Coordinates.TrimmedMean(vectors, (int)Math.Floor((beta * vectors.Count) + 1e-9));
+        Coordinates.TrimmedMean(vectors, (int)Math.Floor((beta * vectors.Count) + Slack));
 }

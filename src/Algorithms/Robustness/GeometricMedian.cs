@@ -17,6 +17,8 @@ internal sealed class GeometricMedian(int iterations, double epsilon) : IAggrega
         ],
         (o, _) => new GeometricMedian(o.Integer("iterations"), o.Number("epsilon")));
 
+    int? IAggregator.LeastToFilter => 3;
+
     public Vector Of(IReadOnlyList<Vector> vectors, Vector last)
     {
         var z = Coordinates.Mean(vectors);

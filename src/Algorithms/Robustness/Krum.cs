@@ -56,7 +56,7 @@ internal sealed class Krum(int attackers, int select) : IAggregator
         return distances;
     }
 
-    // If the number of participants varies, it can be checked only during the rounds.
+    // If the number of participants varies, a round with too few uses the median, and a note says so.
     private static void Validate(Validation v)
     {
         var updates = !v.IsSet("participation") ? v.Clients

@@ -71,6 +71,9 @@ public sealed record RuntimeSettings(Problem Problem, ulong Seed, LocalOptions L
     /// <summary>Whether the runtime belongs to an external client, which receives its own message and not the whole broadcast.</summary>
     internal bool IsExternal { get; init; }
 
+    /// <summary>Whether staleness weights apply only to the model's step, and not to the rest of the server state.</summary>
+    internal bool DampsOnlyModel { get; init; }
+
     internal RandomKey KeyOf(int round, int client) => new(Seed, round, 0, client);
 
     internal RoundContext ContextOf(int round, IReadOnlyList<int> who) => new(round, who, Problem, new RandomKey(Seed, round), Local);

@@ -49,6 +49,12 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         where TPart : class
     {
         var options = new RuntimeOptions(algorithm, algorithm is IStateReport<TServer, TClient>, opensOwnPackets, dampsItself);
+        if (settings.DampsOnlyModel)
+        {
+            var damped = new DampingOnlyModel<TServer, TClient, TDown, TUp, TPart>(algorithm);
+            return Create(damped, settings, options with { DampsItself = true });
+        }
+
         var seesOthers = settings.Attack?.Rule.Together is not null;
         return (settings.Aggregation ?? (seesOthers ? new(new Mean(), 1) : null)) is { } aggregation
             && algorithm is IFederatedAlgorithm<TServer, TClient, TDown, DeltaMessage, TPart> plain

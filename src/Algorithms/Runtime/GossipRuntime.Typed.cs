@@ -109,6 +109,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         var ctx = new LocalContext(task.Round, Settings.Problem, KeyOf(task), Settings.Local, task.Cancellation)
         {
             Time = task.Time,
+            KeptShare = task.KeptShare,
         };
         try
         {

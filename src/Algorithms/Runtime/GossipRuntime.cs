@@ -86,6 +86,9 @@ public readonly record struct NodeTask(int Round, int Phase, int Node, Cancellat
 
     /// <summary>Whether the round may continue after this call, in which case the state needs no fingerprint yet.</summary>
     internal bool IsEvent { get; init; }
+
+    /// <inheritdoc cref="LocalContext.KeptShare"/>
+    internal float? KeptShare { get; init; }
 }
 
 /// <summary>The result of a node's work before mixing.</summary>

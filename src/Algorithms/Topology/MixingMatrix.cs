@@ -60,9 +60,13 @@ public sealed class MixingMatrix
     /// <param name="node">The receiver i, which is present.</param>
     internal IReadOnlyList<Edge> RowKeepingShares(int node, Predicate<int> isAbsent)
     {
-        var kept = Column(node).Where(entry => entry.To == node || isAbsent(entry.To)).Sum(entry => (double)entry.Weight);
-        return [.. _rows[node].Where(edge => !isAbsent(edge.From)).Select(edge => edge.From == node ? new(node, (float)kept) : edge)];
+        var own = new Edge(node, SumKeptShares(node, isAbsent));
+        return [.. _rows[node].Where(edge => !isAbsent(edge.From)).Select(edge => edge.From == node ? own : edge)];
     }
+
+    /// <summary>Returns a sender's own weight plus the weights of its messages to absent nodes.</summary>
+    internal float SumKeptShares(int node, Predicate<int> isAbsent) =>
+        (float)Column(node).Where(entry => entry.To == node || isAbsent(entry.To)).Sum(entry => (double)entry.Weight);
 
     /// <summary>Returns the entries of a sender's column, sorted by receiver and including the sender itself.</summary>
     // Threads that race here build equal lookups.

@@ -31,7 +31,7 @@ internal sealed class TimeCommand(Terminal terminal, Catalogue catalogue)
                 $"{parsed.GetValue(_file)}: data.external_clients: external clients run in real time, which cannot be predicted.");
         }
 
-        if (setup.Time is null)
+        if (setup.Time is null && setup.NewExchanges is null)
         {
             throw new InputException(
                 $"{parsed.GetValue(_file)}: devices: missing; add this section to set the clients' compute time, "

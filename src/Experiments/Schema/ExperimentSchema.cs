@@ -111,6 +111,10 @@ internal static class ExperimentSchema
         {
             Min = 1_000_000, DefaultText = "half of the process's memory, or a quarter of a GPU's",
         },
+        new("corrections", OptionKind.Words, "Set by Starling in a resolved file: the corrected rules that affect the run.")
+        {
+            DefaultText = "none", IsLater = true,
+        },
     ]);
 
     public static SectionSpec Topology(Catalogue catalogue) => Kinds(catalogue.Topologies);

@@ -12,10 +12,13 @@ internal static class AlgorithmSetup
         {
             For = part => CompressorOf(experiment, section, part),
         };
-        var (up, down) = (LinkOf(experiment.Compression.Up), LinkOf(experiment.Compression.Down));
+        var compression = BookkeepingSetup.ResolveFeedback(experiment);
+        var up = LinkOf(compression.Up);
+        var down = LinkOf(compression.Down);
         var options = experiment.Algorithm.Options.Select(option => (option.Name, ValueOf(option, layout.Dim)));
         return EntryOf(experiment).Create(new(options), new(problem, experiment.Seed, local, up, down)
         {
+            DampsOnlyModel = BookkeepingSetup.WeighsTrackedChanges(experiment) && experiment.Uses(Corrections.StaleStates),
             Aggregation = experiment.Aggregation is { IsMean: false } aggregation
                 ? new(experiment.Catalogue.Aggregators.Named(aggregation.Kind).Create(aggregation.Options, problem), aggregation.Bucketing)
                 : null,

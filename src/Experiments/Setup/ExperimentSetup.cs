@@ -98,10 +98,11 @@ public static class ExperimentSetup
         SizeLimit.Check(experiment, architecture, runtime);
         BroadcastCheck.Check(experiment, runtime, participation);
         var secure = SecureSetup.RoundsOf(experiment, runtime, participation);
+        var resolved = experiment with { Data = experiment.Data with { Sha256 = DataHash(read) } };
         var setup = new RunSetup
         {
             Experiment = experiment,
-            File = new ResolvedFile(experiment with { Data = experiment.Data with { Sha256 = DataHash(read) } }),
+            File = new ResolvedFile(resolved),
             Data = data,
             Architecture = architecture,
             Description = description,
@@ -118,9 +119,10 @@ public static class ExperimentSetup
         ProbabilityCheck.Check(setup);
         MemoryCheck.Check(setup);
         GraphSetup.CheckNeighbours(setup);
+        BookkeepingSetup.Check(setup);
         if (setup is { Time: { } time, Mixing: { } mixing })
             time.CheckEdges(mixing);
-        return GraphSetup.WithExchanges(setup);
+        return CorrectionRecord.Record(GraphSetup.WithExchanges(setup), resolved);
     }
 
     /// <summary>Returns the SHA-256 of the training and test samples, in lower-case hexadecimal.</summary>

@@ -70,6 +70,8 @@ public static partial class ExternalConfiguration
         Evaluation = setup.Experiment.Evaluation with { Metrics = null, PerClient = false, ClientTestFraction = 0, Adversarial = null },
         Output = new(Folder, Trajectory: false, State: false, Tensorboard: false, Mlflow: false, CheckpointSeconds: 2),
         MaxMemory = null,
+        Compression = BookkeepingSetup.ResolveFeedback(setup.Experiment),
+        Corrections = null,
     };
 
     // They are sent x₀; a word must stand there all the same.

@@ -98,7 +98,8 @@ public sealed record ExternalSetup(
     {
         try
         {
-            return ExperimentFile.Parse(configuration, Origin, catalogue: catalogue);
+            // The server has already applied its corrections to the configuration.
+            return ExperimentFile.Parse(configuration, Origin, catalogue: catalogue) with { SkipsCorrections = true };
         }
         catch (InputException e)
         {

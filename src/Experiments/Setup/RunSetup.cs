@@ -42,6 +42,11 @@ public sealed record RunSetup
     /// <summary>The Byzantine clients and their attack, or null if there are none.</summary>
     public Attack? Attack => Runtime.Settings.Attack;
 
+    /// <summary>The nodes that the mean model and the metrics of a decentralised run cover, in ascending order: the honest ones.</summary>
+    internal int[] EvaluatedNodes => Attack is { } attack && Experiment.Uses(Corrections.HonestNodes)
+        ? [.. Enumerable.Range(0, Clients).Except(attack.Clients)]
+        : [.. Enumerable.Range(0, Clients)];
+
     /// <summary>Selects the participants of each round.</summary>
     // The simulated protocol depends on the selection, so it does not outlast a selection that a program replaces.
     public required IParticipation Participation { get; init => (field, Secure) = (value, null); }
@@ -79,7 +84,8 @@ public sealed record RunSetup
 
     /// <summary>Whether every client must take part in every round.</summary>
     public bool NeedsFullParticipation =>
-        AlgorithmSetup.EntryOf(Experiment).NeedsFullParticipation || AlgorithmSetup.NeedsEverybody(Experiment) is not null;
+        AlgorithmSetup.EntryOf(Experiment).NeedsFullParticipation || AlgorithmSetup.NeedsEverybody(Experiment) is not null
+        || BookkeepingSetup.NeedsEveryNode(this);
 
     /// <summary>Whether different kernels computed part of the run, so that it cannot be reproduced bit for bit.</summary>
     public bool MixedKernels { get; init; }
@@ -92,7 +98,8 @@ public sealed record RunSetup
     [
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
         .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere,
-        .. Time?.Times?.Network?.Edges?.Notes ?? [],
+        .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
+        .. BookkeepingSetup.CollectNotes(this), .. AggregationNotes.Collect(this),
     ];
 
     private static string Mixed =>

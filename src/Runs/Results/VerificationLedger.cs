@@ -27,10 +27,13 @@ internal sealed class VerificationLedger(IReadOnlyList<RoundRecord> recorded) : 
     private static bool IsWallTime(RoundColumn column) =>
         column.Property is nameof(RoundRecord.WallSeconds) or nameof(RoundRecord.EvaluationSeconds);
 
+    // Earlier versions recorded such values for nodes that lagged behind.
+    private static bool IsNegativeIdleShare(KeyValuePair<string, double> cell) => cell is { Key: "idle_share", Value: < 0 };
+
     // Wall time is never the same again; earlier versions had fewer columns.
     private static bool Agree(RoundRecord now, RoundRecord then, bool sameKernels) => sameKernels
         ? RoundRecord.Columns.All(column => column.Of(then) is not { } value || IsWallTime(column) || value.Equals(column.Of(now)))
             && (then.Gradients is null || then.Gradients == now.Gradients)
-            && then.Extra?.All(value => now.ExtraOf(value.Key).Equals(value.Value)) != false
+            && then.Extra?.All(value => IsNegativeIdleShare(value) || now.ExtraOf(value.Key).Equals(value.Value)) != false
         : now.TrainLoss is not { } a || then.TrainLoss is not { } b || Math.Abs(a - b) <= LossTolerance * Math.Abs(b);
 }

@@ -12,7 +12,7 @@ internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 9;
+    public const int Newest = 10;
 
     /// <summary>The <see cref="Version"/> of a submission with a <see cref="ProgramArchive"/>.</summary>
     public const int VersionWithCode = 9;
@@ -89,6 +89,8 @@ internal sealed partial record Submission(
             || (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false });
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
         var hasBackend = model == ResNetModel.Kind && experiment.Model.Options[ResNetModel.CpuBackend.Name] is not null;
+        if (experiment.Corrections is not null)
+            return 10;
         if (model == ResNetModel.WithBatchNorm || hasBackend)
             return 8;
         if (algorithm == Zero.Entry || algorithm == OptEx.Entry || SpiderEstimate.PeriodOf(experiment.Local.Privacy) is not null

@@ -10,6 +10,7 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
 {
     private readonly long[] _now = new long[times.Clients];
     private Int128 _busy;
+    private long _longestWork;
 
     /// <summary>The time of the node that finishes last, in nanoseconds since the start.</summary>
     public long Now { get; private set; }
@@ -53,14 +54,18 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
     /// <summary>Ends a round.</summary>
     /// <returns>
     /// The node that finished last, and the fraction of the time since the previous round in which nodes were idle (null if no time
-    /// passed).
+    /// passed). Nodes that lag behind can compute for longer than that time. The fraction then refers to the longest computation.
     /// </returns>
     public (int Latest, double? IdleShare) Close()
     {
         var latest = Array.IndexOf(_now, _now.Max());
         var whole = (Int128)(_now[latest] - Now) * _now.Length;
+        if (whole < _busy)
+            whole = (Int128)_longestWork * _now.Length;
         double? idle = whole > 0 ? 1 - ((double)_busy / (double)whole) : null;
-        (Now, _busy) = (_now[latest], 0);
+        Now = _now[latest];
+        _busy = 0;
+        _longestWork = 0;
         return (latest, idle);
     }
 
@@ -88,6 +93,7 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
             var work = times.OfWork(node, Rounds);
             _now[node] += work;
             _busy += work;
+            _longestWork = Math.Max(_longestWork, work);
         }
     }
 

@@ -1,0 +1,74 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>Keeps compression, staleness weights and absent nodes from breaking an algorithm's <see cref="Bookkeeping"/>.</summary>
+internal static class BookkeepingSetup
+{
+    /// <summary>Whether the experiment asks for error feedback on an uplink whose error the algorithm already feeds back.</summary>
+    public static bool HasRedundantFeedback(Experiment experiment) =>
+        experiment.Compression.Up.ErrorFeedback && Declares(experiment, Bookkeeping.FeedsErrorBack);
+
+    /// <summary>Returns the <c>compression</c> section without the error feedback that would repeat a built-in one.</summary>
+    public static CompressionSection ResolveFeedback(Experiment experiment)
+    {
+        var section = experiment.Compression;
+        if (HasRedundantFeedback(experiment) && experiment.Uses(Corrections.UplinkFeedback))
+            section = section with { Up = section.Up with { ErrorFeedback = false } };
+        if (experiment.Uses(Corrections.DownlinkFeedback))
+            section = section with { Down = section.Down with { ErrorFeedback = false } };
+        return section;
+    }
+
+    /// <summary>Whether staleness weights apply to uploads from which the server tracks the mean of the client states.</summary>
+    public static bool WeighsTrackedChanges(Experiment experiment) =>
+        WeighsStaleUpdates(experiment) && Declares(experiment, Bookkeeping.TracksMean);
+
+    /// <summary>Whether nodes track a mean on a graph where an absent node's incoming and outgoing weights differ.</summary>
+    public static bool TracksOnAsymmetricGraph(RunSetup setup) =>
+        setup.Mixing is { } mixing && Declares(setup.Experiment, Bookkeeping.TracksMean) && !mixing.Period.All(w => w.IsSymmetric());
+
+    /// <summary>Whether an absent node would corrupt its own state or that of its neighbours.</summary>
+    // The wire protocol has one weight per message, so external nodes cannot keep the shares of absent ones.
+    public static bool NeedsEveryNode(RunSetup setup) =>
+        Declares(setup.Experiment, Bookkeeping.SumsMessages) || (setup.HasExternalClients && TracksOnAsymmetricGraph(setup));
+
+    /// <exception cref="InputException">Nodes can be absent, and the algorithm cannot allow for that.</exception>
+    public static void Check(RunSetup setup)
+    {
+        if (!NeedsEveryNode(setup) || RoundSizes.FindCauseOfAbsence(setup) is not { } key)
+            return;
+        var experiment = setup.Experiment;
+        var problem = Declares(experiment, Bookkeeping.SumsMessages)
+            ? "an absent node misses changes to its neighbours' copies for good; remove this section, or use dfedavg"
+            : "external nodes cannot allow for absent ones on an asymmetric graph; remove this section, or use a symmetric topology";
+        experiment.LaterRules.Reject($"{key}: {experiment.Algorithm.Name} needs every node in every round, because {problem}.");
+    }
+
+    /// <summary>Returns notes on error feedback that is built in, and on client states from which the server's mean can drift.</summary>
+    public static IEnumerable<string> CollectNotes(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        var name = experiment.Algorithm.Name;
+        if (experiment.Lists(Corrections.DownlinkFeedback))
+            yield return "compression.down.error_feedback: has no effect, because downlink compression always feeds its error back";
+        if (experiment.Lists(Corrections.UplinkFeedback))
+            yield return $"compression.up.error_feedback: has no effect, because {name} always feeds the compression error back";
+        if (experiment.SecureAggregation is { Bits: 16 } && Declares(experiment, Bookkeeping.SendsStateChange))
+        {
+            yield return $"secure_aggregation.bits: with 16 bits, rounding errors accumulate in the control variates of {name} and lower "
+                + "the accuracy; use 32, or a secure_aggregation.range close to the largest element of a gradient";
+        }
+
+        var isPlugIn = AlgorithmSetup.EntryOf(experiment).Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
+        if (isPlugIn && WeighsStaleUpdates(experiment) && setup.Runtime.HasClientState)
+        {
+            yield return $"schedule.staleness: the weights scale every vector that {name} uploads; remove them if its server keeps a sum "
+                + "or mean of the clients' states";
+        }
+    }
+
+    private static bool WeighsStaleUpdates(Experiment experiment) =>
+        experiment.Schedule is { Staleness.Kind: not "none" } schedule && (schedule.Kind != "rounds" || schedule.Options["late"] is "use");
+
+    private static bool Declares(Experiment experiment, Bookkeeping relation) =>
+        AlgorithmSetup.EntryOf(experiment).BookkeepingOf(experiment.Algorithm.Options).HasFlag(relation);
+}

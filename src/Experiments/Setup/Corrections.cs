@@ -1,0 +1,46 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>A corrected rule that changes the results of some experiments. Runs that started without it keep the earlier rule.</summary>
+/// <param name="Name">Its name in the <c>corrections</c> key of a resolved experiment file. It must never change.</param>
+/// <param name="Fault">What is wrong with a run that lacks it, beginning with the key concerned and without a final full stop.</param>
+/// <param name="Affects">Whether the two rules differ for an experiment. The answer must not depend on which of them is used.</param>
+internal sealed record Correction(string Name, string Fault, Func<RunSetup, bool> Affects);
+
+/// <summary>All corrections. Code chooses between the two rules with <see cref="CorrectionRecord.Uses"/>.</summary>
+internal static class Corrections
+{
+    public static Correction DownlinkFeedback { get; } = new(
+        "downlink-feedback",
+        "compression.down.error_feedback: the compression error is fed back twice, which can make training diverge",
+        setup => setup.Experiment.Compression.Down.ErrorFeedback && setup.Runtime.Settings.Down.Compressor is not null);
+
+    public static Correction UplinkFeedback { get; } = new(
+        "uplink-feedback",
+        "compression.up.error_feedback: the compression error is fed back twice, which can make training diverge",
+        setup => BookkeepingSetup.HasRedundantFeedback(setup.Experiment) && setup.Runtime.Settings.Up.Compressor is not null);
+
+    public static Correction StaleStates { get; } = new(
+        "stale-states",
+        "schedule.staleness: the weights also scale the server's mean of the client states, so training misses the optimum",
+        setup => BookkeepingSetup.WeighsTrackedChanges(setup.Experiment));
+
+    public static Correction TrackerShares { get; } = new(
+        "tracker-shares",
+        "topology: with absent nodes on this asymmetric graph, the trackers lose the mean gradient, so training misses the optimum",
+        setup => BookkeepingSetup.TracksOnAsymmetricGraph(setup) && RoundSizes.FindCauseOfAbsence(setup) is not null);
+
+    public static Correction HonestNodes { get; } = new(
+        "honest-nodes",
+        "attack: the mean model, mean_node_accuracy and consensus_distance include the attackers' models",
+        setup => setup is { IsGossip: true, Attack: not null });
+
+    /// <summary>In the order in which resolved files list them, so add new ones at the end.</summary>
+    public static IReadOnlyList<Correction> All { get; } =
+    [
+        DownlinkFeedback,
+        UplinkFeedback,
+        StaleStates,
+        TrackerShares,
+        HonestNodes,
+    ];
+}
