@@ -1,0 +1,67 @@
+using System.Globalization;
+
+namespace Starling.Simulation.Tests.Generated;
+
+/// <summary>Checks generated experiments against answers that are known in advance. STARLING_TEST_COMBINATIONS sets their number.</summary>
+[Integration]
+public sealed class GeneratedCombinationTests : IDisposable
+{
+    private static readonly int _count =
+        int.Parse(Environment.GetEnvironmentVariable("STARLING_TEST_COMBINATIONS") ?? "120", CultureInfo.InvariantCulture);
+
+    private static readonly Lazy<ConvexProblem[]> _exact = new(() =>
+    {
+        using var bench = new Workbench();
+        return [.. AlgorithmCatalogue.All.AsParallel().AsOrdered().Select(entry => ConvexProblem.Classify(bench, entry)).OfType<ConvexProblem>()];
+    });
+
+    private readonly Workbench _bench = new();
+
+    public void Dispose() => _bench.Dispose();
+
+    [Fact]
+    public void AcceptedCombinations_FinishWithRightResults() =>
+        Workbench.AssertNoFindings(Enumerable.Range(0, _count), number => Trial.Check(_bench, _bench.Draw(number)));
+
+    [Fact]
+    public void ExactAlgorithms_ReachTheOptimumWithRandomFeatures() => Workbench.AssertNoFindings(Enumerable.Range(0, _count / 5), number =>
+    {
+        var problem = _exact.Value[number % _exact.Value.Length];
+        return ConvexProblem.Check(_bench, _bench.AddRandomFeatures(problem.Plain, new Random(number), count: 3, problem.IsPreservedBy));
+    });
+
+    // Random draws rarely meet a given pair, so every exact algorithm also meets every key that changes what is exchanged.
+    [Fact]
+    public void ExactAlgorithms_ReachTheOptimumWithEachKey()
+    {
+        string[] observers = ["devices", "network", "evaluation", "output"];
+        var keys = FeatureCatalogue.Common.Where(feature => !feature.IsTuning && !observers.Contains(feature.Key.Split('.')[0]))
+            .GroupBy(feature => feature.Key).ToArray();
+
+        Workbench.AssertNoFindings(_exact.Value.SelectMany(_ => keys, (problem, key) => (problem, key)), pair => pair.key
+            .Select(feature => _bench.TryAdd(pair.problem.Plain, feature, pair.problem.IsPreservedBy)).OfType<Combination>()
+            .Take(2).TakeLast(1).SelectMany(combination => ConvexProblem.Check(_bench, combination)));
+    }
+
+    [Theory]
+    [InlineData(true, "scaffold feddyn fedspeed mifa fedvarp ef21 econtrol gradient_tracking beer")]
+    [InlineData(false, "fedavg fedau dsgd")]
+    public void Classification_FindsTheAlgorithmsThatAreExactInTheory(bool isCorrected, string names) => Assert.Empty(
+        names.Split(' ').Except(_exact.Value.Where(each => each.IsCorrected == isCorrected).Select(each => each.Plain.Algorithm.Name)));
+
+    [Theory]
+    [InlineData("scaffold", "mean Client.Ci", "server Server.C")]
+    [InlineData("fedspeed", "mean Client.H", "server Server.H")]
+    [InlineData("econtrol", "mean Worker.H", "server EstimateState.H")]
+    [InlineData("gradient_tracking", "mean TrackingState.G", "mean TrackingState.S")]
+    [InlineData("choco_sgd", "mean Node.Hat", "mean Node.Sum")]
+    public void Conservation_FindsTheLawsOfThePapers(string algorithm, string left, string right) =>
+        Assert.Contains((left, right), Conservation.FindLaws(_bench, new(AlgorithmCatalogue.All.Named(algorithm), [])));
+
+    [Fact]
+    public void EveryKey_IsAcceptedWithSomeAlgorithm() => Workbench.AssertNoFindings(
+        FeatureCatalogue.Common.GroupBy(feature => feature.Value.StartsWith('{') ? feature.Set : feature.Key),
+        key => AlgorithmCatalogue.All.Any(entry => key.Any(feature => _bench.TryAdd(new(entry, []), feature, _ => true) is not null))
+            ? []
+            : [$"{key.Key} is always rejected; give it a value in values.txt"]);
+}
