@@ -21,7 +21,7 @@ internal sealed class ErrorList(LaterRules? laterRules = null)
     /// <summary>As <see cref="Add"/>, for a refusal that came after experiments had been stored: it leaves those alone.</summary>
     public void AddLater(Place place, string key, string problem)
     {
-        if (LaterRules.IsStored)
+        if (!LaterRules.AreEnforced)
             LaterRules.Reject($"{key}: {problem}");
         else
             Add(place, key, problem);

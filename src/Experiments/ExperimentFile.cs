@@ -39,6 +39,10 @@ public static class ExperimentFile
     internal static Experiment LoadStored(string path, Catalogue? catalogue) =>
         Parse(ReadText(path), path, LaterRules.OfStored(), [], catalogue ?? Catalogue.BuiltIn);
 
+    /// <summary>Like <see cref="Load"/>, but for a study of format 1 to 3, which uses no later correction or validation rule.</summary>
+    internal static Experiment LoadForEarlierStudy(string path, IReadOnlyList<string> overrides, Catalogue catalogue) =>
+        Parse(ReadText(path), path, LaterRules.OfEarlierStudy(), overrides, catalogue) with { SkipsCorrections = true };
+
     /// <summary>Parses an experiment that was submitted to a server. It can refer only to files named inputs/NAME.</summary>
     /// <param name="text">The YAML text.</param>
     /// <param name="folder">The experiment's directory. The files that it refers to are in the subdirectory <c>inputs</c>.</param>

@@ -106,6 +106,15 @@ internal sealed class ParquetFile : IDisposable
             into.Add(Where(column, rows.First + i), values[i].ToArray());
     }
 
+    /// <summary>Whether the first value of a binary column in a row group is an image file.</summary>
+    /// <exception cref="InputException">The column cannot be read.</exception>
+    public bool StartsWithImage(ParquetColumn column, ParquetRows rows)
+    {
+        using var data = Read(column, rows);
+        return data is RawColumnData<ReadOnlyMemory<byte>> { Values: [var first, ..] }
+            && FileKind.Detect(new MemoryStream(first.ToArray()))?.EndsWith(" image", StringComparison.Ordinal) == true;
+    }
+
     /// <summary>Closes the file.</summary>
     public void Dispose()
     {

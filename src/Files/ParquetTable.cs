@@ -91,6 +91,20 @@ internal sealed class ParquetTable
         return pictures;
     }
 
+    /// <summary>Whether a binary column holds images, and not other bytes such as UUIDs.</summary>
+    public bool HoldsImages(ParquetColumn column)
+    {
+        try
+        {
+            return Groups(column).Take(1).Any(group => group.File.StartsWithImage(group.Columns[0], group.Rows));
+        }
+        catch (InputException)
+        {
+            // A column that is not used may have nulls.
+            return false;
+        }
+    }
+
     private IEnumerable<(ParquetFile File, ParquetColumn[] Columns, ParquetRows Rows)> Groups(params ParquetColumn[] columns)
     {
         foreach (var part in _parts)

@@ -13,7 +13,7 @@ internal sealed class ClientModels(RunSetup setup, FederatedServer server, Func<
     public Vector? PersonalModel(int client) => setup.IsExternal(client) ? null : setup.Federated.PersonalModel(stateOf(client), client);
 
     /// <inheritdoc cref="FederatedRuntime.ModelFor"/>
-    public Vector? ModelFor(IObjective f) => server.ModelFor(f);
+    public ChosenModel? ModelFor(IObjective f) => server.ModelFor(f);
 
     /// <summary>Returns a client's personal part of the model, or null if there is none or an external client keeps it.</summary>
     public float[]? PersonalPart(int client) => setup.HasPersonalPart && !setup.IsExternal(client)

@@ -27,7 +27,7 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
     public double? StateNumber(string name, int round) => runtime.Report(_state, round).First(value => value.Name == name).Numbers[0];
 
     /// <inheritdoc cref="FederatedRuntime.ModelFor"/>
-    public Vector? ModelFor(IObjective f) => runtime.ModelFor(_state, f);
+    public ChosenModel? ModelFor(IObjective f) => runtime.ModelFor(_state, f);
 
     /// <summary>The server of an experiment before round 1.</summary>
     public static FederatedServer Create(RunSetup setup) =>

@@ -6,6 +6,9 @@ public static class Configuration
     /// <summary>The value of a key that an experiment does not have.</summary>
     internal const string Unset = "null";
 
+    /// <summary>The key that lists a run's corrections. It is no setting, but runs with different ones are never averaged.</summary>
+    internal const string Corrections = "corrections";
+
     private const int Indent = 2;
 
     /// <summary>Whether there is no server, so that what one client sends is what another one receives.</summary>
@@ -50,7 +53,7 @@ public static class Configuration
         var others = new StringBuilder();
         foreach (var (name, value) in keys)
         {
-            if (!IsIdle(name))
+            if (!IsIdle(name) || name == Corrections)
                 others.Append(name).Append('=').Append(value).Append('\n');
         }
 
@@ -83,6 +86,6 @@ public static class Configuration
 
     /// <summary>Whether a key makes no other experiment, but a repetition of the same one.</summary>
     internal static bool IsIdle(string key) =>
-        key is "seed" or "data.sha256" or "model.base_sha256" or "parallelism" or "max_memory"
+        key is "seed" or "data.sha256" or "model.base_sha256" or "parallelism" or "max_memory" or Corrections
         || key.StartsWith("output.", StringComparison.Ordinal);
 }

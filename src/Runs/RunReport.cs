@@ -81,6 +81,8 @@ internal sealed class RunReport(
         }
 
         var last = records.LastOrDefault(r => r.TrainLoss is not null);
+        foreach (var (measure, value) in last is null ? [] : ClientAccuracy.ReadAll(last))
+            yield return (NumberFormat.Percent(value, 2), $"final {measure.Title}");
         if (last?.TestAccuracy is { } accuracy)
         {
             yield return (NumberFormat.Percent(accuracy, 2), "final test accuracy");

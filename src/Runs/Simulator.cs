@@ -30,8 +30,10 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     }
 
     /// <summary>Like <see cref="RunRead"/>, but resumes an existing run, or leaves it unchanged if it has ended.</summary>
+    /// <param name="concurrentRuns">The number of runs that share the memory for states. States that do not fit go to disk.</param>
     /// <returns>The run directory.</returns>
-    internal string RunMissing(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
+    internal string RunMissing(
+        Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation, int concurrentRuns = 1)
     {
         var setup = Load(experiment, target);
         if (known.Find(setup) is not { } folder)
@@ -46,6 +48,12 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         else if (PlugInSetup.CatalogueOf(folder, experiment.Catalogue) is { } earlier && !ReferenceEquals(earlier, experiment.Catalogue))
         {
             setup = Load(experiment with { Catalogue = earlier }, target);
+        }
+
+        if (concurrentRuns > 1)
+        {
+            setup = setup with { Experiment = setup.Experiment with { MaxMemory = setup.CacheBytes / concurrentRuns } };
+            MemoryCheck.Check(setup);
         }
 
         return Continue(setup, folder, observer, cancellation).Directory;

@@ -50,6 +50,39 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.StartsWith("identical: every round of 6 runs", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task StudyOfFormat3_KeepsItsRules_AndANewStudyReusesNoneOfItsRuns()
+    {
+        var stored = SourceTree.Path("tests/stored/c6559b6f-study");
+        var study = _folder["study"];
+        string[] arms = ["heterofl", "ifca", "random", "sequence"];
+        string[] command = ["run", .. arms.Select(arm => $"{stored}/{arm}.yaml"), "--seeds", "2", "--out", study];
+        await System.IO.Compression.ZipFile.ExtractToDirectoryAsync($"{stored}/study.zip", study);
+        var results = File.ReadAllText($"{study}/runs.csv");
+        foreach (var directory in Directory.GetDirectories(study))
+            Directory.Delete(directory, recursive: true);
+
+        foreach (var arguments in (string[][])[["verify", $"{stored}/study.zip"], command])
+        {
+            var (code, output, error) = await Captured.RunAsync(arguments);
+            Assert.True(code == ExitCode.Done, output + error);
+            Assert.All(
+                ["algorithm.widths: ", "data.groups: ", "topology.p: ", "topology.path: ", "The stored row of ifca is misleading"],
+                note => Assert.Contains(note, error));
+        }
+
+        Assert.Equal(results, File.ReadAllText($"{study}/runs.csv"));
+        Assert.Contains("\"format\": 3", File.ReadAllText($"{study}/study.json"));
+
+        File.Delete($"{study}/study.json");
+        var corrected = await Captured.RunAsync(command);
+        Assert.Equal(ExitCode.Done, corrected.Code);
+        Assert.DoesNotContain("corrections", corrected.Out);
+        Assert.All(arms, arm => Assert.Equal(4, Directory.GetDirectories($"{study}/{arm}").Length));
+        var both = await Captured.RunAsync(["compare", .. Directory.GetDirectories($"{study}/ifca"), "--out", _folder["both"]]);
+        Assert.Contains("ran before a correction", both.Out.Replace("\n ", ""));
+    }
+
     // Its arms are one experiment evaluated in two ways, one whose loss explodes and one that diverges.
     [Fact]
     public async Task AStudyWithMisleadingRows_IsVerified_WithANoteOnEach()

@@ -147,7 +147,7 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// <summary>A regular expression that a string value must match.</summary>
     public string? Pattern { get; init; }
 
-    /// <summary>A plain-language description of <see cref="Pattern"/>.</summary>
+    /// <summary>A plain-language description of <see cref="Pattern"/>, or of the values that an integer allows.</summary>
     public string? PatternText { get; init; }
 
     /// <summary>The format of the file, for <see cref="OptionKind.File"/> and <see cref="OptionKind.WordOrFile"/>.</summary>

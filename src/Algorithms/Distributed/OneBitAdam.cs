@@ -64,12 +64,15 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
                 + "scales.",
             "`warmup_rounds` counts the uncompressed rounds. DeepSpeed's `freeze_step` equals `warmup_rounds` + 1.",
             "Parameters whose gradient is always 0 keep v = 0, and compression noise leaks into them. Use `frozen_mask` to prevent this.",
+            "ReLU networks need a larger `epsilon`, such as 0.001. The weights of a unit that is inactive during the warm-up also keep "
+                + "v = 0, and `zero_inputs` does not cover them. With the default, such a run can diverge a few rounds after the warm-up.",
         ],
     };
 
-    private const string Advice =
-        "It usually helps to increase algorithm.warmup_rounds, to use a larger algorithm.epsilon such as 1e-3 or, if some inputs are "
-            + "always 0, to set algorithm.frozen_mask: zero_inputs.";
+    private string Advice => $"It usually helps to increase algorithm.warmup_rounds, or to use a larger algorithm.epsilon{EpsilonHint}."
+        + (options.Mask is null ? " If some inputs are always 0, set algorithm.frozen_mask: zero_inputs." : "");
+
+    private string EpsilonHint => rule.Epsilon < 1e-3 ? " such as 1e-3, which ReLU networks need" : "";
 
     public Server Init(Problem problem)
     {

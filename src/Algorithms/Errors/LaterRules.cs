@@ -25,6 +25,12 @@ internal sealed class LaterRules
     /// <summary>Whether the experiment is a stored one, whose files are read as they were when it began.</summary>
     public bool IsStored { get; }
 
+    /// <summary>Whether the experiment is read like a new one, but continues a study of format 1 to 3 and keeps its rules.</summary>
+    public bool IsOfEarlierStudy { get; private init; }
+
+    /// <summary>Whether <see cref="Reject"/> throws. Otherwise it adds a note.</summary>
+    public bool AreEnforced => !IsStored && !IsOfEarlierStudy;
+
     /// <summary>What is wrong with the stored experiment, a sentence each.</summary>
     public IReadOnlyList<string> Notes
     {
@@ -38,12 +44,15 @@ internal sealed class LaterRules
     /// <summary>For one stored experiment.</summary>
     public static LaterRules OfStored() => new(isStored: true) { ReadsAsBefore = true };
 
+    /// <summary>For one experiment of a study of format 1 to 3.</summary>
+    public static LaterRules OfEarlierStudy() => new(isStored: false) { IsOfEarlierStudy = true };
+
     /// <summary>Refuses a new experiment, and keeps a note for a stored one.</summary>
     /// <param name="fault">What is wrong, with its key or file, and the remedy.</param>
     /// <exception cref="InputException">The experiment is new.</exception>
     public void Reject(string fault)
     {
-        if (!IsStored)
+        if (AreEnforced)
             throw new InputException(fault);
         var note = $"A new run would be rejected: {fault}";
         lock (_notes)

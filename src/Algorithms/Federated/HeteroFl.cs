@@ -49,6 +49,8 @@ internal sealed class HeteroFl(Problem problem, Weighting weighting, bool scales
 
     private static string[] SharedDetails =>
     [
+        "Of L widths, client i gets entry i mod L. With `data.groups`, or the partition `pathological` or `feature-noise`, a client's data "
+            + "also follows from i, so the clients are first shuffled by the seed. A list with one entry per client keeps its order.",
         "The model must be `mlp`, `cnn` or `lenet5`. A client of width r keeps ⌈rH⌉ of the H units or channels of each hidden layer, "
             + "and all inputs and outputs. The column `width` of clients.csv lists each client's r.",
         "A sub-model is a smaller network, so it also takes less real time. In simulated time, a client's work is multiplied by c(r), "
@@ -97,7 +99,7 @@ internal sealed class HeteroFl(Problem problem, Weighting weighting, bool scales
     private static AlgorithmEntry Create(string name, string title, string paper, bool rolls) => new(
         name, title, paper, AlgorithmKind.Federated, CompressionUse.None,
         [
-            new("widths", OptionKind.Numbers, "Ratios r of the hidden units that clients keep. Of L entries, client i gets entry i mod L.")
+            new("widths", OptionKind.Numbers, "Ratios r of the hidden units that clients keep. Clients get the entries in turn.")
             {
                 Required = true, Min = 0, MinExclusive = true, Max = 1, Example = "[1, 0.5]",
             },

@@ -33,7 +33,8 @@ internal sealed class Ifca(int clusters, Weighting weighting)
             "Model 0 starts from `model.init`. The others are drawn independently, as for `kaiming_uniform`. Use a built-in model or "
                 + "a Python module. Python tasks and TorchScript models have only one set of initial parameters, and are rejected. So is "
                 + "a module with frozen tensors or with buffers that training changes.",
-            "A model that no participant chooses is unchanged. Ties go to the lowest index.",
+            "A model that no participant chooses is unchanged. Ties go to the lowest index. At its end, a run reports how many "
+                + "clients choose each model. If model 0 starts from a trained model, all of them usually choose that one.",
             "Measure the result with `evaluation.personalised`. Each client then chooses a model by its training loss, and "
                 + "`personal_accuracy` is that model's accuracy on the client's test samples. The authors choose by the test loss.",
             "The other columns, the saved model and the final hash describe only the model that most participants chose in the last round "
@@ -75,7 +76,11 @@ internal sealed class Ifca(int clusters, Weighting weighting)
 
     public Vector Model(Server server) => server.Models[server.MostChosen];
 
-    public Vector ModelFor(Server server, IObjective f) => server.Models[Choose(server.Models, f)];
+    public ChosenModel ModelFor(Server server, IObjective f)
+    {
+        var j = Choose(server.Models, f);
+        return new(j, server.Models[j]);
+    }
 
     public IEnumerable<StateValue> Report(Server server, RoundContext ctx) =>
         [new("models", [.. server.Models.SelectMany(x => x.ToArray()).Select(value => (double)value)], IsRow: true)];

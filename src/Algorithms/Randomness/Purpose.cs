@@ -119,4 +119,10 @@ public enum Purpose
 
     /// <summary>Initial parameters of the further models of clustered federated learning.</summary>
     Clusters = 47,
+
+    /// <summary>The order in which clients get the widths of sub-models.</summary>
+    Widths = 50,
+
+    /// <summary>The order in which clients are assigned to <c>data.groups</c>.</summary>
+    Groups = 51,
 }

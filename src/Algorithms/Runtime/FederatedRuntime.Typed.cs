@@ -108,7 +108,8 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     public override Vector? PersonalModel(object? row, int client) =>
         (_options.Algorithm as IPersonalised<TClient>)?.PersonalModel(RowOf(row, client).State);
 
-    internal override Vector? ModelFor(object server, IObjective f) => (_algorithm as IChoosesModel<TServer>)?.ModelFor(StateOf(server), f);
+    internal override ChosenModel? ModelFor(object server, IObjective f) =>
+        (_algorithm as IChoosesModel<TServer>)?.ModelFor(StateOf(server), f);
 
     internal override float[] PersonalPart(object row) => _slots.ModelValues(((ClientRow<TClient>)row).Slots);
 

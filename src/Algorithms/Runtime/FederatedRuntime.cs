@@ -80,7 +80,7 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     public abstract Vector? PersonalModel(object? row, int client);
 
     /// <summary>Returns the server's model that a client with this objective chooses, or null if the server has only one.</summary>
-    internal abstract Vector? ModelFor(object server, IObjective f);
+    internal abstract ChosenModel? ModelFor(object server, IObjective f);
 
     /// <summary>Returns the personal parameters in a client state, followed by its personal buffers.</summary>
     internal abstract float[] PersonalPart(object row);

@@ -51,14 +51,21 @@ internal static class GraphSequence
         return new([.. rows.Select(row => row.ToArray())]);
     }
 
+    /// <summary>Names two nodes without a path in the union of some graphs, or returns null if it is strongly connected.</summary>
+    public static string? FindMissingPath(IReadOnlyList<MixingMatrix> graphs)
+    {
+        var distinct = graphs.Distinct().ToArray();
+        var nodes = distinct[0].Nodes;
+        if (Graph.FirstUnreached(nodes, node => distinct.SelectMany(w => w.Column(node).Select(entry => entry.To))) is { } to)
+            return $"from node 0 to node {to}";
+        if (Graph.FirstUnreached(nodes, node => distinct.SelectMany(w => w.Row(node).Select(edge => edge.From))) is { } from)
+            return $"from node {from} to node 0";
+        return null;
+    }
+
     private static MixingSchedule Cycle(Nodes nodes, MixingMatrix[] period, string links)
     {
-        var distinct = period.Distinct().ToArray();
-        var path = Graph.FirstUnreached(nodes.Count, node => distinct.SelectMany(w => w.Column(node).Select(entry => entry.To))) is { } to
-            ? $"from node 0 to node {to}"
-            : Graph.FirstUnreached(nodes.Count, node => distinct.SelectMany(w => w.Row(node).Select(edge => edge.From))) is { } from
-            ? $"from node {from} to node 0"
-            : null;
+        var path = FindMissingPath(period);
         return path is null
             ? MixingSchedule.Cycle(period, nodes.Mixings)
             : throw new InputException(

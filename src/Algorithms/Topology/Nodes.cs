@@ -35,6 +35,12 @@ public sealed class Nodes
     /// <summary>Number of gossip steps Q per round.</summary>
     public int Mixings { get; }
 
+    /// <summary>Whether resampled Erdős–Rényi graphs are conditioned on being connected, as in runs of earlier versions.</summary>
+    internal bool RedrawsUntilConnected { get; init; }
+
+    /// <summary>Whether the columns of an edge list are taken by position whatever its header, as in runs of earlier versions.</summary>
+    internal bool IgnoresHeader { get; init; }
+
     /// <summary>Creates a fixed topology from undirected edges, with Metropolis weights.</summary>
     /// <param name="edges">Pairs of distinct nodes, 0-based. Duplicates are ignored.</param>
     /// <exception cref="InputException">An edge has an invalid node or is a self-loop, or the graph is not connected.</exception>
@@ -47,29 +53,31 @@ public sealed class Nodes
             : MixingSchedule.Fixed(graph.Metropolis());
     }
 
-    /// <summary>Creates a random undirected topology with Metropolis weights. A disconnected graph is sampled again.</summary>
+    /// <summary>
+    /// Creates a random undirected topology with Metropolis weights. Each graph is sampled up to 100 times until it is connected. A
+    /// topology that changes during the run then keeps the last sample, so that no round fails.
+    /// </summary>
     /// <param name="redrawEvery">Number of rounds after which a new graph is sampled, or null to keep the first one.</param>
     /// <param name="draw">Samples the edges.</param>
-    /// <exception cref="InputException">100 graphs in a row were disconnected.</exception>
+    /// <exception cref="InputException">The graph is fixed, and 100 samples in a row were disconnected.</exception>
     public MixingSchedule Drawn(int? redrawEvery, Func<RandomStream, IEnumerable<(int A, int B)>> draw)
     {
-        if (redrawEvery is not { } rounds)
-            return MixingSchedule.Fixed(Draw(0));
-        return new((round, _) => round - ((round - 1) % rounds), Draw) { Period = [Draw(1)] };
-
-        // The number of the attempt is part of the random address.
-        MixingMatrix Draw(int round)
-        {
-            for (var attempt = 0; attempt < MaxDraws; attempt++)
-            {
-                var graph = new Graph(Count, draw(Key.AtRound(round).AtPhase(attempt).Stream(Purpose.Topology)));
-                if (graph.FirstUnreached() is null)
-                    return graph.Metropolis();
-            }
-
-            throw new InputException(
+        if (redrawEvery is { } rounds)
+            return CreateResampled(rounds, draw, MaxDraws);
+        var graph = SampleGraph(round: 0, draw, MaxDraws);
+        return graph.FirstUnreached() is null
+            ? MixingSchedule.Fixed(graph.Metropolis())
+            : throw new InputException(
                 $"topology: {MaxDraws} random graphs in a row were disconnected. Increase p, degree or k to add edges.");
-        }
+    }
+
+    /// <summary>Creates a random topology that changes at an interval of rounds. A single graph may be disconnected.</summary>
+    /// <param name="attempts">The most samples that are taken to find a connected graph.</param>
+    internal MixingSchedule CreateResampled(int interval, Func<RandomStream, IEnumerable<(int A, int B)>> draw, int attempts)
+    {
+        return new((round, _) => round - ((round - 1) % interval), SampleMatrix) { Period = [SampleMatrix(1)] };
+
+        MixingMatrix SampleMatrix(int round) => SampleGraph(round, draw, attempts).Metropolis();
     }
 
     /// <summary>Creates a fixed topology from an explicit mixing matrix.</summary>
@@ -96,5 +104,15 @@ public sealed class Nodes
             ? edge
             : throw new InputException(
                 $"topology: edge {number} connects node {a} to itself; remove it, because every node already mixes its own model.");
+    }
+
+    private Graph SampleGraph(int round, Func<RandomStream, IEnumerable<(int A, int B)>> draw, int attempts)
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            var graph = new Graph(Count, draw(Key.AtRound(round).AtPhase(attempt).Stream(Purpose.Topology)));
+            if (attempt == attempts - 1 || graph.FirstUnreached() is null)
+                return graph;
+        }
     }
 }

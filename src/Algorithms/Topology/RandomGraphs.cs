@@ -1,12 +1,12 @@
 namespace Starling.Algorithms.Topology;
 
-/// <summary>The graphs that are drawn. They may fall apart; then another one is drawn.</summary>
+/// <summary>The random graphs.</summary>
 internal static class RandomGraphs
 {
     /// <summary>Every node with the same number of neighbours.</summary>
     public static Kind<MixingSchedule, Nodes> RandomRegular { get; } = new(
         "random-regular",
-        "A random regular graph: every node has the same degree.",
+        "A random regular graph: every node has the same degree. It is sampled up to 100 times until it is connected.",
         [Option.Count("degree", null, "Number of neighbours of every node.") with { Validate = Rejecting(DegreeFault) }, Redraw],
         (o, nodes) =>
         {
@@ -20,12 +20,20 @@ internal static class RandomGraphs
     /// <summary>Every pair joined with the same probability (Erdős and Rényi 1959, Gilbert 1959).</summary>
     public static Kind<MixingSchedule, Nodes> ErdosRenyi { get; } = new(
         "erdos-renyi",
-        "An Erdős–Rényi graph: each edge is present independently with probability p.",
+        "An Erdős–Rényi graph: each edge is present independently with probability p. A fixed graph is conditioned on being connected, "
+            + "which adds edges if p is small. With `redraw_every`, a single graph may be disconnected.",
         [Option.Positive("p", null, "Probability of each edge.") with { Max = 1 }, Redraw],
         (o, nodes) =>
         {
             nodes.Require(edges: nodes.Count * (nodes.Count - 1L) / 2);
-            return nodes.Drawn(o.IntegerOrNull("redraw_every"), random => Coins(nodes.Count, o.Number("p"), random));
+            var interval = o.IntegerOrNull("redraw_every");
+
+            // Discarding disconnected graphs raises the probability of an edge.
+            return interval is null || nodes.RedrawsUntilConnected
+                ? nodes.Drawn(interval, SampleEdges)
+                : nodes.CreateResampled(interval.Value, SampleEdges, attempts: 1);
+
+            List<(int A, int B)> SampleEdges(RandomStream random) => Coins(nodes.Count, o.Number("p"), random);
         });
 
     /// <summary>
@@ -33,7 +41,8 @@ internal static class RandomGraphs
     /// </summary>
     public static Kind<MixingSchedule, Nodes> SmallWorld { get; } = new(
         "small-world",
-        "A small-world graph: a ring with k neighbours per node, whose edges are rewired with probability p.",
+        "A small-world graph: a ring with k neighbours per node, whose edges are rewired with probability p. It is sampled up to 100 "
+            + "times until it is connected.",
         [
             Option.Count("k", null, "Number of neighbours before rewiring. Must be even.", min: 2)
                 with { Validate = Rejecting(NeighboursFault) },

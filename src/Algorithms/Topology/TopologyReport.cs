@@ -14,8 +14,8 @@ public sealed record TopologyReport(
     int Nodes, long Messages, int MinDegree, int MaxDegree, bool Symmetric, bool Fixed, double Lambda, int PeriodLength,
     double PeriodLambda)
 {
-    /// <summary>Spectral gap 1 − λ of the first W.</summary>
-    public double SpectralGap => 1 - Lambda;
+    /// <summary>The spectral gap per gossip step: 1 − λ for one W, and (1 − λ)/P for a cycle of P matrices whose product has λ.</summary>
+    public double SpectralGap => PeriodLength > 1 ? (1 - PeriodLambda) / PeriodLength : 1 - Lambda;
 
     /// <summary>Mean number of neighbours that a node hears.</summary>
     public double MeanDegree => (double)Messages / Nodes;
@@ -46,8 +46,9 @@ public sealed record TopologyReport(
         var degrees = Enumerable.Range(0, w.Nodes).Select(w.InDegree).ToArray();
         var (period, isBalanced) = (schedule.Period.Count, schedule.IsDoublyStochastic);
 
-        // One graph of a sequence may be disconnected, which the search for λ does not allow for.
-        var lambda = !isBalanced || (period > 1 && Graph.From(w).FirstUnreached() is not null) ? 1 : Spectrum.Lambda([w], cancellation);
+        // One of several graphs may be disconnected, which the search for λ does not allow for.
+        var isDisconnected = !schedule.IsFixed && Graph.From(w).FirstUnreached() is not null;
+        var lambda = !isBalanced || isDisconnected ? 1 : Spectrum.Lambda([w], cancellation);
         return new(
             w.Nodes, w.Messages, degrees.Min(), degrees.Max(), w.IsSymmetric(), schedule.IsFixed,
             lambda, period, period == 1 || !isBalanced ? lambda : Spectrum.Lambda(schedule.Period, cancellation))

@@ -1,7 +1,8 @@
 namespace Starling.Client.Commands;
 
 /// <summary>Reads and validates every experiment that a study may run, so that no error appears hours after its start.</summary>
-internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue)
+/// <param name="former">The study that is continued, or null.</param>
+internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, StudyFile? former, RunValidator validator)
 {
     private readonly RecentSource _recent = new();
 
@@ -74,20 +75,40 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue)
         string[] sets = [.. request.Sets, SearchedKey.Ignored, .. setting.Values.Select(value => $"{value.Key}={value.Value}")];
         var values = SearchedKey.Combinations(TunedIn(path, search));
         var triesSeeds = values.DistinctBy(one => one.GetValueOrDefault("seed")).Count() > 1;
-        var candidates = values.Select((one, i) => LoadCandidate(path, sets, one, triesSeeds, loadsData: i == 0));
-        return new(NameOf(path), Path.GetFileName(path), [.. candidates])
+        CheckedFile[] files = [.. values.Select(one => LoadCandidate(path, sets, one, triesSeeds))];
+        var candidates = values.Zip(files, (one, file) => new Candidate(one, file.Experiment));
+        var arm = new PlannedArm(NameOf(path), Path.GetFileName(path), [.. candidates])
         {
             Setting = setting,
             Untuned = values[0].Count > 0 ? Untuned(path, sets) : null,
         };
+        ValidateRuns(arm, files);
+        return arm;
     }
 
-    private Candidate LoadCandidate(string path, string[] sets, IReadOnlyDictionary<string, string> values, bool triesSeeds, bool loadsData)
+    private void ValidateRuns(PlannedArm arm, CheckedFile[] files)
+    {
+        var label = arm.Setting.Qualify(arm.File);
+        var before = former?.Arms.FirstOrDefault(one => one.Name == arm.Name && former.SettingOf(one) == arm.Setting);
+        var finished = before?.Runs.Count ?? 0;
+
+        // Any candidate may be chosen, but most share their partitions and graphs.
+        foreach (var file in files.DistinctBy(file => (file.Experiment.Data, file.Experiment.Topology, file.Experiment.Model.Kind)))
+            validator.ValidateSeeds(file, label, finished);
+        foreach (var file in arm.Distinct.Count > 1 && finished == 0 ? files : [])
+            validator.ValidateTrial(file, label);
+    }
+
+    private Experiment ReadFile(string path, string[] sets, Catalogue kinds) => former is { IsUncorrected: true }
+        ? ExperimentFile.LoadForEarlierStudy(path, sets, kinds)
+        : ExperimentFile.Load(path, sets, kinds);
+
+    private CheckedFile LoadCandidate(string path, string[] sets, IReadOnlyDictionary<string, string> values, bool triesSeeds)
     {
         // A tuned seed would move the seeds that the study reports.
         var tuned = values.Where(value => value.Key != "seed" || !triesSeeds).Select(value => $"{value.Key}={value.Value}");
-        var file = CheckedFile.Load("run", [path], [.. sets, .. tuned], catalogue, loadsData ? _recent : null).Single();
-        return new(values, file.Experiment with { Recent = _recent });
+        var file = CheckedFile.Load("run", [path], [.. sets, .. tuned], catalogue, read: ReadFile).Single();
+        return file with { Experiment = file.Experiment with { Recent = _recent } };
     }
 
     // Null if the file is valid only with the tuned values.
@@ -95,7 +116,7 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue)
     {
         try
         {
-            return ExperimentFile.Load(path, sets, catalogue);
+            return ReadFile(path, sets, catalogue);
         }
         catch (InputException)
         {

@@ -14,16 +14,19 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     /// <param name="sets">Assignments, the same for all.</param>
     /// <param name="catalogue">What they may name.</param>
     /// <param name="recent">Reads the data, to check, too, what only they can tell of a run in this process; null: not checked.</param>
+    /// <param name="read">Reads one file; null uses <see cref="ExperimentFile.Load"/>.</param>
     /// <exception cref="InputException">Some are wrong; all faults of all files.</exception>
     public static IReadOnlyList<CheckedFile> Load(
-        string command, string[] paths, string[] sets, Catalogue catalogue, RecentSource? recent = null)
+        string command, string[] paths, string[] sets, Catalogue catalogue, RecentSource? recent = null,
+        Func<string, string[], Catalogue, Experiment>? read = null)
     {
+        read ??= ExperimentFile.Load;
         var (files, faults) = (new List<CheckedFile>(), new List<string>());
         foreach (var path in paths)
         {
             try
             {
-                var file = new CheckedFile(path, sets, ExperimentFile.Load(path, sets, catalogue) with { Recent = recent });
+                var file = new CheckedFile(path, sets, read(path, sets, catalogue) with { Recent = recent });
                 if (recent is not null)
                     file.Naming(() => Simulator.Load(file.Experiment));
                 files.Add(file);

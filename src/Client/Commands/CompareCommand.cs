@@ -80,12 +80,12 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             return;
         }
 
-        // Other tables in the study's own directory would no longer verify, and neither would today's in a study of format 1.
+        // Other tables in the study's own directory would no longer verify, and neither would today's in an earlier study.
         var (guard, table) = (new InputGuard([TableIn(directories[0])]), TableIn(parsed.GetValue(_output)!));
         if (parsed.GetResult(_output) is { Implicit: false } && options != new ComparisonOptions())
             guard.Check("--out", table);
         var compared = await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation);
-        await ShowStudyAsync(parsed, compared, keepsTables: study.Format == 1 && guard.InputAt(table) is not null);
+        await ShowStudyAsync(parsed, compared, keepsTables: study.IsUncorrected && guard.InputAt(table) is not null);
 
         static string TableIn(string folder) => Path.Combine(folder, "table.csv");
     }

@@ -19,9 +19,11 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     public async Task ExecuteAsync(
         ParseResult parsed, StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
     {
-        var study = await Task.Run(() => Plan(new ArmLoader(request, catalogue).Load(cancellation)), cancellation);
-        foreach (var warning in study.Warnings)
-            terminal.Error.WriteLine($"warning: {warning}");
+        var validator = new RunValidator(request.Seeds, cancellation);
+        var loader = new ArmLoader(request, catalogue, StudyFile.Read(folder), validator);
+        var study = await Task.Run(() => Plan(loader.Load(cancellation)), cancellation);
+        foreach (var warning in validator.Warnings.Concat(study.Warnings))
+            Warn(warning);
         var isSilent = displays.IsQuiet(parsed) || displays.IsJson(parsed);
         IStudyTable table;
         using (var display = new StudyDisplay(terminal, study))
@@ -54,13 +56,15 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             JsonLines.Write(terminal, Json(table));
         else
             terminal.Out.WriteLine($"\n{table}\ntable and figure: {folder}");
+        foreach (var warning in study.TableWarnings)
+            Warn(warning);
 
         Study Plan(PlannedArm[] arms)
         {
             var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
             foreach (var (i, arm) in arms.Index())
                 InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
-            return new(folder, arms, request.Seeds, ServedBy(terminal, server), request.Measure);
+            return new(folder, arms, request.Seeds, ServedBy(terminal, server), request.Measure) { Warn = Warn };
         }
     }
 
@@ -75,6 +79,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         from result in setting.Index()
         let differsIn = differences.Where(key => key.Values[result.Index] != key.Values[0]).Select(key => key.Name)
         select With(result.Item.Arm.Setting, Json(result.Item.Arm, result.Item.Row, setting.Key, [.. differsIn]));
+
+    private void Warn(string warning) => terminal.Error.WriteLine($"warning: {warning}");
 
     // The line of a sweep also has the values of the varied keys.
     private static JsonObject With(Setting setting, object content)

@@ -38,7 +38,7 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
         yield return ("messages", $"{report.Messages} per mixing step");
         if (report.IsDoublyStochastic)
         {
-            yield return ("lambda", NumberFormat.Number(report.Lambda));
+            yield return ("lambda", NumberFormat.Number(report.Lambda) + (report.PeriodLength > 1 ? " for the first graph" : ""));
             yield return ("spectral gap", NumberFormat.Number(report.SpectralGap));
         }
 

@@ -43,6 +43,8 @@ internal sealed class PlainDisplay(Terminal terminal) : IRunDisplay
         var rounds = progress.Plan.Rounds;
         if (round.Round % Math.Max(1, rounds / Lines) == 0 || round.Round == rounds)
             terminal.Out.WriteLine($"round {round.Round}/{rounds}: {progress}");
+        if (progress.Warning is { } warning)
+            terminal.Out.WriteLine($"warning: {warning}");
     }
 
     public void Waits(string why) => terminal.Out.WriteLine($"waiting: {why}");

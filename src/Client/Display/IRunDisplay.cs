@@ -61,6 +61,10 @@ internal sealed record PlanView(
     [JsonIgnore]
     public bool IsDecentralised { get; init; }
 
+    /// <summary>The test accuracy of a constant prediction, or null if it is unknown.</summary>
+    [JsonIgnore]
+    public double? ChanceAccuracy { get; init; }
+
     /// <summary>One line, and one for each note.</summary>
     public override string ToString() =>
         $"{Name}: {Algorithm}, {Clients} clients, {Parameters:N0} parameters, {Rounds} rounds"

@@ -5,7 +5,12 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
 {
     public void Started(PlanView plan) => Write("started", plan, plan.Notes.Count == 0 ? "notes" : "");
 
-    public void Finished(RoundRecord round, RunProgress progress) => Write("round", round);
+    public void Finished(RoundRecord round, RunProgress progress)
+    {
+        Write("round", round);
+        if (progress.Warning is { } warning)
+            terminal.Error.WriteLine($"warning: {warning}");
+    }
 
     public void Waits(string why) => Write("waiting", new { Message = why });
 
@@ -20,6 +25,7 @@ internal sealed class JsonDisplay(Terminal terminal) : IRunDisplay
         end.Observations,
         end.Privacy,
         Note = end.Remark,
+        Extra = progress.ClientAccuracies.ToDictionary(one => one.Measure.Column, one => one.Value),
     }, end.Privacy is null ? "privacy" : "", end.Remark is null ? "note" : "");
 
     private void Write(string what, object content, params string[] without)

@@ -68,7 +68,7 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         var same = key.Section is null ? null : SameAs(key.Section);
         var allowed = hasHeading(inner) ? $"[a section](#{inner.Replace(".", "")})"
             : key.Section is null ? Merged(uses, use => Allowed.Values(use.Key))
-            : same ?? (key.TakesTrue ? "true or a mapping" : "a mapping");
+            : same ?? DescribeSection(key);
         var link = uses[0].Kind is null ? Link([key.Format]) : "";
         var summary = Merged(uses, use => use.Key.Summary);
         yield return new($"`{prefix}{key.Name}`", with, Merged(uses, Default), allowed, summary + link);
@@ -77,6 +77,13 @@ internal sealed class KeyTable(Func<string, bool> hasHeading)
         foreach (var row in Rows(section, inner, $"{prefix}{key.Name}."))
             yield return row.With == "" ? row with { With = with } : row;
     }
+
+    private static string DescribeSection(Key key) => key switch
+    {
+        { Kind: OptionKind.Sections } => "a list of mappings",
+        { TakesTrue: true } => "true or a mapping",
+        _ => "a mapping",
+    };
 
     // Where a section that was described has all kinds and keys of another one.
     private string? SameAs(SectionSpec section)

@@ -34,6 +34,8 @@ internal sealed class LiveDisplay(Terminal terminal) : IRunDisplay
         _bar!.Description = Tables.Shown(
             $"{round.Round}/{progress.Plan.Rounds}  {Sparkline.Draw(progress.Curve, CurveWidth)}  {progress}");
         _bar.Value = round.Round;
+        if (progress.Warning is { } warning)
+            Observed([warning]);
     }
 
     public void Observed(IReadOnlyList<string> observations)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Starling.Runs.Observations;
 
 namespace Starling.Client.Display;
 
@@ -7,6 +8,7 @@ internal sealed class RunProgress(PlanView plan)
 {
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly List<double> _accuracies = [], _losses = [];
+    private readonly ChanceLevel _chance = new(plan.ChanceAccuracy, plan.Rounds);
 
     public PlanView Plan => plan;
 
@@ -27,6 +29,12 @@ internal sealed class RunProgress(PlanView plan)
 
     public double? BestAccuracy { get; private set; }
 
+    /// <summary>The last personal accuracy and mean node accuracy, if they are measured.</summary>
+    public IReadOnlyList<ClientAccuracy> ClientAccuracies { get; private set; } = [];
+
+    /// <summary>A warning that arose in the last round, or null.</summary>
+    public string? Warning { get; private set; }
+
     /// <summary>Test accuracy after each evaluated round; where there is none, the training loss.</summary>
     public IReadOnlyList<double> Curve => _accuracies.Count > 0 ? _accuracies : _losses;
 
@@ -41,7 +49,9 @@ internal sealed class RunProgress(PlanView plan)
 
     /// <summary>How the run stands, in one line.</summary>
     public override string ToString() =>
-        $"accuracy {NumberFormat.Percent(Accuracy)}, loss {NumberFormat.Number(TrainLoss ?? TestLoss)}, "
+        $"accuracy {NumberFormat.Percent(Accuracy)}, "
+        + string.Concat(ClientAccuracies.Select(one => $"{one.Measure.Title} {NumberFormat.Percent(one.Value)}, "))
+        + $"loss {NumberFormat.Number(TrainLoss ?? TestLoss)}, "
         + $"{NumberFormat.Bytes(Bytes)}, {Speed}, {NumberFormat.Duration(Left)} left";
 
     /// <summary>Adds a finished round; values that were not evaluated keep their last value.</summary>
@@ -55,6 +65,9 @@ internal sealed class RunProgress(PlanView plan)
             _accuracies.Add(accuracy);
         if (round.TrainLoss is { } loss)
             _losses.Add(loss);
+        if (ClientAccuracy.ReadAll(round).ToArray() is [_, ..] measured)
+            ClientAccuracies = measured;
+        Warning = round.Round > plan.DoneRounds ? _chance.CheckRound(round) : null;
         TrainLoss = round.TrainLoss ?? TrainLoss;
         TestLoss = round.TestLoss ?? TestLoss;
         Accuracy = round.TestAccuracy ?? Accuracy;

@@ -1,3 +1,5 @@
+using Starling.Runs.Observations;
+
 namespace Starling.Client.Display;
 
 /// <summary>Displays the progress of a run in this process.</summary>
@@ -47,6 +49,7 @@ internal sealed class RunWatch(Terminal terminal, IRunDisplay display) : IRunObs
             roundsDone, setup.Notes)
         {
             IsDecentralised = experiment.IsDecentralised,
+            ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
         };
         _progress = new RunProgress(plan);
         foreach (var row in roundsDone > 0 ? MetricsCsv.Read(new RunFolder(directory).Metrics).Take(roundsDone) : [])

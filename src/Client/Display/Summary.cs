@@ -12,11 +12,13 @@ internal static class Summary
         var cloud = progress.Bytes - progress.BytesUp - progress.BytesDown;
         string[] links = isDecentralised ? ["sent"] : cloud > 0 ? ["up", "down", "cloud"] : ["up", "down"];
         long[] bytes = isDecentralised ? [progress.Bytes] : [progress.BytesUp, progress.BytesDown, cloud];
-        Tables.Write(terminal, ["rounds", "accuracy", "best", "train loss", "test loss", .. links, "time"], [(string[])
+        var ofClients = progress.ClientAccuracies.Select(one => one.Measure.Title);
+        Tables.Write(terminal, ["rounds", "accuracy", "best", .. ofClients, "train loss", "test loss", .. links, "time"], [(string[])
         [
             $"{progress.Round}",
             NumberFormat.Percent(progress.Accuracy),
             NumberFormat.Percent(progress.BestAccuracy),
+            .. progress.ClientAccuracies.Select(one => NumberFormat.Percent(one.Value)),
             NumberFormat.Number(progress.TrainLoss),
             NumberFormat.Number(progress.TestLoss),
             .. bytes.Take(links.Length).Select(count => NumberFormat.Bytes(count)),

@@ -11,7 +11,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     private volatile bool _hasAnswered;
 
     /// <summary>Runs an experiment to its end, unless its run directory is there already.</summary>
-    /// <returns>The run directory, or null if it diverged: a server sends no directory then.</returns>
+    /// <returns>The run directory, or null if it must run in this process. A server sends no directory for a diverged run.</returns>
     /// <exception cref="StarlingException">It did not come to its end; the reason is on the terminal.</exception>
     public string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
     {
@@ -20,10 +20,22 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
             return there.Path;
         if (known.Find(setup) is { } earlier && Manifest.Read(earlier.Manifest).Status == "diverged")
             return earlier.Path;
+        if (NeedsEarlierRules(setup))
+        {
+            terminal.Error.WriteLine(
+                $"warning: {experiment.Name}, seed {experiment.Seed} runs on this machine, because this study keeps the rules of an "
+                + "earlier version, which a server does not apply to new runs.");
+            return null;
+        }
+
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
         var record = new RemoteRunRecord(experiment.Output.Directory, setup);
         return RunAsync(experiment, record, observer, cancellation).GetAwaiter().GetResult();
     }
+
+    // A server would also record the spectral gap of a cycle by another definition.
+    private static bool NeedsEarlierRules(RunSetup setup) => setup.Experiment.SkipsCorrections
+        && (EarlierStudyNotes.DescribeRun(setup).Any() || setup.Mixing?.Period.Count > 1);
 
     private async Task<string?> RunAsync(
         Experiment experiment, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)

@@ -112,6 +112,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
                 // Earlier servers send only the algorithm's name.
                 IsDecentralised = experiment.Decentralised || AlgorithmCatalogue.All.Any(
                     entry => entry.Name == experiment.Algorithm && entry.Kind == AlgorithmKind.Gossip),
+                ChanceAccuracy = experiment.ChanceAccuracy > 0 ? experiment.ChanceAccuracy : null,
             };
             _progress = new RunProgress(plan);
             display.Started(plan);

@@ -9,6 +9,7 @@ internal static class Allowed
         {
             OptionKind.Text => key.PatternText ?? "a string",
             OptionKind.Number => "a number" + Range(key),
+            OptionKind.Integer when key.PatternText is { } text => text,
             OptionKind.Integer => "an integer" + Range(key) + (key.TakesList ? " or a list of such integers" : ""),
             OptionKind.Seed => $"an integer from 0 to {ulong.MaxValue}",
             OptionKind.Boolean => "true or false",

@@ -59,7 +59,10 @@ internal static class ExperimentSchema
             PatternText = "auto, cpu, cuda, cuda:N or a list such as cuda:0,cuda:1",
             Default = "auto",
         },
-        new("parallelism", OptionKind.Integer, "Number of clients trained in parallel in this process; auto: one per core.")
+        new(
+            "parallelism", OptionKind.Integer,
+            "Number of clients trained in parallel in this process. auto is one per core, but one in total for a Python task, and one "
+                + "per GPU for a Python model on GPUs.")
         {
             Min = 1, Max = 4096, NullWord = "auto",
         },
@@ -68,7 +71,10 @@ internal static class ExperimentSchema
         Optional(
             "bilevel", "Bilevel optimisation, such as learning hyperparameters during training.", BilevelSchema.Keys,
             BilevelSchema.Validate),
-        Required("local", "The hyperparameters of local training.", LocalSchema.Keys, LocalSchema.Validate),
+        Required("local", "The hyperparameters of local training.", LocalSchema.Keys, LocalSchema.Validate) with
+        {
+            DefaultText = "required, except for a Python `Client`",
+        },
         Required("algorithm", "The algorithm.", Kinds(catalogue.Algorithms, "name"), CheckAlgorithm),
         new("compression", OptionKind.Section, "Sparsification or quantization of messages.")
         {

@@ -11,7 +11,7 @@ internal static class SecureSchema
         {
             Min = 1e-20, MinExclusive = false, Max = 1e20,
         },
-        new("bits", OptionKind.Integer, "Quantization width: bits per element of the sum, 16 or 32.") { Default = 32 },
+        new("bits", OptionKind.Integer, "Quantization width: bits per element of the sum.") { Default = 32, PatternText = "16 or 32" },
         Option.Count(
             "max_samples", null, "Maximum samples per client when updates are weighted by samples; required with external clients.") with
         {

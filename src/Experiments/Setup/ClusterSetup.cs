@@ -11,7 +11,7 @@ internal static class ClusterSetup
     {
         if (experiment.Data.Groups is not { } section)
             return prepare(data);
-        var groups = ClientGroups.From(section);
+        var groups = ClientGroups.From(section) with { Positions = ClientOrder.ShuffleForGroups(experiment, data.Partition.Clients) };
         data = data with { Groups = groups };
         return prepare(groups.Apply(data)) with { BeforeDrift = groups.FromRound > 1 ? prepare(data) : null };
     }

@@ -34,6 +34,26 @@ internal static class Corrections
         "attack: the mean model, mean_node_accuracy and consensus_distance include the attackers' models",
         setup => setup is { IsGossip: true, Attack: not null });
 
+    public static Correction ShuffledWidths { get; } = new(
+        "shuffled-widths",
+        "algorithm.widths: a client's width and its data both follow from its index, so they can coincide with every seed",
+        setup => ClientOrder.AreWidthsConfounded(setup.Experiment, setup.Clients));
+
+    public static Correction ShuffledGroups { get; } = new(
+        "shuffled-groups",
+        "data.groups: a client's group and its share of the data both follow from its index, so they can coincide with every seed",
+        setup => ClientOrder.AreGroupsConfounded(setup.Experiment));
+
+    public static Correction EdgeProbability { get; } = new(
+        "edge-probability",
+        "topology.p: disconnected graphs are discarded, so the edges of a sparse graph are more likely than p",
+        setup => setup.Experiment.Topology is { Kind: "erdos-renyi" } graph && graph.Options["redraw_every"] is not null);
+
+    public static Correction GraphHeader { get; } = new(
+        "graph-header",
+        "topology.path: the columns are read by position, although the header of the file describes another graph",
+        setup => GraphFiles.HasContradictingHeader(setup.Experiment));
+
     /// <summary>In the order in which resolved files list them, so add new ones at the end.</summary>
     public static IReadOnlyList<Correction> All { get; } =
     [
@@ -42,5 +62,9 @@ internal static class Corrections
         StaleStates,
         TrackerShares,
         HonestNodes,
+        ShuffledWidths,
+        ShuffledGroups,
+        EdgeProbability,
+        GraphHeader,
     ];
 }

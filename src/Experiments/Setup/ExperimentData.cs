@@ -14,6 +14,14 @@ internal static class ExperimentData
     /// <exception cref="InputException">A file or a value cannot be used, or the data are others than before.</exception>
     public static FederatedData Read(Experiment experiment)
     {
+        var data = ReadMatchingHash(experiment);
+        if (data.AmbiguousColumns is { } error)
+            experiment.LaterRules.Reject(error);
+        return data;
+    }
+
+    private static FederatedData ReadMatchingHash(Experiment experiment)
+    {
         var (wanted, isStored) = (experiment.Data.Sha256, experiment.LaterRules.IsStored);
         if (isStored && wanted is not null)
         {

@@ -29,6 +29,25 @@ internal static class GraphFiles
         [Option.File("path", "An NPZ file with the array W of shape (N, N) or (P, N, N).", FileFormat.Weights)],
         (o, nodes) => Naming(o.Text("path"), path => GraphSequence.FromWeights(nodes, ReadMatrices(path, nodes.Count))));
 
+    /// <summary>Whether the header of the experiment's edge list describes another graph than the positions of its columns do.</summary>
+    public static bool HasContradictingHeader(Experiment experiment)
+    {
+        var kind = experiment.Topology is null ? null : experiment.Catalogue.Topologies.Named(experiment.Topology.Kind);
+        if (kind != Edges && kind != Sequence)
+            return false;
+        var options = experiment.Topology!.Options;
+        try
+        {
+            var order = EdgeListHeader.FindColumns(options.Text("path"), kind == Sequence ? 3 : 2);
+            return (kind == Sequence && order[0] != 0) || (options["directed"] is true && order[^2] > order[^1]);
+        }
+        catch (InputException)
+        {
+            // Only a stored run gets this far with such a header.
+            return true;
+        }
+    }
+
     private static MixingSchedule Naming(string path, Func<string, MixingSchedule> make)
     {
         try
@@ -77,12 +96,13 @@ internal static class GraphFiles
     private static List<(int Line, int[] Numbers)> ReadLines(string path, Nodes nodes, int columns, string form, string example)
     {
         var lines = new List<(int, int[])>();
+        var order = nodes.IgnoresHeader ? [.. Enumerable.Range(0, columns)] : EdgeListHeader.FindColumns(path, columns);
         foreach (var (line, cells, values) in CsvText.ReadNumbers(path))
         {
             // NetworkX writes {} behind an edge that has no data.
             var numbers = cells[^1] == "{}" ? values[..^1] : values;
             lines.Add(numbers.Length == columns && Array.TrueForAll(numbers, IsIndex)
-                ? (line, Array.ConvertAll(numbers, number => (int)number))
+                ? (line, Array.ConvertAll(order, column => (int)numbers[column]))
                 : throw new InputException(
                     $"{path}:{line}: an edge must be {form}, such as '{example}', but this line is '{string.Join(' ', cells)}'."));
         }

@@ -9,7 +9,12 @@ internal static class GraphSetup
     public static MixingSchedule MixingOf(Experiment experiment, int clients, int mixings)
     {
         var (entry, (kind, options)) = (AlgorithmSetup.EntryOf(experiment), experiment.Topology!);
-        var mixing = experiment.Catalogue.Topologies.Named(kind).Create(options, new(clients, new(experiment.Seed), mixings));
+        var nodes = new Nodes(clients, new(experiment.Seed), mixings)
+        {
+            RedrawsUntilConnected = !experiment.Uses(Corrections.EdgeProbability),
+            IgnoresHeader = !experiment.Uses(Corrections.GraphHeader),
+        };
+        var mixing = experiment.Catalogue.Topologies.Named(kind).Create(options, nodes);
         var (isWalk, count) = (entry.Kind != AlgorithmKind.Gossip, mixing.Period.Count);
         var user = isWalk ? "a random walk" : entry.Name;
         if (count > 1 && (isWalk || entry.NeedsFixedTopology))

@@ -8,7 +8,7 @@ internal static class KeyNotes
     public static IEnumerable<string> Collect(RunSetup setup)
     {
         var (experiment, schedule) = (setup.Experiment, setup.Experiment.Schedule);
-        foreach (var note in PlugInSetup.Notes(setup))
+        foreach (var note in PlugInSetup.Notes(setup).Concat(DesignNotes.Collect(setup)))
             yield return note;
         if (schedule is { Kind: "rounds" } && schedule.Options.IntegerOrNull("wait_for") is { } wanted
             && MostUpdates(setup) is var updates && wanted > updates)
@@ -37,10 +37,10 @@ internal static class KeyNotes
                 + $"{experiment.Algorithm.Name} never compresses";
         }
 
-        if (AlgorithmSetup.EntryOf(experiment) is { NeedsLevels: true, HasPersonalModels: true } && !experiment.Evaluation.Personalised)
+        if (!experiment.Evaluation.Personalised && DescribeUnusedModel(experiment) is { } unused)
         {
-            yield return $"evaluation: with {experiment.Algorithm.Name}, train_loss and the test columns use a lower-level model that no "
-                + "client trains; set personalised: true to evaluate the clients' models";
+            yield return $"evaluation: with {experiment.Algorithm.Name}, train_loss and the test columns use {unused}; "
+                + "set personalised: true to evaluate the clients' models";
         }
 
         if (AlgorithmSetup.LateSteps(experiment) is > 0 and var late && experiment.Algorithm.Options.NumberOrNull("alpha") == 0)
@@ -70,6 +70,14 @@ internal static class KeyNotes
         ? (setup.Secure?.Drawn ?? setup.Participation).Participants(
             1, [.. Enumerable.Range(0, setup.Clients)], setup.Experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1).Length
         : setup.Clients;
+
+    private static string? DescribeUnusedModel(Experiment experiment) => DesignNotes.FindUsedModel(experiment) switch
+    {
+        UsedModel.Chosen => "only the model that most clients chose",
+        UsedModel.Personal when AlgorithmSetup.EntryOf(experiment).NeedsLevels => "a lower-level model that no client trains",
+        UsedModel.Personal => "the global model",
+        _ => null,
+    };
 
     private static IEnumerable<string> OfSecureSums(RunSetup setup)
     {

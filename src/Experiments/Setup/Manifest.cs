@@ -55,6 +55,10 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPersonalPart { get; init; }
 
+    /// <summary>Whether the algorithm trains or adapts a personal model for each client. It is written only if true.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPersonalModels { get; init; }
+
     /// <summary>
     /// The mean over clients of the total variation distance between a client's label distribution and the global one, 0 to 1. Null until
     /// the run has ended, without class labels, and above 100,000 clients.
@@ -63,7 +67,7 @@ public sealed record Manifest
     public double? LabelDistance { get; init; }
 
     /// <summary>
-    /// The spectral gap per gossip step, 1 − λ^(1/P) for a cycle of P mixing matrices, 0 to 1. Null until the run has ended, without a
+    /// The spectral gap per gossip step, (1 − λ)/P for a cycle of P mixing matrices, 0 to 1. Null until the run has ended, without a
     /// topology, for a graph that is resampled, and for matrices that are not doubly stochastic.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

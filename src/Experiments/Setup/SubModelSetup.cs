@@ -19,7 +19,10 @@ internal static class SubModelSetup
             width, model.SubModels![width].Layout, (double)model.SubModels[width].Multiplications / model.Multiplications)).ToArray();
         var clients = Enumerable.Range(0, population.Clients);
         if (experiment.Algorithm.Options.NanosecondsOrNull("budget") is not { } budget)
-            return new([.. clients.Select(client => listed[client % listed.Length])]);
+        {
+            var positions = ClientOrder.ShuffleForWidths(experiment, population.Clients) ?? clients;
+            return new([.. positions.Select(position => listed[position % listed.Length])]);
+        }
 
         var devices = experiment.Catalogue.Devices.Named(experiment.Devices!.Kind).Create(experiment.Devices.Options, population);
         SubModel[] widestFirst = [.. listed.OrderByDescending(sub => sub.Width)];
@@ -27,6 +30,11 @@ internal static class SubModelSetup
 
         SubModel Fitting(double perSample) => Array.Find(widestFirst, sub => sub.Cost * perSample <= budget) ?? widestFirst[^1];
     }
+
+    /// <summary>Whether different widths are assigned in turn, and neither by a budget nor by one entry per client.</summary>
+    public static bool RepeatsWidths(Experiment experiment, int clients) =>
+        WidthsOf(experiment) is { } widths && widths.Count < clients && widths.Distinct().Count() > 1
+        && experiment.Algorithm.Options.NanosecondsOrNull("budget") is null;
 
     private static IReadOnlyList<double>? WidthsOf(Experiment experiment) =>
         AlgorithmSetup.EntryOf(experiment).TrainsSubModels ? experiment.Algorithm.Options.List<double>("widths") : null;

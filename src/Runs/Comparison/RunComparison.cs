@@ -42,14 +42,18 @@ public sealed class RunComparison
             [
                 "run", "rounds", "final accuracy", "best accuracy", "final training loss", "bytes",
                 $"rounds to {target}", $"bytes to {target}", .. HasTimes ? [$"simulated time to {target}"] : (string[])[],
+                .. ClientMeasures.Select(measure => $"final {measure.Title}"),
             ];
         }
     }
 
+    private IEnumerable<Measure> ClientMeasures =>
+        new[] { Measure.PersonalAccuracy, Measure.NodeAccuracy }.Where(measure => _runs.Any(run => run.Has(measure)));
+
     private bool HasTimes => _runs.Any(run => run.Total(Budget.Seconds) is not null);
 
     /// <summary>The formatted rows, with one cell for each of <see cref="Columns"/>.</summary>
-    public IEnumerable<IReadOnlyList<string>> Table => Rows.Select(row => HasTimes ? row.Cells : row.Cells[..^1]);
+    public IEnumerable<IReadOnlyList<string>> Table => Rows.Zip(_runs, FormatRow);
 
     /// <summary><see cref="Table"/> as text, a line for each run.</summary>
     public override string ToString() =>
@@ -137,6 +141,12 @@ public sealed class RunComparison
         return run.Records.Count > 0
             ? (run, StudyRun.From(folder.Path, manifest, File.ReadAllText(folder.Experiment), run.Records))
             : throw new InputException($"{directory}: this run has no completed round; resume it with `starling resume {directory}`.");
+    }
+
+    private string[] FormatRow(ComparisonRow row, StudyRun run)
+    {
+        var finals = ClientMeasures.Select(one => run.Curve(one, Budget.Rounds).Select(point => (double?)point.Value).LastOrDefault());
+        return [.. HasTimes ? row.Cells : row.Cells[..^1], .. finals.Select(value => NumberFormat.Percent(value, 2))];
     }
 
     // Runs without a common metric still have a table and curves.

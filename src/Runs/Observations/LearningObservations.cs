@@ -33,10 +33,21 @@ internal static class LearningObservations
 
     /// <summary>The final model is no better than a constant answer.</summary>
     public static Observation NoBetterThanOneClass { get; } = new("no_better_than_one_class", run =>
-        run is { IsComplete: true, LargestClass: { } share } && run.Records is [.., { TestAccuracy: { } accuracy }] && accuracy <= share
-            ? $"The final test accuracy, {Percent(accuracy)}, is no better than always predicting the most frequent class "
-                + $"({Percent(share)}). {Better(run.Experiment)}"
+        run is { IsComplete: true, LargestClass: { } share } && run.Records is [.., { TestAccuracy: { } accuracy }]
+        && ChanceLevel.IsAtChance(accuracy, share)
+            ? $"The final test accuracy, {Percent(accuracy)}, is {ChanceLevel.Finding} ({Percent(share)}). {Better(run.Experiment)}"
             : null);
+
+    /// <summary>An unfinished run has been no better than a constant answer for a while.</summary>
+    public static Observation StaysAtChance { get; } = new("stays_at_chance", run =>
+    {
+        if (!run.IsRunning || run.IsComplete)
+            return null;
+        var chance = new ChanceLevel(run.LargestClass, run.Experiment.Rounds);
+        foreach (var record in run.Records)
+            chance.CheckRound(record);
+        return chance.Warning;
+    });
 
     /// <summary>Training loss fell while test loss rose.</summary>
     public static Observation Overfits { get; } = new("overfits", run =>

@@ -9,6 +9,9 @@ internal sealed record Observation(string Name, Func<ObservedRun, string?> In)
     public static IReadOnlyList<Observation> All { get; } =
     [
         LearningObservations.Exploded,
+        LearningObservations.StaysAtChance,
+        ModelObservations.NothingSent,
+        ModelObservations.Choices,
         ClientObservations.DrainedWeights,
         SecureObservations.Cut,
         SecureObservations.Coarse,

@@ -13,8 +13,11 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     /// <summary>Number of test samples.</summary>
     public int TestSamples { get; init; }
 
-    /// <summary>Share of the most frequent class among the test samples; null where there are none, or no classes.</summary>
+    /// <summary>Share of the most frequent class among the test samples; see <see cref="ChanceLevel.FindAccuracy"/>.</summary>
     public double? LargestClass { get; init; }
+
+    /// <summary>How many clients choose each of the server's final models; null with one model, and before the end.</summary>
+    public IReadOnlyList<int>? ClientsPerModel { get; init; }
 
     /// <summary>The mixing matrices; null with a server.</summary>
     public MixingSchedule? Mixing { get; init; }
@@ -53,17 +56,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
                 && setup is { TargetEpsilon: null } and not { NeedsProbabilities: true, Time.IsInRounds: false },
             Privacy = setup.Privacy,
             TestSamples = setup.Data.Test?.Count ?? 0,
-            LargestClass = setup.Data.Test is { Classes: > 0, Count: > 0, IsText: false } test
-                ? ShareOfLargestClass(test.Labels, test.Classes)
-                : null,
+            LargestClass = ChanceLevel.FindAccuracy(setup),
             Mixing = setup.Mixing,
         };
-
-    private static double ShareOfLargestClass(ReadOnlySpan<int> labels, int classes)
-    {
-        var counts = new int[classes];
-        foreach (var label in labels)
-            counts[label]++;
-        return (double)counts.Max() / labels.Length;
-    }
 }

@@ -29,6 +29,10 @@ internal sealed record ListedRun(
     /// <summary>The column of metrics.csv that both are of; empty where nothing was measured.</summary>
     public string Measure { get; init; } = "";
 
+    /// <summary>The accuracies other than <see cref="Measure"/>, by column, each averaged like <see cref="Result"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? OtherResults { get; init; }
+
     /// <summary>The last test accuracy, 0 to 1.</summary>
     public double? TestAccuracy { get; init; }
 
@@ -70,9 +74,7 @@ internal sealed record ListedRun(
         var keys = all.ToLookup(key => key.Name, key => key.Value);
         var measure = Studies.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
             && Array.Exists(curves.ValuesOf(measure.Column), value => value is not null));
-        var measured = measure is null ? [] : curves.Round.Zip(curves.ValuesOf(measure.Column)).Where(point => point.Second is not null)
-            .Select(point => (Round: point.First!.Value, Value: point.Second!.Value)).ToArray();
-        var late = measured.Where(point => point.Round > (1 - StudyRun.Late) * (Last(curves.Round) ?? 0)).ToArray();
+        double[] measured = measure is null ? [] : [.. curves.ValuesOf(measure.Column).OfType<double>()];
         var done = (int)(Last(curves.Round) ?? 0);
         return new(
             id, folder, keys["name"].FirstOrDefault(""), keys["seed"].FirstOrDefault("0"),
@@ -82,13 +84,32 @@ internal sealed record ListedRun(
             Group = Configuration.GroupOf(all),
             Experiment = experiment,
             Measure = measure?.Column ?? "",
-            Result = late.Length > 0 ? late.Average(point => point.Value) : null,
-            Best = measured.Length > 0 ? measure!.Best(measured.Select(point => point.Value)) : null,
+            Result = measure is null ? null : AverageLastQuarter(curves, measure),
+            OtherResults = measure is { IsShare: true } ? AverageOtherAccuracies(curves, measure) : null,
+            Best = measured.Length > 0 ? measure!.Best(measured) : null,
             WallSeconds = Last(curves.WallSeconds) ?? 0,
             TestAccuracy = Last(curves.TestAccuracy),
             TrainLoss = Last(curves.TrainLoss),
             Bytes = (long)(Last(curves.Bytes) ?? 0),
         };
+    }
+
+    private static double? AverageLastQuarter(RunCurves curves, Measure measure)
+    {
+        var start = (1 - StudyRun.Late) * (Last(curves.Round) ?? 0);
+        return curves.ValuesOf(measure.Column).Where((_, i) => curves.Round[i] > start).Average();
+    }
+
+    private static Dictionary<string, double>? AverageOtherAccuracies(RunCurves curves, Measure shown)
+    {
+        var results = new Dictionary<string, double>();
+        foreach (var measure in new[] { Studies.Measure.Accuracy, Studies.Measure.NodeAccuracy })
+        {
+            if (measure != shown && AverageLastQuarter(curves, measure) is { } result)
+                results[measure.Column] = result;
+        }
+
+        return results.Count > 0 ? results : null;
     }
 
     private static double? Last(double?[] values) => Array.FindLast(values, value => value is not null);

@@ -156,6 +156,10 @@ internal sealed record RunCurves(
 
     private static RunCurves OfColumns(string[] measured, Func<string, double?[]> column, bool isDecentralised)
     {
+        // Every run has this column, but only nodes fill it.
+        if (!isDecentralised)
+            measured = [.. measured.Where(name => name != Measure.NodeAccuracy.Column)];
+
         // As RoundRecord.BytesOfAll has it.
         var bytes = isDecentralised ? Sums(column("bytes_up")) : Sums([.. ExtraColumns.AllBytes.Select(column)]);
 
@@ -216,7 +220,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
     [
         .. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Select(column => column.Name)
             .Except([ExtraColumns.Epsilon.Name, "staleness_mean", ExtraColumns.Cut.Name, ExtraColumns.Silent.Name])
-            .Except([ExtraColumns.MinPushWeight.Name]),
+            .Except([ExtraColumns.MinPushWeight.Name, Measure.NodeAccuracy.Column]),
     ];
 
     /// <summary>The names that have a curve.</summary>

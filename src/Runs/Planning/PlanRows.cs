@@ -67,7 +67,12 @@ internal static class PlanRows
 
     private static IEnumerable<(string Name, string Text)> GraphRows(TopologyReport graph)
     {
-        var first = graph.PeriodLength > 1 ? $" in the first of {graph.PeriodLength} graphs" : "";
+        var first = graph switch
+        {
+            { PeriodLength: > 1 } => $" in the first of {graph.PeriodLength} graphs",
+            { Fixed: false } => " in the first random graph",
+            _ => "",
+        };
         yield return ("graph", $"{graph.Messages} messages per mixing step, {graph.MinDegree} to {graph.MaxDegree} neighbours{first}");
         if (!graph.IsDoublyStochastic)
         {
@@ -76,7 +81,7 @@ internal static class PlanRows
         }
 
         var note = graph.Note is { } text ? $"; {text}" : "";
-        yield return ("spectral gap", $"{Number(graph.SpectralGap)} (lambda {Number(graph.Lambda)}){first}{note}");
+        yield return ("spectral gap", $"{Number(graph.SpectralGap)} (lambda {Number(graph.Lambda)}{first}){note}");
         if (graph.PeriodLength > 1)
             yield return ("over a cycle", $"lambda {Number(graph.PeriodLambda)} in {graph.PeriodLength} mixing steps");
     }

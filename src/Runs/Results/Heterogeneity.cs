@@ -26,13 +26,20 @@ internal static class Heterogeneity
         return clients == 0 ? null : sum / clients;
     }
 
+    /// <summary>Whether a run recorded the gap of a cycle of graphs by another definition than the experiment would.</summary>
+    public static bool HasOtherGap(Manifest run, RunSetup setup) =>
+        setup.Mixing?.Period.Count > 1 && run.SpectralGap - SpectralGap(setup) is > Tolerance or < -Tolerance;
+
     /// <summary>See <see cref="Manifest.SpectralGap"/>.</summary>
-    public static double? SpectralGap(MixingSchedule mixing)
+    public static double? SpectralGap(RunSetup setup)
     {
-        var isResampled = mixing is { IsFixed: false, Period.Count: <= 1 };
-        if (isResampled || !mixing.IsDoublyStochastic)
+        if (setup.Mixing is not { IsDoublyStochastic: true } mixing || mixing is { IsFixed: false, Period.Count: <= 1 })
             return null;
         var report = TopologyReport.Of(mixing);
+
+        // Studies before format 4 record 1 − λ^(1/P), which is the same for a single graph.
+        if (report.PeriodLength > 1 && !setup.Experiment.SkipsCorrections)
+            return Math.Max(0, report.SpectralGap);
 
         // A root magnifies rounding errors, such as those of a cycle that averages exactly.
         var lambda = report.PeriodLambda < Tolerance ? 0 : PortableMath.Pow(report.PeriodLambda, 1.0 / report.PeriodLength);

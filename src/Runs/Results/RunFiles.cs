@@ -62,6 +62,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         {
             Times = run.Schedule?.Times,
             Resolution = SecureObservations.ResolutionOf(run),
+            ClientsPerModel = ModelObservations.CountChoices(run),
         };
         var manifest = ManifestOf("complete", records, hash) with { Observations = [.. Notes, .. Observation.Collect(observed)] };
         var timeline = Timeline.Create(setup, records.Count, run.Participants);
@@ -132,8 +133,9 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             Test = setup.Data.Test?.Sha256,
         },
         HasPersonalPart = setup.HasPersonalPart,
+        HasPersonalModels = DesignNotes.FindUsedModel(setup.Experiment) == UsedModel.Personal,
         LabelDistance = status is "complete" or "diverged" ? Heterogeneity.LabelDistance(setup.Data) : null,
-        SpectralGap = status is "complete" or "diverged" && setup.Mixing is { } mixing ? Heterogeneity.SpectralGap(mixing) : null,
+        SpectralGap = status is "complete" or "diverged" ? Heterogeneity.SpectralGap(setup) : null,
         Packages = Packages(),
         Classes = setup.Data.ClassNames,
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }

@@ -47,6 +47,7 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
             repeated > 0 ? $"Duplicate runs excluded (same experiment and seed): {repeated}." : null,
             .. arms.Where(arm => arm.Runs.DistinctBy(InputsOf).Count() > 1)
                 .Select(arm => $"The runs of {arm.Name} read different versions of an input file; check that this is intended."),
+            .. DescribeCorrections(arms),
         ];
         notes = [.. found.OfType<string>()];
         return arms;
@@ -69,6 +70,15 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>An arm with the first run of each seed.</summary>
     public static Arm FromRuns(string name, IReadOnlyList<StudyRun> runs) =>
         new(name, [.. runs.DistinctBy(run => run.Seed).OrderBy(run => run.Seed)]);
+
+    private static IEnumerable<string> DescribeCorrections(Arm[] arms) =>
+        from arm in arms
+        let settings = arm.Keys.Where(key => key.Key != Configuration.Corrections).Select(key => (key.Key, key.Value))
+        group arm by Configuration.GroupOf(settings) into same
+        where same.DistinctBy(arm => Configuration.ValueOf(Configuration.Corrections, arm.Keys)).Count() > 1
+        let earliest = same.MinBy(arm => arm.Keys.GetValueOrDefault(Configuration.Corrections, "").Length)!
+        select $"{string.Join(" and ", same.Select(arm => arm.Name))} have the same settings, but {earliest.Name} ran before a correction "
+            + "of Starling. `starling verify` on one of its runs says what is wrong with it.";
 
     // A file may belong to a seed, as a pretrained model does. If one seed has two versions, the files make different experiments.
     private static IEnumerable<StudyRun[]> ByInputs(StudyRun[] runs) =>

@@ -22,7 +22,15 @@ internal sealed record ComparisonOptions
     /// Whether to compute what studies of format 1 stored, in order to verify them. They did not check <see cref="Comparability"/>, scored
     /// each run on its own evaluations, and averaged exploded losses.
     /// </summary>
-    public bool AsFormat1 { get; init; }
+    public bool AsFormat1 => Format == 1;
+
+    /// <summary>
+    /// The study format whose rules apply. Before format 4, an algorithm with personal models got a verdict on its global model.
+    /// </summary>
+    public int Format { get; init; } = StudyFile.NewestFormat;
+
+    /// <summary>Whether <see cref="Measure"/> was filled in with the default, and not selected by the user.</summary>
+    public bool IsDefaultMeasure { get; init; }
 }
 
 /// <summary>An arm with its row, and the comparison that scored its runs.</summary>
@@ -168,6 +176,7 @@ internal sealed class ArmComparison
             return null;
         string[] tuned = [.. arm.Origin?.TunedKeys ?? [], .. Arms[0].Origin?.TunedKeys ?? []];
         return RunsOf(arm).Zip(RunsOf(Arms[0]), (run, baseline) => Comparability.Between(Measure, run, baseline, tuned)
+            ?? Comparability.FindUnusedModel(Measure, Options, run, baseline)
             ?? (Scored(run) is { } one && Scored(baseline) is { } other
                 ? Comparability.Between(one, other, Limit(budget, whose, run.Seed))
                 : null)).FirstOrDefault(obstacle => obstacle is not null);

@@ -92,6 +92,23 @@ internal static class Comparability
     /// <summary>Whether a measure scores a global model of which a part was never trained, because the clients keep it.</summary>
     public static bool IsUntrained(Measure measure, StudyRun run) => measure != Measure.PersonalAccuracy && run.HasPersonalPart;
 
+    /// <summary>Returns an obstacle if a measure scores a global model that the clients of one of the runs do not use, or null.</summary>
+    public static Obstacle? FindUnusedModel(Measure measure, ComparisonOptions options, params StudyRun[] runs)
+    {
+        if (options.Format <= StudyFile.LastUncorrectedFormat || measure == Measure.PersonalAccuracy || runs.Any(run => run.IsDiverged))
+            return null;
+        if (runs.Any(run => run.UsedModel == UsedModel.Chosen))
+            return new("personal models", "the table scores only one of the models among which the clients choose");
+
+        // The global model of an algorithm such as Ditto is trained too, so the user may ask for it.
+        var isSelected = options.Measure is not null && !options.IsDefaultMeasure;
+        if (isSelected || runs.All(run => run.UsedModel != UsedModel.Personal))
+            return null;
+        return new(
+            "personal models",
+            $"the table scores a global model that the clients do not use; to compare it anyway, add --measure {measure.Column}");
+    }
+
     /// <summary>
     /// Whether two runs read the same samples but only one normalises them. Their hashes may then differ, because large values are kept in
     /// float64 until they are normalised.

@@ -39,6 +39,7 @@ internal sealed class KnownRuns
     // The hash of an experiment has the names of its files alone: links or first parameters may have changed under them.
     private RunFolder? Find(RunSetup setup, string hash, Func<Manifest, bool> fits) => _runs
         .Where(run => run.Value.Hashes.Experiment == hash && HasSameCode(run.Value, setup) && fits(run.Value))
+        .Where(run => !Heterogeneity.HasOtherGap(run.Value, setup))
         .OrderBy(run => run.Value.Hashes.Final is null).ThenByDescending(run => run.Key, StringComparer.Ordinal)
         .Select(run => new RunFolder(run.Key))
         .FirstOrDefault(folder => setup.File.Inputs.All(input => IsIn(folder, input)));

@@ -76,6 +76,12 @@ internal sealed class Study
     /// <summary>What will limit the conclusions, as far as it is known before the first run; one sentence each.</summary>
     public IReadOnlyList<string> Warnings { get; }
 
+    /// <summary>What is wrong with the table of a study of an earlier format. It is set when the study has ended.</summary>
+    public IReadOnlyList<string> TableWarnings { get; private set; } = [];
+
+    /// <summary>Receives warnings about runs in progress, from one thread at a time.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>The number of runs, including tuning runs.</summary>
     public int Runs => _trials.Length + (_arms.Count * _file.Seeds.Count);
 
@@ -109,7 +115,7 @@ internal sealed class Study
         var folders = await _runner.RunAsync(run => ended(new(run, ++_done, IsTrial: false)), cancellation);
         var file = _file with
         {
-            Format = StudyFile.NewestFormat,
+            Format = Math.Max(_file.Format, StudyFile.LastUncorrectedFormat),
             Arms =
             [
                 .. _file.Arms.Select((arm, i) => arm with
@@ -119,7 +125,8 @@ internal sealed class Study
                 }),
             ],
         };
-        var table = file.Compare(Folder, new());
+        var table = file.Compare(Folder, new() { Format = file.Format });
+        TableWarnings = [.. EarlierStudyNotes.Collect(file, Folder, table.Results)];
         Write(table, Folder);
         file = file with { Looks = [.. file.Looks.Append(file.Seeds.Count).Distinct()] };
         file.Write(Folder);
@@ -172,7 +179,10 @@ internal sealed class Study
                from arm in _arms.Zip(experiments)
                select new PlannedRun(arm.First.Name, arm.Second with { Seed = seed }) { Setting = arm.First.Setting },
         ],
-        _elsewhere);
+        _elsewhere)
+    {
+        Warn = Warn,
+    };
 
     private async Task<IReadOnlyList<(Candidate Best, TuningResult? Tuning)>> ChooseAsync(
         Action<StudyStep> ended, CancellationToken cancellation)

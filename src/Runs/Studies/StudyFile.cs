@@ -17,10 +17,13 @@ internal sealed record StudyFile
     public const double LaterLevel = 0.01;
 
     /// <summary>
-    /// The version that is written. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. For format 1, see
-    /// <see cref="ComparisonOptions.AsFormat1"/>.
+    /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
+    /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
     /// </summary>
-    public const int NewestFormat = 3;
+    public const int NewestFormat = 4;
+
+    /// <summary>The last format whose runs use no correction. A study of an earlier format is completed in this one.</summary>
+    public const int LastUncorrectedFormat = 3;
 
     private static readonly JsonSerializerOptions _options = new()
     {
@@ -62,6 +65,10 @@ internal sealed record StudyFile
     /// <summary>The probability of any false claim in the table.</summary>
     [JsonIgnore]
     public double Level => Looks.Any(look => look < Seeds.Count) ? LaterLevel : FirstLevel;
+
+    /// <summary>Whether its runs, including those that have not started, keep the rules from before the corrections.</summary>
+    [JsonIgnore]
+    public bool IsUncorrected => Format <= LastUncorrectedFormat;
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>

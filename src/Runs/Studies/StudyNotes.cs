@@ -104,7 +104,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 
     private IEnumerable<string> Caveats()
     {
-        Arm[] untrained = [.. comparison.Arms.Where(arm => Comparability.IsUntrained(comparison.Measure, arm.Runs[0]))];
+        Arm[] untrained = [.. comparison.Arms.Where(arm => IsScoredOnUnusedModel(arm.Runs[0]))];
         if (untrained.Length > 0)
         {
             var tuning = untrained.Any(arm => arm.Origin?.TunedKeys.Count > 0) ? ", and neither are the results of its tuning" : "";
@@ -133,6 +133,17 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             yield return $"The data of {Names(others)} differs from that of {Baseline.Name}, so this is not a fair test of the algorithms.";
     }
 
+    private bool IsScoredOnUnusedModel(StudyRun run) => Comparability.IsUntrained(comparison.Measure, run)
+        || Comparability.FindUnusedModel(comparison.Measure, comparison.Options, run) is not null;
+
+    private IEnumerable<string> DescribeArmsAtChance() =>
+        from arm in comparison.Arms
+        let runs = comparison.RunsOf(arm)
+        let count = runs.Count(run => run.HasLearnedNothing)
+        where count > 0 && comparison.Measure != Measure.PersonalAccuracy
+        select $"{arm.Name} learned nothing in {count} of {runs.Count} {(runs.Count == 1 ? "run" : "runs")}: the final accuracy is at "
+            + $"chance level, {ChanceLevel.Finding}. Check its hyperparameters, such as local.learning_rate.";
+
     private static bool HasOtherData(StudyRun run, StudyRun baseline) => !run.IsDiverged && !baseline.IsDiverged
         && run.Manifest.Hashes.Data != baseline.Manifest.Hashes.Data && !Comparability.OnlyNormalisationDiffers(run, baseline);
 
@@ -144,6 +155,8 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
                 yield return $"{arm.Name}: the loss exploded in {runs} {(runs == 1 ? "run" : "runs")}; try a smaller local.learning_rate.";
         }
 
+        foreach (var note in DescribeArmsAtChance())
+            yield return note;
         foreach (var row in comparison.Rows)
         {
             if (row.IsSame)

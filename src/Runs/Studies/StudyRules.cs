@@ -55,7 +55,7 @@ internal static class StudyRules
     public static string HashOf(PlannedArm arm) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
         string.Join('\n', arm.Candidates.Select(one => TextOf(one.Experiment))))));
 
-    // Dropping a part of a study after seeing its table would invalidate the tests.
+    // Dropping a part of a study after seeing its table would invalidate the tests. An arm lists runs once it has been in a table.
     private static IEnumerable<string> ChangedPlan(StudyFile study, StudyFile former)
     {
         if (former.Baseline != study.Baseline)
@@ -66,23 +66,25 @@ internal static class StudyRules
                 + "`starling compare` with --measure";
         }
 
-        if (former.Arms.Select(arm => arm.Name).Except(study.Arms.Select(arm => arm.Name)).ToArray() is [_, ..] missing)
+        StudyArm[] reported = [.. former.Arms.Where(arm => arm.Runs.Count > 0)];
+        if (reported.Select(arm => arm.Name).Except(study.Arms.Select(arm => arm.Name)).ToArray() is [_, ..] missing)
             yield return $"this study also has {string.Join(", ", missing)}, and arms cannot be removed; list all arms";
-        if (former.Varied is null)
+        if (former.Varied is null || reported.Length == 0)
             yield break;
 
         // A value may be spelt differently, such as 1e-1 for 0.1.
         var settings = study.Arms.Select(study.SettingOf).ToHashSet();
         var hashes = study.Arms.Select(arm => arm.Experiment).ToHashSet();
-        var removed = former.Arms.GroupBy(former.SettingOf)
+        var removed = reported.GroupBy(former.SettingOf)
             .Where(same => !settings.Contains(same.Key) && !same.Any(arm => hashes.Contains(arm.Experiment))).Select(same => same.Key);
         if (string.Join("; ", removed) is { Length: > 0 } values)
             yield return $"this sweep also has {values}, and values cannot be removed; list all values";
         else if (study.Arms.All(arm => arm.Name == former.Baseline) && former.Arms[0].Experiment != study.Arms[0].Experiment
             && former.SettingOf(former.Arms[0]) is var first && first != study.SettingOf(study.Arms[0]))
             yield return $"the baseline of this sweep is {first}; list it first";
-        if (study.Seeds.Count < former.Seeds.Count)
-            yield return $"this sweep has {former.Seeds.Count} seeds, and seeds cannot be removed; use --seeds {former.Seeds.Count}";
+        var seeds = reported.Max(arm => arm.Runs.Count);
+        if (study.Seeds.Count < seeds)
+            yield return $"this sweep has {seeds} seeds, and seeds cannot be removed; use --seeds {seeds}";
     }
 
     // The groups of arms that differ only in their names, or in keys that do not affect the result.

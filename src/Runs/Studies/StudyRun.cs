@@ -66,6 +66,24 @@ internal sealed class StudyRun
         || (Manifest.Hashes.Test is null && Keys.GetValueOrDefault("model.parts.shared", "\"*\"") != "\"*\""
             && !Keys.ContainsKey("model.parts.adapters.rank") && !Keys.ContainsKey("model.parts.frozen"));
 
+    /// <summary>The model that clients use. For an algorithm of a plug-in, only the manifest can tell.</summary>
+    public UsedModel UsedModel
+    {
+        get
+        {
+            if (Manifest.HasPersonalModels)
+                return UsedModel.Personal;
+            var entry = AlgorithmCatalogue.All.FirstOrDefault(entry => entry.Name == Keys.GetValueOrDefault("algorithm.name"));
+            return entry?.FindUsedModel(ReadCount) ?? UsedModel.Global;
+
+            int ReadCount(string option) => (int)(Setting.NumberOf(Configuration.ValueOf($"algorithm.{option}", Keys)) ?? 1);
+        }
+    }
+
+    /// <summary>Whether the run ended at chance level.</summary>
+    public bool HasLearnedNothing =>
+        !HasPersonalPart && Manifest.Observations.Any(text => text.Contains(ChanceLevel.Finding, StringComparison.Ordinal));
+
     /// <summary>A short hash of each file that the run read, by name. Empty for a run on a server.</summary>
     public IReadOnlyDictionary<string, string> Inputs => field ??= InputVersions.In(new RunFolder(Folder).Inputs);
 

@@ -7,6 +7,9 @@ internal sealed record PlannedRun(string Arm, Experiment Experiment)
 {
     /// <summary>The setting of its arm.</summary>
     public Setting Setting { get; init; } = Setting.None;
+
+    /// <summary>Names the run in messages, such as "fedavg (alpha 0.1), seed 2".</summary>
+    public string Label => $"{Setting.Qualify(Arm)}, seed {Experiment.Seed}";
 }
 
 /// <summary>Runs an experiment to its end, or finds it among those that are there.</summary>
@@ -51,6 +54,9 @@ internal sealed class StudyRunner
     /// <summary>How many runs go on at once.</summary>
     public int Places { get; }
 
+    /// <summary>Receives warnings about runs in progress, from one thread at a time.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>Rounds of all runs together.</summary>
     public long Rounds { get; }
 
@@ -82,7 +88,7 @@ internal sealed class StudyRunner
             try
             {
                 stop.Token.ThrowIfCancellationRequested();
-                _folders[run] = Run(_runs[run].Experiment, threads, stop.Token);
+                _folders[run] = Run(_runs[run], threads, stop.Token);
                 lock (_lock)
                     ended(_runs[run]);
             }
@@ -115,9 +121,10 @@ internal sealed class StudyRunner
         }
     }
 
-    private string Run(Experiment experiment, int threads, CancellationToken cancellation)
+    private string Run(PlannedRun run, int threads, CancellationToken cancellation)
     {
-        var counter = new Counter(this);
+        var experiment = run.Experiment;
+        var counter = new Counter(this, run.Label);
         string folder;
         try
         {
@@ -129,6 +136,10 @@ internal sealed class StudyRunner
             // It counts: an arm that may diverge is never better.
             folder = counter.Folder!;
         }
+        catch (InputException e) when (_runs.Count > 1)
+        {
+            throw new InputException([.. e.Faults.Select(fault => $"{fault} (in {run.Label})")]);
+        }
 
         Interlocked.Add(ref _roundsDone, experiment.Rounds - counter.Rounds);
         if (counter.Folder is not null)
@@ -136,13 +147,8 @@ internal sealed class StudyRunner
         return folder;
     }
 
-    // Each has its part of the memory; states that do not fit are kept on the disk.
-    private string RunHere(Experiment experiment, Counter counter, CancellationToken cancellation)
-    {
-        var most = experiment.MaxMemory ?? (MemoryBudget.Limit / 2);
-        var one = Places == 1 ? experiment : experiment with { MaxMemory = most / Places };
-        return new Simulator(TimeProvider.System).RunMissing(one, _known.Value, counter, cancellation);
-    }
+    private string RunHere(Experiment experiment, Counter counter, CancellationToken cancellation) =>
+        new Simulator(TimeProvider.System).RunMissing(experiment, _known.Value, counter, cancellation, concurrentRuns: Places);
 
     // Twenty runs would leave more in checkpoints than in everything else.
     private static void DropCheckpoint(RunFolder folder)
@@ -151,8 +157,10 @@ internal sealed class StudyRunner
             Directory.Delete(checkpoint, recursive: true);
     }
 
-    private sealed class Counter(StudyRunner runner) : IRunObserver
+    private sealed class Counter(StudyRunner runner, string label) : IRunObserver
     {
+        private ChanceLevel? _chance;
+
         public int Rounds { get; private set; }
 
         public string? Folder { get; private set; }
@@ -160,6 +168,7 @@ internal sealed class StudyRunner
         public void Started(RunSetup setup, string directory, int roundsDone)
         {
             (Folder, Rounds) = (directory, roundsDone);
+            _chance = new(ChanceLevel.FindAccuracy(setup), setup.Experiment.Rounds);
             Interlocked.Add(ref runner._roundsDone, roundsDone);
         }
 
@@ -168,6 +177,10 @@ internal sealed class StudyRunner
             Rounds++;
             Interlocked.Increment(ref runner._roundsRun);
             Interlocked.Increment(ref runner._roundsDone);
+            if (_chance?.CheckRound(record) is not { } warning)
+                return;
+            lock (runner._lock)
+                runner.Warn?.Invoke($"{label}: {warning}");
         }
 
         public void Observed(IReadOnlyList<string> observations)

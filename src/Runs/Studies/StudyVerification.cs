@@ -47,11 +47,10 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         var study = StudyFile.Read(folder)
             ?? throw new InputException($"{folder}: {StudyFile.Name} not found; pass a study directory.");
         var arms = study.ReadArms(folder);
-        var options = study.WithMeasure(new() { AsFormat1 = study.Format == 1 });
-        var stored = study.Varied is null ? new ArmComparison(arms, options) : null;
-        var tableErrors = stored is null
-            ? StoredResults.ErrorsIn(folder, new SweepTable(new(arms, options)))
-            : StoredResults.ErrorsIn(folder, stored);
+        var table = study.Compare(folder, new() { Format = study.Format });
+        var tableErrors = table is SweepTable sweep
+            ? StoredResults.ErrorsIn(folder, sweep)
+            : StoredResults.ErrorsIn(folder, table.Results[0].Comparison);
         var all = (from arm in arms from run in arm.Runs select (Arm: arm.Setting.Qualify(arm.Name), Run: run)).ToArray();
         var count = Math.Min(most ?? all.Length, all.Length);
         var runs = Enumerable.Range(0, count).Select(i => all[(int)((long)i * all.Length / count)]).ToArray();
@@ -65,7 +64,7 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
             Diverged = runs.Count(run => run.Run.IsDiverged),
             Notes =
             [
-                .. stored is { Options.AsFormat1: true } ? Corrections(stored, new(arms, new())) : [],
+                .. EarlierStudyNotes.Collect(study, folder, table.Results),
                 .. runs.Zip(results).DistinctBy(run => run.First.Arm).SelectMany(run => run.Second.Notes.Select(note =>
                     note.Replace(run.First.Run.Folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))).Distinct(),
             ],
@@ -88,32 +87,5 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         }
 
         return results;
-    }
-
-    private static IEnumerable<string> Corrections(ArmComparison stored, ArmComparison today)
-    {
-        const string remedy = "`starling compare` on the study directory prints the corrected table.";
-        var numbers = new StudyNumbers(today);
-        foreach (var (then, now) in stored.Rows.Zip(today.Rows))
-        {
-            var cause = now.Obstacle is { } obstacle ? $"it is not comparable with {today.Rows[0].Name}: {obstacle.Explanation}"
-                : now.Diverged != then.Diverged ? $"the loss exploded in {now.Diverged - then.Diverged} of its runs"
-                : now.Mean != then.Mean && now.Mean is { } mean ? $"the rounds that all arms evaluated give {numbers.Text(mean)}"
-                : now.Verdict != then.Verdict && now.Wording != "" ? $"its verdict is {now.Wording}"
-                : null;
-            if (cause is not null)
-                yield return $"The stored row of {now.Name} is misleading, because {cause}. {remedy}";
-        }
-
-        foreach (var arm in today.Arms.Where(arm => arm.Origin!.TunedKeys.Count > 0))
-        {
-            foreach (var warning in arm.Origin!.TunedKeys.Select(key => Search.WarningOf(key)).OfType<string>())
-                yield return $"{arm.Name}: {warning}";
-            if (arm.Runs[0].Stops)
-                yield return $"{arm.Name}: its tuning runs stopped early, which favours slow learners. Rerun the study to tune it again.";
-        }
-
-        foreach (var difference in ArmDifferences.Find(today.Arms).Where(key => key.Values.Contains(Configuration.Unset)))
-            yield return $"The stored table may not mention that {difference.Name} differs between the arms. {remedy}";
     }
 }

@@ -30,7 +30,8 @@ internal sealed class SweepComparison
         _baselineSetting = names.Length > 1 ? null : Settings.First(setting => NameOf(setting) == Baseline);
         Arm[] paired = [.. arms.Select(arm => arm with { Runs = [.. arm.Runs.Where(run => seeds.Contains(run.Seed))] })];
         Measure = ArmComparison.MeasureOf([.. paired.SelectMany(arm => arm.Runs)], options);
-        Comparisons = WithinSettings(paired, options with { Baseline = null, Measure = Measure });
+        options = options with { Baseline = null, Measure = Measure, IsDefaultMeasure = options.Measure is null };
+        Comparisons = WithinSettings(paired, options);
         _results = Comparisons.SelectMany(comparison => comparison.Results).ToDictionary(result => (result.Arm.Name, result.Arm.Setting));
         Results = Tested([.. Comparisons.SelectMany(comparison => comparison.Results).Select(Related)]);
         _results = Results.ToDictionary(result => (result.Arm.Name, result.Arm.Setting));
@@ -139,6 +140,7 @@ internal sealed class SweepComparison
     {
         var (tuned, kind) = (result.Arm.Origin?.TunedKeys ?? [], result.Comparison.Options.Result);
         return result.Arm.Runs.Zip(baseline.Arm.Runs, (run, other) => Comparability.Between(Measure, run, other, tuned)
+            ?? Comparability.FindUnusedModel(Measure, result.Comparison.Options, run, other)
             ?? (result.Comparison.ScoreOf(run, kind) is { } one && baseline.Comparison.ScoreOf(other, kind) is { } two
                 ? Comparability.Between(one, two, budget: 0)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);

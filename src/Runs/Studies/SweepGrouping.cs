@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Starling.Runs.Studies;
 
 /// <summary>Arranges existing experiments as a sweep, for <c>compare --vary</c> and the dashboard.</summary>
-internal static class SweepGrouping
+internal static partial class SweepGrouping
 {
     private const string Name = "name";
 
@@ -15,7 +17,7 @@ internal static class SweepGrouping
     /// <summary>The keys, sections and recorded values that experiments can be plotted against.</summary>
     public static IEnumerable<string> AxesOf(IReadOnlyList<Arm> experiments)
     {
-        IReadOnlyDictionary<string, string>[] keys = [.. experiments.Select(experiment => experiment.Keys)];
+        var keys = ReadKeys(experiments);
         var differing = ArmDifferences.Find(experiments).Select(difference => difference.Name).Union(Configuration.Contrasting(keys))
             .Select(ArmDifferences.WithoutSelector).Where(key => SweepRules.ReasonAgainst(key) is null);
         var recorded = _sections.Keys.Where(name => experiments.All(experiment => RecordedBy(experiment, name) is not null));
@@ -30,7 +32,7 @@ internal static class SweepGrouping
     /// <exception cref="InputException">The experiments do not differ in an axis, or cannot be compared.</exception>
     public static SweepComparison Compare(IReadOnlyList<Arm> experiments, IReadOnlyList<string> axes, ComparisonOptions options)
     {
-        IReadOnlyDictionary<string, string>[] keys = [.. experiments.Select(experiment => experiment.Keys)];
+        var keys = ReadKeys(experiments);
         string[] varied = [.. axes.Select(axis => KeyOf(axis, keys))];
         string[] errors =
             [.. SweepRules.ErrorsOf(varied).Concat(axes.Zip(varied, (axis, key) => ErrorOf(axis, key, experiments)).OfType<string>())];
@@ -38,10 +40,11 @@ internal static class SweepGrouping
             throw new InputException(errors[0]);
         var values = Array.ConvertAll(varied, key => ArmDifferences.ValuesOf(key, keys));
         Setting[] settings = [.. experiments.Select((_, i) => new Setting(varied.Zip(values, (key, all) => (key, all[i])).ToDictionary()))];
-        string[] ignored = [.. varied, .. TunedKeys(experiments)];
+        string[] ignored = [.. varied, .. TunedKeys(experiments), Configuration.Corrections];
         var names = NamesOf(keys, settings, ignored, byName: false) ?? NamesOf(keys, settings, ignored, byName: true)
             ?? throw new InputException(
-                "--vary: several experiments have the same arm and setting, and differ only in input files or tuned keys; remove some.");
+                "--vary: several experiments have the same arm and setting, and differ only in input files, tuned keys or the version "
+                + "of Starling; remove some.");
         var arms = experiments.Select((experiment, i) => experiment with { Name = names[i], Setting = settings[i] });
         string[] order = [.. names.Distinct()];
         Arm[] sorted =
@@ -55,6 +58,24 @@ internal static class SweepGrouping
             Against = _sections.ContainsKey(axes[0]) ? axes[0] : null,
         };
     }
+
+    // A resolved file has only the name of an input, so different files of one name get their version, as in inputs/edges.csv@1a2b3c4d.
+    private static IReadOnlyDictionary<string, string>[] ReadKeys(IReadOnlyList<Arm> experiments)
+    {
+        // A file may belong to a seed, so only runs of the same seed show that experiments have different files.
+        var ambiguous = experiments.SelectMany(experiment => experiment.Runs).GroupBy(run => run.Seed, run => run.Inputs)
+            .SelectMany(inputs => Configuration.Contrasting([.. inputs])).ToHashSet();
+        return [.. experiments.Select(arm => arm.Keys.ToDictionary(key => key.Key, key => AddVersion(key.Value, arm)))];
+
+        string AddVersion(string value, Arm experiment) => InputPath().Replace(value, path =>
+        {
+            var name = path.Groups[1].Value;
+            return ambiguous.Contains(name) && experiment.Runs[0].Inputs.TryGetValue(name, out var hash) ? $"{path}@{hash}" : path.Value;
+        });
+    }
+
+    [GeneratedRegex("inputs/([A-Za-z0-9._-]+)")]
+    private static partial Regex InputPath();
 
     private static double? RecordedBy(Arm arm, string name) => name == Setting.LabelDistance ? arm.LabelDistance : arm.SpectralGap;
 
@@ -70,7 +91,8 @@ internal static class SweepGrouping
     {
         if (_sections.ContainsKey(axis) && experiments.FirstOrDefault(arm => RecordedBy(arm, axis) is null) is { } lacking)
             return $"--vary {axis}: the manifest.json of {lacking.Name} does not record this value; use --vary {key}.";
-        return experiments.Any(other => Configuration.Differ(key, experiments[0].Keys, other.Keys)) ? null
+        var keys = ReadKeys(experiments);
+        return keys.Any(other => Configuration.Differ(key, keys[0], other)) ? null
             : $"--vary {axis}: these runs do not differ in {key}; " + (string.Join(", ", AxesOf(experiments)) is { Length: > 0 } axes
                 ? $"use one of {axes}."
                 : "add runs with other values, or remove the option.");

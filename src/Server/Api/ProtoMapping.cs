@@ -12,6 +12,7 @@ internal static class ProtoMapping
     public static Proto.Experiment ToProto(this ExperimentInfo info) => new()
     {
         Notes = { info.Submission.Notes },
+        ChanceAccuracy = info.Submission.ChanceAccuracy ?? 0,
         Id = info.Id,
         Name = info.Submission.Name,
         State = Enum.Parse<State>($"{info.Status.Phase}"),

@@ -119,6 +119,7 @@ internal sealed class Submissions(
             Kernels = loaded.Kernels,
             Parameters = setup.Architecture.Parameters.Dim,
             Notes = loaded.Notes,
+            ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
         };
     }
 

@@ -67,6 +67,10 @@ internal sealed partial record Submission(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Kernels { get; init; }
 
+    /// <summary>The test accuracy of a constant prediction, or null. Earlier versions ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ChanceAccuracy { get; init; }
+
     /// <summary>Number of parameters d.</summary>
     public long Parameters { get; init; }
 
@@ -89,7 +93,7 @@ internal sealed partial record Submission(
             || (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false });
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
         var hasBackend = model == ResNetModel.Kind && experiment.Model.Options[ResNetModel.CpuBackend.Name] is not null;
-        if (experiment.Corrections is not null)
+        if (experiment.Corrections is not null || experiment.Model.Init.Word == ResNetModel.TorchvisionInit)
             return 10;
         if (model == ResNetModel.WithBatchNorm || hasBackend)
             return 8;

@@ -59,6 +59,14 @@ internal sealed partial record LinkColumns(LinkColumn From, LinkColumn To, LinkC
     /// <summary>Lists the headings of columns for a message.</summary>
     public static string Listed(IEnumerable<LinkColumn> columns) => string.Join(", ", columns.Select(column => $"'{column.Name}'"));
 
+    /// <summary>Returns the end of a link that a lower-case word names, or null.</summary>
+    public static LinkRole? FindEndpoint(string word) => word switch
+    {
+        "from" or "source" or "src" or "sender" => LinkRole.From,
+        "to" or "destination" or "dst" or "dest" or "target" or "receiver" => LinkRole.To,
+        _ => null,
+    };
+
     private static LinkColumn Recognise((int Index, string Name) column)
     {
         // NumPy writes "# " before the first heading.
@@ -71,8 +79,7 @@ internal sealed partial record LinkColumns(LinkColumn From, LinkColumn To, LinkC
         var (word, unit) = (match.Groups["word"].Value.ToLowerInvariant(), match.Groups["unit"].Value);
         var (role, size) = word switch
         {
-            "from" or "source" or "src" or "sender" when unit is "" or "host" => (LinkRole.From, (double?)1),
-            "to" or "destination" or "dst" or "dest" or "target" or "receiver" when unit is "" or "host" => (LinkRole.To, 1),
+            _ when FindEndpoint(word) is { } endpoint && unit is "" or "host" => (endpoint, (double?)1),
             "bandwidth" or "throughput" or "bitrate" or "rate" or "speed" or "bw" => (LinkRole.Rate, LinkUnits.OfRate(unit)),
             "latency" or "delay" => (LinkRole.Latency, LinkUnits.OfTime(unit)),
             "rtt" or "ping" => (LinkRole.RoundTrip, LinkUnits.OfTime(unit)),

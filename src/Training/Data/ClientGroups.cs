@@ -1,6 +1,6 @@
 namespace Starling.Training.Data;
 
-/// <summary>Key <c>data.groups</c>: client i belongs to group i mod G, and each group's samples are transformed in their own way.</summary>
+/// <summary>Key <c>data.groups</c>: clients join the groups in turn, and each group's samples are transformed in their own way.</summary>
 /// <param name="Count">Number of groups G.</param>
 /// <param name="Rotates">Whether images are rotated. If not, labels are shifted.</param>
 /// <param name="FromRound">The first round with the transformed samples, 1-based.</param>
@@ -10,7 +10,7 @@ internal sealed record ClientGroups(int Count, bool Rotates, int FromRound)
         "several clients hold the same sample, which can belong to only one group; use a disjoint data.partition, such as iid";
 
     public static Option Key { get; } = new(
-        "groups", OptionKind.Section, "Clustered data and concept drift: client i belongs to group i mod count, which changes its samples.")
+        "groups", OptionKind.Section, "Clustered data and concept drift: each client belongs to a group, which changes its samples.")
     {
         Traits = [Trait.ContinuousFeatures.Needed, Trait.ClientData.Needed],
         Validate = Validate,
@@ -33,7 +33,10 @@ internal sealed record ClientGroups(int Count, bool Rotates, int FromRound)
     public static ClientGroups From(OptionValues section) =>
         new(section.Integer("count"), section.Text("by") == "rotation", section.Integer("from_round"));
 
-    public int GroupOf(int client) => client % Count;
+    /// <summary>Each client's position in the order of assignment, shape (N), or null if it is the client's index.</summary>
+    public int[]? Positions { get; init; }
+
+    public int GroupOf(int client) => (Positions?[client] ?? client) % Count;
 
     /// <summary>Transforms all samples. A client's own follow its group, and sample j of a common test set is in group j mod G.</summary>
     /// <exception cref="InputException">The samples or their partition do not allow it.</exception>
@@ -41,12 +44,14 @@ internal sealed record ClientGroups(int Count, bool Rotates, int FromRound)
     {
         Check(data);
         var tests = data.ClientTests is { } own ? own with { Samples = Transform(own.Samples, own.Partition) } : null;
+        var train = Transform(data.Train, data.Partition);
         return data with
         {
-            Train = Transform(data.Train, data.Partition),
+            Train = train,
+            Notes = [.. data.Notes, .. DescribeLostClasses(data.Train, train)],
             Test = data.Test is null ? null
                 : data.Test == data.ClientTests?.Samples ? tests!.Samples
-                : Transform(data.Test, [.. Enumerable.Range(0, data.Test.Count).Select(GroupOf)]),
+                : Transform(data.Test, [.. Enumerable.Range(0, data.Test.Count).Select(sample => sample % Count)]),
             ClientTests = tests,
             Upper = data.Upper is { } upper ? upper with { Samples = Transform(upper.Samples, upper.Partition) } : null,
         };
@@ -61,6 +66,13 @@ internal sealed record ClientGroups(int Count, bool Rotates, int FromRound)
             v.Declare(Trait.ClassLabels.Needed.At("data.groups.by").By("labels").WithRemedy("use rotation"));
         if (v.Lists(Trait.SharedSamples, ClaimKind.Provides))
             v.Reject("data.groups", Shared);
+    }
+
+    private static IEnumerable<string> DescribeLostClasses(Dataset before, Dataset after)
+    {
+        var lost = string.Join(", ", before.Labels.ToArray().Except(after.Labels.ToArray()).Order());
+        if (lost != "")
+            yield return $"data.groups: after the labels are shifted, no training sample has class {lost}; use more clients per class";
     }
 
     private void Check(FederatedData data)

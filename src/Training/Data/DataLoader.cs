@@ -25,6 +25,7 @@ public static class DataLoader
         {
             ClassNames = isRegression ? null : data.ClassNames,
             Columns = data.Columns,
+            AmbiguousColumns = read.AmbiguousColumns,
             Notes = [.. data.Notes, .. NotesOf(source, options, read, spacing)],
             LossSpacing = spacing,
             JoinsClients = data.JoinsClients,

@@ -29,6 +29,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// <summary>The names of the feature columns, in the order of the features, or null if the source does not name them.</summary>
     internal IReadOnlyList<string>? Columns { get; init; }
 
+    /// <summary>The error for a new experiment if the feature columns were guessed and are probably wrong; otherwise null.</summary>
+    internal string? AmbiguousColumns { get; init; }
+
     /// <summary>Notes for the user on how the files were read, one line each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 

@@ -120,10 +120,10 @@ public sealed class DirectedGraphTests : IDisposable
     public void TheSpectralGap_IsThatOfTheCycle_AndMissingForUnbalancedRows()
     {
         // Averaging the two halves of a ring of six in turn has λ = 1/2, and the cycle has an empty graph between them.
-        Assert.Equal(1 - Math.Cbrt(0.5), GapOf(Graph("sequence", Halves, isDirected: false))!.Value, tolerance: 1e-6);
+        Assert.Equal(0.5 / 3, GapOf(Graph("sequence", Halves, isDirected: false))!.Value, tolerance: 1e-6);
         Assert.Null(GapOf(Graph("edges", Unbalanced)));
 
-        static double? GapOf(string graph) => Heterogeneity.SpectralGap(ExperimentSetup.Load(Digits.Of("sgp", graph)).Mixing!);
+        static double? GapOf(string graph) => Heterogeneity.SpectralGap(ExperimentSetup.Load(Digits.Of("sgp", graph)));
     }
 
     [Fact]

@@ -2,6 +2,7 @@
 "use strict";
 
 const SHORT = 4; // times that the longest line is longer than the shortest before a button offers to end with that one
+const CLIENT_ACCURACIES = ["personal_accuracy", "mean_node_accuracy"]; // their charts follow that of the global model
 
 class Curves {
   constructor(parent) {
@@ -179,6 +180,8 @@ class Curves {
       zoom: range => this.zoom(range), point: (id, x) => this.point(id, x), tools: [chart => this.enlarger(chart), ...SAVERS],
     });
     chart.figure.classList.toggle("large", (view.large || "").split(",").includes(kind.key));
+    if (CLIENT_ACCURACIES.includes(kind.key))
+      this.charts.get("test_accuracy").figure.after(chart.figure);
     this.charts.set(kind.key, chart);
   }
 

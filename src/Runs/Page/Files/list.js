@@ -8,7 +8,7 @@ const COLUMNS = [ // of an experiment's runs: what is shown, and by what rows ar
   { name: "experiment", isText: true, sort: ({ runs: [run] }) => `${run.name} ${run.algorithm}` },
   { name: "state", isText: true, show: ({ runs }) => statesOf(runs), sort: ({ runs }) => statesOf(runs) },
   { name: "rounds", show: ({ runs: [run] }) => roundsOf(run), sort: ({ runs: [run] }) => run.rounds_done },
-  { name: "result", show: resultOf, sort: ({ results }) => results.length > 0 ? mean(results) : null },
+  { name: "result", show: labelResults, sort: ({ results }) => results.length > 0 ? mean(results) : null },
   { name: "best", show: ({ runs: [run], best }) => shownResult(run, best), sort: ({ best }) => best },
   {
     name: "training loss", show: ({ losses }) => losses.length > 0 ? digits(mean(losses)) : "–",
@@ -29,6 +29,17 @@ function resultOf({ runs: [run], results }) {
     return shownResult(run, results[0]);
   const spread = deviation(results);
   return `${shownResult(run, mean(results))} ± ${resultKind(run)?.isLoss ? Number(spread.toPrecision(2)) : (100 * spread).toFixed(2)}`;
+}
+
+// The result. If clients or nodes use other models than the global one, each accuracy gets a labelled line.
+function labelResults(summary) {
+  const runs = counted(summary.runs).filter(run => run.other_results);
+  if (runs.length === 0)
+    return resultOf(summary);
+  const [{ measure, other_results: others }] = runs;
+  const labels = { personal_accuracy: "personal", mean_node_accuracy: "nodes", test_accuracy: "mean_node_accuracy" in others ? "averaged" : "global" };
+  const lines = Object.keys(others).map(key => `${labels[key]} ${resultOf({ runs, results: runs.map(run => run.other_results[key]) })}`);
+  return [`${labels[measure]} ${resultOf(summary)}`, ...lines].join("\n");
 }
 
 function statesOf(runs) {

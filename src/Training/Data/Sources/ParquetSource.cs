@@ -45,6 +45,8 @@ internal static class ParquetSource
 
         var source = Labelling.Load(rules, train, test);
         source = source with { Columns = names, Notes = [.. folder.Notes, .. notes, .. source.Notes] };
+        if (options["columns"] is null)
+            source = source with { AmbiguousColumns = FindAmbiguity(path, table, names) };
         return owners is null ? source : source.OwnedBy(owners, $"{path}, column '{clients}'");
     }
 
@@ -66,6 +68,20 @@ internal static class ParquetSource
             $"{path}: {List(left, Describe)} {(left.Length == 1 ? "is" : "are")} ignored, and the features are "
             + $"{List(features, column => column.Name)}; set data.columns to choose other columns.",
         ]);
+    }
+
+    // Numbers beside images, and a few integers beside lists, are usually ids or further labels.
+    private static string? FindAmbiguity(string path, ParquetTable table, string[] guessed)
+    {
+        const int MaxIdColumns = 3;
+        var features = table.Columns.Where(column => guessed.Contains(column.Name)).ToArray();
+        var mayBeIds = features.Length <= MaxIdColumns && Array.TrueForAll(features, column => column.IsInteger);
+        var rival = table.Columns.Except(features).FirstOrDefault(column => column.Holds == ParquetColumn.Pictures
+            ? table.HoldsImages(column)
+            : mayBeIds && column.IsUsable && column.Holds != ParquetColumn.Numbers);
+        return rival is null ? null
+            : $"{path}: the features could be {Describe(rival)} or {List(features, Describe)}; choose them, as in "
+                + $"data.columns: [{rival.Name}].";
     }
 
     private static string Describe(ParquetColumn column) => $"{column.Name} ({(column.IsIndex ? "an index" : column.Holds)})";

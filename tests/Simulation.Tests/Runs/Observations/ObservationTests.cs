@@ -45,7 +45,19 @@ public sealed class ObservationTests
             Run(_ => _round with { TestAccuracy = 0.1 }) with { LargestClass = 0.1 },
             "The final test accuracy, 10.0 %, is no better than always predicting the most frequent class (10.0 %). "
                 + "Try more rounds, or a different local.learning_rate.",
-            Run(_ => _round with { TestAccuracy = 0.101 }) with { LargestClass = 0.1 }),
+            Run(_ => _round with { TestAccuracy = 0.11 }) with { LargestClass = 0.1 }),
+        ["stays_at_chance"] = (
+            RunAtChance(from: 81),
+            "The test accuracy has been at chance level since round 81: 10.0 % is no better than always predicting the most frequent class "
+                + "(10.0 %). Consider stopping the run and trying a different local.learning_rate.",
+            RunAtChance(from: 82)),
+        ["nothing_sent"] = (
+            Run(_ => _round with { BytesUp = 0 }) with { Mixing = ExperimentSetup.Load(Digits.Of("dfedavg")).Mixing },
+            "No node sent a message, so each trained alone, and no node has the averaged model that is evaluated and saved. Check "
+                + "topology, participation and availability.",
+            Run(t => _round with { BytesUp = t / 100 }) with { Mixing = ExperimentSetup.Load(Digits.Of("dfedavg")).Mixing }),
+        ["model_choices"] = (
+            Run(_ => _round) with { ClientsPerModel = [5, 0, 1] }, "Clients that chose each of the 3 models: 5, 0, 1.", Run(_ => _round)),
         ["overfits"] = (
             Run(t => _round with { TrainLoss = 1.0 / t, TestLoss = 0.5 + (Math.Abs(t - 40) / 500.0) }),
             "The model overfits: since round 40 the training loss has fallen from 0.025 to 0.01, but the test loss has risen from 0.5 to "
@@ -188,6 +200,13 @@ public sealed class ObservationTests
         var experiment = Digits.Of("dfedavg", "rounds=100");
         return Run(round) with { Experiment = experiment, Mixing = ExperimentSetup.Load(experiment).Mixing };
     }
+
+    private static ObservedRun RunAtChance(int from) => Run(t => _round with { TestAccuracy = t < from ? 0.5 : 0.1 }) with
+    {
+        Experiment = Digits.Of("fedavg", "rounds=1000"),
+        LargestClass = 0.1,
+        IsRunning = true,
+    };
 
     private static ObservedRun Run(Func<int, RoundRecord> round, int[]? participants = null, params string[] sets)
     {

@@ -28,6 +28,19 @@ public sealed class ParquetSourceTests : IDisposable
     }
 
     [Fact]
+    public void NumbersBesideImages_AndIdsBesideLists_AreAmbiguous()
+    {
+        var images = new[] { new { img = Picture, coarse = 3, label = 1 } };
+        float[] list = [0.5f, 1];
+
+        Assert.Contains("data.columns: [img]", Load(images).AmbiguousColumns);
+        Assert.Contains("data.columns: [embedding]", Load([new { id = 7, embedding = list, label = 1 }]).AmbiguousColumns);
+        Assert.Null(Load(images, ("columns", new ValueList<string>(["coarse"]))).AmbiguousColumns);
+        Assert.Null(Load([new { age = 40, uuid = new byte[16], label = 1 }]).AmbiguousColumns);
+        Assert.Null(Load([new { weight = 0.5, history = list, label = 1 }]).AmbiguousColumns);
+    }
+
+    [Fact]
     public void TextLabels_AreNumbered() =>
         Assert.Equal(["cat", "dog"], Load([new { a = 1, label = "dog" }, new { a = 1, label = "cat" }]).ClassNames);
 

@@ -1,0 +1,58 @@
+namespace Starling.Client.Commands;
+
+/// <summary>Loads the runs of a study before the first one starts, because partitions and graphs can be invalid for some seeds.</summary>
+/// <param name="seeds">The number of seeds of the study.</param>
+/// <param name="cancellation">Stops the validation.</param>
+internal sealed class RunValidator(int seeds, CancellationToken cancellation)
+{
+    private readonly List<string> _warnings = [];
+    private ulong? _firstSeed;
+
+    /// <summary>The notes of the validated runs that make their results misleading.</summary>
+    public IEnumerable<string> Warnings => _warnings.Distinct();
+
+    /// <summary>Loads an experiment with each seed of the study. The first experiment determines the seeds.</summary>
+    /// <param name="file">The experiment.</param>
+    /// <param name="label">Names its arm and setting in warnings.</param>
+    /// <param name="finished">The number of seeds whose runs have ended. Only the first of those is loaded.</param>
+    /// <exception cref="InputException">It is invalid. The errors name the seed, unless the first two seeds fail alike.</exception>
+    public void ValidateSeeds(CheckedFile file, string label, int finished)
+    {
+        var first = _firstSeed ??= file.Experiment.Seed;
+        foreach (var index in Enumerable.Range(0, seeds).Where(index => index == 0 || index >= finished))
+        {
+            var seed = first + (ulong)index;
+            var errors = FindErrors(file, file.Experiment with { Seed = seed }, label);
+            if (errors.Count == 0)
+                continue;
+            if (index == 0 && (seeds == 1 || errors.SequenceEqual(FindErrors(file, file.Experiment with { Seed = seed + 1 }, label))))
+                throw new InputException(errors);
+            throw new InputException([.. errors.Select(error => $"{error} (at seed {seed})")]);
+        }
+    }
+
+    /// <summary>Loads the tuning run of a candidate, which has its own seed and fewer training samples.</summary>
+    /// <exception cref="InputException">It is invalid.</exception>
+    public void ValidateTrial(CheckedFile file, string label)
+    {
+        var trial = Search.Trial(file.Experiment, _firstSeed ??= file.Experiment.Seed);
+        if (FindErrors(file, trial, label) is [_, ..] errors)
+            throw new InputException([.. errors.Select(error => $"{error} (in a tuning run, at seed {trial.Seed})")]);
+    }
+
+    private IReadOnlyList<string> FindErrors(CheckedFile file, Experiment experiment, string label)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        try
+        {
+            var setup = file.Naming(() => Simulator.Load(experiment));
+            string[] notes = [.. EarlierStudyNotes.DescribeRun(setup), .. DesignNotes.Collect(setup)];
+            _warnings.AddRange(notes.Select(note => $"{label}: {note}"));
+            return [];
+        }
+        catch (InputException e)
+        {
+            return e.Faults;
+        }
+    }
+}

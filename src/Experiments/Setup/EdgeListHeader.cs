@@ -1,0 +1,84 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>Finds the columns of an edge list by the names in its header, such as <c>source,target,time</c>.</summary>
+internal static partial class EdgeListHeader
+{
+    private enum Role
+    {
+        Unknown,
+        Graph,
+        Sender,
+        Receiver,
+        Node,
+        Weight,
+    }
+
+    /// <summary>Returns the positions of the graph number, if there are three columns, and of the sender and the receiver.</summary>
+    /// <param name="path">The file. Without a header, its columns are in that order.</param>
+    /// <param name="columns">2, or 3 for a sequence of graphs.</param>
+    /// <exception cref="InputException">The header names other columns.</exception>
+    public static int[] FindColumns(string path, int columns)
+    {
+        foreach (var (index, line) in CsvText.Read(path, ReadLeadingLines).Index().Reverse())
+        {
+            var text = line.Trim().TrimStart('#', '%').Trim();
+            var separator = CsvText.Separators.FirstOrDefault(text.Contains, ' ');
+            var names = text.TrimEnd(separator).Split(separator).Where(name => separator != ' ' || name != "");
+            Role[] roles = [.. names.Select(FindRole)];
+
+            // A title such as "# a random graph" is not a header.
+            var endpoints = roles.Count(role => role is Role.Sender or Role.Receiver or Role.Node);
+            var isTabular = separator != ' ' && text == line.Trim();
+            if (roles.Length != columns || (endpoints < 2 && !isTabular))
+                continue;
+            return AssignColumns(roles) ?? throw new InputException(
+                $"{path}:{index + 1}: the header '{text}' does not name the columns of this topology; "
+                + $"use {(columns == 3 ? "graph, " : "")}sender and receiver, in any order.");
+        }
+
+        return [.. Enumerable.Range(0, columns)];
+    }
+
+    private static List<string> ReadLeadingLines(TextReader text)
+    {
+        var lines = new List<string>();
+        while (text.ReadLine() is { } line && !StartsWithNumber().IsMatch(line))
+            lines.Add(line);
+        return lines;
+    }
+
+    // Columns without a telling name keep their order. Returns null if the names contradict the format.
+    private static int[]? AssignColumns(Role[] roles)
+    {
+        Role[] wanted = roles.Length == 3 ? [Role.Graph, Role.Sender, Role.Receiver] : [Role.Sender, Role.Receiver];
+        if (roles.Length == 3 && !roles.Contains(Role.Graph) && roles[0] != Role.Unknown)
+            return null;
+
+        // In a list of single edges, t is the target.
+        var unnamed = new Queue<int>(Enumerable.Range(0, roles.Length).Where(i => !wanted.Contains(roles[i]) && roles[i] != Role.Weight));
+        if (unnamed.Count != wanted.Except(roles).Count())
+            return null;
+        return Array.ConvertAll(wanted, role => roles.Contains(role) ? Array.IndexOf(roles, role) : unnamed.Dequeue());
+    }
+
+    // The most telling word decides, as in FromNodeId or node_to.
+    private static Role FindRole(string name) => Word().Matches(name)
+        .Select(word => FindRoleOfWord(word.Value.ToLowerInvariant())).Where(role => role != Role.Unknown).DefaultIfEmpty().Min();
+
+    private static Role FindRoleOfWord(string word) => word switch
+    {
+        _ when LinkColumns.FindEndpoint(word) is { } endpoint => endpoint == LinkRole.From ? Role.Sender : Role.Receiver,
+        "origin" => Role.Sender,
+        "recipient" or "tgt" => Role.Receiver,
+        "graph" or "time" or "t" or "ts" or "timestamp" or "timestep" or "step" or "round" or "snapshot" or "slot" or "phase" => Role.Graph,
+        "node" or "vertex" or "a" or "b" or "u" or "v" or "i" or "j" => Role.Node,
+        "weight" or "w" => Role.Weight,
+        _ => Role.Unknown,
+    };
+
+    [GeneratedRegex("^[\\s\"]*[-+]?[0-9]")]
+    private static partial Regex StartsWithNumber();
+
+    [GeneratedRegex("[A-Z]?[a-z]+|[A-Z]+(?![a-z])")]
+    private static partial Regex Word();
+}

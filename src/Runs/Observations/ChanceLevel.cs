@@ -1,0 +1,59 @@
+using static Starling.Runs.Formatting.NumberFormat;
+
+namespace Starling.Runs.Observations;
+
+/// <summary>Detects, round by round, that a run stays at the accuracy of a constant prediction.</summary>
+/// <param name="chance">The result of <see cref="FindAccuracy"/>.</param>
+/// <param name="rounds">The total number of rounds.</param>
+internal sealed class ChanceLevel(double? chance, int rounds)
+{
+    /// <summary>Studies recognise the observation by these words, also in stored manifests, so they must not change.</summary>
+    public const string Finding = "no better than always predicting the most frequent class";
+
+    // A slow start is normal, so a warning needs a tenth of the run, within these limits.
+    private const int MinRounds = 5, MaxRounds = 20, MinEvaluations = 2;
+
+    // The share of a constant prediction's errors that a model may avoid by luck.
+    private const double Margin = 0.01;
+
+    private int _firstRound;
+    private int _evaluations;
+    private bool _hasWarned;
+
+    /// <summary>The warning if the run is at chance level after the rounds checked so far; otherwise null.</summary>
+    public string? Warning { get; private set; }
+
+    /// <summary>Returns the share of the most frequent test class, or null if the test accuracy does not describe the run.</summary>
+    public static double? FindAccuracy(RunSetup setup)
+    {
+        if (setup.Data.Test is not { Classes: > 0, Count: > 0, IsText: false } test || setup.HasPersonalPart
+            || AlgorithmSetup.ModelCount(setup.Experiment) > 1)
+            return null;
+        var counts = new int[test.Classes];
+        foreach (var label in test.Labels)
+            counts[label]++;
+        return (double)counts.Max() / test.Labels.Length;
+    }
+
+    /// <summary>Whether an accuracy is not noticeably above chance level. Both are from 0 to 1.</summary>
+    public static bool IsAtChance(double accuracy, double chance) => accuracy <= chance + (Margin * (1 - chance));
+
+    /// <summary>Takes the next round. Returns the warning when it first applies before the last round, and otherwise null.</summary>
+    public string? CheckRound(RoundRecord record)
+    {
+        if (chance is not { } share || record.TestAccuracy is not { } accuracy)
+            return null;
+        Warning = null;
+        _evaluations = IsAtChance(accuracy, share) ? _evaluations + 1 : 0;
+        if (_evaluations == 1)
+            _firstRound = record.Round;
+        if (_evaluations < MinEvaluations || record.Round - _firstRound + 1 < Math.Clamp(rounds / 10, MinRounds, MaxRounds))
+            return null;
+        Warning = $"The test accuracy has been at chance level since round {_firstRound}: {Percent(accuracy)} is {Finding} "
+            + $"({Percent(share)}). Consider stopping the run and trying a different local.learning_rate.";
+        if (_hasWarned || record.Round >= rounds)
+            return null;
+        _hasWarned = true;
+        return Warning;
+    }
+}
