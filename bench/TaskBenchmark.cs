@@ -9,14 +9,15 @@ internal static class TaskBenchmark
     private const string Script = "task.py";
     private const int Batch = 16;
 
-    private static readonly (int Size, int Steps)[] _workloads = [(224, 2), (32, 10)];
+    private static readonly Workload[] _workloads =
+        [new("Images", "loss", 224, 2), new("Images", "loss", 32, 10), new("OwnLoop", "fit", 32, 20)];
 
     /// <summary>Times rounds of one client on one core, and describes the result.</summary>
     /// <exception cref="StarlingException">There is no Python with the current PyTorch and torchvision.</exception>
     public static async Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
         var python = await BaselinePython.FindAsync(cancellation);
-        var rows = Cores.OnOne(() => Array.ConvertAll(_workloads, one => Row(python, one.Size, one.Steps, runs, cancellation)));
+        var rows = Cores.OnOne(() => Array.ConvertAll(_workloads, one => Row(python, one, runs, cancellation)));
         return $"""
             ## Tasks
 
@@ -27,22 +28,25 @@ internal static class TaskBenchmark
             thread, and run alternately on the same core, which the engine shares. Times and ratios are medians over {runs} pairs of
             rounds, after one pair as a warm-up.
 
-            {Cells.Table(["images", "steps per round", .. StepTimes.Headings], rows)}
+            {Cells.Table(["trained with", "images", "steps per round", .. StepTimes.Headings], rows)}
             """;
     }
 
-    private static string[] Row(BaselinePython python, int size, int steps, int runs, CancellationToken cancellation)
+    private static string[] Row(BaselinePython python, Workload workload, int runs, CancellationToken cancellation)
     {
+        var (kind, method, size, steps) = workload;
         using var program = python.Load(Script);
         using var baseline = python.Start(Script, $"{size}", $"{Batch}");
         var text = $$"""
             rounds: 1
-            data: { source: Images, clients: 1 }
-            model: { kind: Images, size: {{size}} }
+            data: { source: {{kind}}, clients: 1 }
+            model: { kind: {{kind}}, size: {{size}} }
             local: { steps: {{steps}}, batch_size: {{Batch}}, learning_rate: 0.01 }
             algorithm: { name: fedavg }
             """;
         var times = StepTimes.Measure(StepTimes.Load(text, program.AddTo(Catalogue.BuiltIn)), baseline, steps, runs, cancellation);
-        return [$"3×{size}×{size}", $"{steps}", .. times.Columns];
+        return [$"`{method}`", $"3×{size}×{size}", $"{steps}", .. times.Columns];
     }
+
+    private sealed record Workload(string Kind, string Method, int Size, int Steps);
 }

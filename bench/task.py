@@ -2,6 +2,7 @@
 
 import sys
 from pathlib import Path
+from typing import Iterable, List
 
 import torch
 from torch import nn
@@ -23,6 +24,17 @@ class Images(starling.Task):
 
     def data(self, train: bool) -> TensorDataset:
         return TensorDataset(torch.randn(64, 3, self.size, self.size), torch.arange(64) % 10)
+
+
+class OwnLoop(Images):
+    """The same with its own training loop."""
+
+    def fit(self, model: nn.Module, loader: Iterable[List[torch.Tensor]], step: starling.Step) -> None:
+        sgd = torch.optim.SGD(model.parameters(), lr=step.rate)
+        for images, labels in loader:
+            sgd.zero_grad()
+            F.cross_entropy(model(images), labels).backward()
+            sgd.step()
 
 
 def main() -> None:

@@ -8,6 +8,7 @@ from torch import Tensor, nn
 
 from . import seeds
 from .algorithm import Batch, Local
+from .task import Step
 from .task_data import references
 from .task_network import TaskNetwork, targets_of
 from .worker import Worker
@@ -38,6 +39,7 @@ class Objective(Local):
         if batch.labels is None or not isinstance(network := self._worker.own, TaskNetwork):
             return batch
         self._references[batch.number] = batch.inputs, batch.labels
+        network.step = Step(self.round, self.client, batch.number, is_training=True)
         with seeds.preserved():
             piece = network.piece(references(batch.inputs))
         targets = targets_of(piece)
@@ -66,6 +68,7 @@ class Objective(Local):
         if isinstance(network, TaskNetwork):
             # The algorithm may have changed the batch, so it is used as it is. The task's seeds must not reset the algorithm's.
             samples, labels = self._references[batch.number]
+            network.step = Step(self.round, self.client, batch.number, is_training=True)
             with seeds.preserved():
                 network.gradient(samples, labels, 1 / len(labels), batch=batch.inputs)
         else:

@@ -138,6 +138,8 @@ class Program:
         if not frames:
             return f"{self.path.name}: {what}"
         callers = "".join(f"\n  called from {self._name(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-2:-12:-1])
+        if context := vars(failure).get("starling_context"):
+            callers += f"\n  {context}"
         return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}"
 
     def _torch_kinds(self) -> Dict[str, Any]:

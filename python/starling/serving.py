@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from pathlib import Path
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Optional
 
 import numpy as np
 
@@ -15,6 +15,7 @@ from .connection import Arena, Connection
 from .imports import when_imported
 from .program import Program
 from .task_data import TaskData
+from .task_methods import TaskMethods
 
 
 class PlugInCalls:
@@ -37,8 +38,13 @@ class PlugInCalls:
         instructions = torch.__config__.show().split("CPU capability usage: ")[-1].split()[0].lower()
         return f"{python}; torch {torch.__version__}; {instructions}"
 
-    def task_samples(self, kind: str, options: Dict[str, Any], train: List[int], test: List[int], as_numpy2: bool) -> Dict[str, Any]:
-        return TaskData(self._program.task(kind, options), {}).describe(train, test, as_numpy2)
+    def task_samples(
+        self, kind: str, options: Dict[str, Any], train: List[int], test: List[int], as_numpy2: bool, methods: Optional[List[str]],
+        needs_labels: bool,
+    ) -> Dict[str, Any]:
+        task = self._program.task(kind, options)
+        has_weights = "sample_weights" in TaskMethods(task, methods).names
+        return TaskData(task, {}).describe(train, test, as_numpy2, has_weights, needs_labels)
 
 
 def main(path: str, files: Dict[str, bytes], torch_fault: str) -> None:

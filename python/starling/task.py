@@ -4,11 +4,26 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Dict, Iterable, List, Optional
+from typing import TYPE_CHECKING, Any, Dict, Iterable, List, NamedTuple, Optional
 
 if TYPE_CHECKING:
     from torch import Tensor
     from torch.nn import Module
+
+
+class Step(NamedTuple):
+    """The position in the run, which `Task.fit` and `Task.loss` receive. Outside of local training, the first three have their defaults."""
+
+    round: int = 0
+    """The round, from 1."""
+    client: Optional[int] = None
+    """The client, from 0."""
+    number: int = 0
+    """The local step within the round, from 0. It is 0 in `fit`."""
+    is_training: bool = False
+    """False during evaluation."""
+    rate: Optional[float] = None
+    """In `fit`, the round's learning rate. It is None in `loss`."""
 
 
 class Workload:
@@ -19,6 +34,7 @@ class Workload:
         Return the training or test samples, as anything with `len` and indexing. Return None for the test samples to hold some out.
 
         If your method also has an argument `client`, it is called for each client's ID, and every client keeps its own dataset.
+        A task may return a `DataLoader`, whose sampler, `collate_fn` and `drop_last` are then followed.
         """
         raise NotImplementedError(f"{type(self).__name__} must define data(self, train)")
 
@@ -40,6 +56,13 @@ class Task(Workload):
     Name the class as both `model.kind` and `data.source`. Samples stay in Python, and are read when a batch needs them. Only the parameters
     that require a gradient, and the buffers that training changes, are sent and stored. An annotated class attribute, such as
     `rank: int = 8`, is an option of the `model` section.
+
+    A task can also define these methods, with exactly these argument names:
+
+    - `fit(self, model, loader, step)` trains the module in place for one client and round. `step` is a `Step`.
+    - `optimizer(self, model, rate)` returns the PyTorch optimiser with which `loss` is minimised, if there is no `fit`.
+    - `evaluate(self, model, loader)` returns a dict of numbers for all samples of the loader.
+    - `sample_weights(self, data)` returns a weight >= 0 for each sample, by which training batches are drawn with replacement.
     """
 
     micro_batch: Optional[int] = None
@@ -55,7 +78,7 @@ class Task(Workload):
         raise NotImplementedError(f"{type(self).__name__} must define model(self)")
 
     def collate(self, samples: List[Any]) -> Any:
-        """Return the batch of a list of samples. The default is PyTorch's."""
+        """Return the batch of a list of samples. The default is PyTorch's. Add an argument `train` to tell training from evaluation."""
         from torch.utils.data import default_collate
 
         return default_collate(samples)
@@ -63,7 +86,7 @@ class Task(Workload):
     def loss(self, model: Module, batch: Any) -> Tensor:
         """
         Return the batch's mean loss. For a mapping, the default is `model(**batch).loss`. For a pair (x, y), it is the module's own
-        `loss(model(x), y)`, or else the loss that the key `model.loss` names.
+        `loss(model(x), y)`, or else the loss that the key `model.loss` names. Add an argument `step` to receive a `Step`.
         """
         return default_loss(self, model, batch, forward(model, batch))
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 import hashlib
 import sys
 from collections.abc import Mapping
-from typing import Any, Dict, List, NamedTuple, Optional, Sequence
+from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Sequence
 
 import numpy as np
 
 from . import options, seeds
-from .task import Workload
+from .task import Task, Workload
+from .task_samplers import LoaderSettings, describe_loader, read_loader
 
 FIELDS = 5
 """The float32 numbers of a reference: the dataset, then the row and the seed, each as its upper and lower 24 bits."""
@@ -48,6 +49,7 @@ class TaskData:
         self._task, self._name, self._expected = task, type(task).__name__, dict(fingerprints)
         self._datasets: Dict[int, Any] = {}
         self._is_repeatable = True
+        self.loaders: Dict[int, LoaderSettings] = {}
 
     def dataset(self, number: int) -> Any:
         """Return a dataset, or None if the task has no such test samples."""
@@ -56,6 +58,7 @@ class TaskData:
             # With one seed for all splits and clients, the parts of a dataset that the task divides at random do not overlap.
             seeds.seed_all(0)
             data = self._task.data(not is_test, **({"client": client} if has_client_datasets(self._task) else {}))
+            data = self._unwrap_loader(number, data)
             if not (is_test and data is None or hasattr(data, "__len__") and hasattr(data, "__getitem__")):
                 raise TypeError(
                     f"{self._name}.data returned a {type(data).__name__}; return a dataset with len and indexing, because Starling forms "
@@ -68,13 +71,24 @@ class TaskData:
 
     def samples(self, samples: Sequence[Reference]) -> List[Any]:
         """Read samples. Their seeds determine every random transform."""
-        for number in {sample.dataset for sample in samples}:
-            self._verify(number)
+        self.verify(samples)
         return [self._read(sample) for sample in samples]
 
-    def describe(self, train: Sequence[int], test: Sequence[int], as_numpy2: bool = False) -> Dict[str, Any]:
-        """Return what the engine needs to partition the datasets of the given clients: their sizes, fingerprints, labels and groups."""
-        parts = []
+    def verify(self, samples: Sequence[Reference]) -> None:
+        """Create the datasets of samples, which reseeds the generators, and compare their fingerprints."""
+        for number in {sample.dataset for sample in samples}:
+            self.dataset(number)
+            self._verify(number)
+
+    def describe(
+        self, train: Sequence[int], test: Sequence[int], as_numpy2: bool = False, has_weights: bool = False, needs_labels: bool = False,
+    ) -> Dict[str, Any]:
+        """
+        Return what the engine needs to partition the datasets of the given clients: their sizes, fingerprints, labels and groups.
+
+        `has_weights` says whether to call `sample_weights`. With `needs_labels`, all samples are read if the labels are not known otherwise.
+        """
+        parts: List[Dict[str, Any]] = []
         for split, clients in enumerate((train, test)):
             for number in (2 * client + split for client in clients):
                 if (data := self.dataset(number)) is None:
@@ -82,13 +96,86 @@ class TaskData:
                 labels, groups = self._column("labels", data), self._column("groups", data)
                 fingerprint = self._fingerprint(number, max(1, _FINGERPRINTED // len(clients)), as_numpy2)
                 parts.append(dict(dataset=number, count=len(data), fingerprint=fingerprint, labels=labels, groups=groups and list(map(str, groups))))
+                if split == 0:
+                    parts[-1].update(weights=self._read_weights(number, has_weights), loader=describe_loader(self.loaders.get(number)))
+        unlabelled = [part for part in parts if needs_labels and part["labels"] is None]
+        for part in unlabelled:
+            part["labels"] = self._read_labels(part["dataset"])
         notes = [] if self._is_repeatable else [
             f"{self._name}.data returns other samples each time, even with the global generators seeded, so the run cannot be reproduced; "
             "seed the generator that it uses."
         ]
         if len(train) > 1 and self._is_repeatable and len({part["fingerprint"] for part in parts[:len(train)]}) == 1:
             notes.append(f"{self._name}.data seems to return the same samples for every client; to generate others, seed a generator with client.")
-        return dict(parts=parts, class_names=self._number_classes(parts), notes=notes)
+        notes.extend(self._note_test_sets(parts))
+        if any(loader.epoch_length != len(loader.dataset) for loader in self.loaders.values()):
+            notes.append(f"{self._name}.data: the sampler's num_samples is ignored; set local.steps to choose the length of a round.")
+        return dict(parts=parts, class_names=self._number_classes(parts), notes=notes, is_later=bool(unlabelled or self.loaders))
+
+    def _unwrap_loader(self, number: int, data: Any) -> Any:
+        is_loader = isinstance(self._task, Task) and _is_instance(data, "torch.utils.data", "DataLoader")
+        if _is_stream(data.dataset if is_loader else data):
+            raise TypeError(
+                f"{self._name}.data returned an IterableDataset, but Starling reads samples by index; return list(dataset), or a dataset "
+                "with __len__ and __getitem__"
+            )
+        if not is_loader or hasattr(data, "__getitem__"):
+            return data
+        loader = self.loaders[number] = read_loader(data, f"{self._name}.data")
+        if number % 2 == 1 and loader.weights is not None:
+            raise TypeError(f"{self._name}.data: the test loader draws with replacement, but every test sample counts once; remove its sampler")
+        return loader.dataset
+
+    def _read_weights(self, number: int, has_method: bool) -> Optional[List[float]]:
+        data = self.dataset(number)
+        values = self.loaders[number].weights if number in self.loaders else None
+        if has_method:
+            seeds.seed_all(0)
+            values = getattr(self._task, "sample_weights")(data)
+        if values is None:
+            return None
+        weights = _array(values) if np.iterable(values) else np.asarray(values)
+        if weights.shape != (len(data),) or weights.dtype.kind not in "biuf" or not (np.isfinite(weights) & (weights >= 0)).all():
+            origin = "sample_weights" if has_method else "data: the sampler"
+            raise ValueError(f"{self._name}.{origin} must give one finite weight >= 0 for each of the {len(data)} samples")
+        return list(weights.astype(float).tolist())
+
+    def _read_labels(self, number: int) -> Optional[List[int]]:
+        labels = []
+        for row in range(len(self.dataset(number))):
+            label = find_target(self._read(Reference(number, row, row)), ("labels", "label"))
+            label = label.tolist() if hasattr(label, "tolist") else label
+            if not isinstance(label, int):
+                return None
+            labels.append(int(label))
+        return labels
+
+    def _note_test_sets(self, parts: List[Dict[str, Any]]) -> Iterator[str]:
+        tests = [part for part in parts if part["dataset"] % 2 == 1 and part["count"] > 0]
+        if not tests or not self._is_repeatable:
+            return
+        if len(tests) > 1 and len({part["fingerprint"] for part in tests}) == 1 and self._seem_equal(tests[0], tests[1]):
+            yield (
+                f"{self._name}.data seems to return the same test set for every client, so it is evaluated {len(tests)} times; return it "
+                "for client 0, and None for the others."
+            )
+        if any(self._seem_equal(part, tests[0]) for part in parts if part["dataset"] == tests[0]["dataset"] - 1):
+            yield (
+                f"{self._name}.data: the test samples seem to be the training samples, so the test metrics are too good. If samplers make "
+                "the split, return the loaders themselves, or a Subset."
+            )
+
+    def _seem_equal(self, one: Dict[str, Any], other: Dict[str, Any]) -> bool:
+        if one["count"] != other["count"] or one["labels"] != other["labels"]:
+            return False
+        # Equal labels also reveal one dataset under two transforms, unless they follow a pattern.
+        labels = one["labels"] or []
+        period = len(set(labels))
+        if len(labels) >= _FINGERPRINTED and sum(a != b for a, b in zip(labels, labels[period:])) > len(labels) / 3 and labels != sorted(labels):
+            return True
+        first, second = ([self._read(Reference(part["dataset"], i * part["count"] // 8, i)) for i in range(8)] for part in (one, other))
+        # Samples of an unknown type all have one digest.
+        return _digest(first) == _digest(second) and len(set(map(_digest, first))) > 1
 
     def _read(self, sample: Reference) -> Any:
         data = self.dataset(sample.dataset)
@@ -138,6 +225,13 @@ class TaskData:
         for part in parts:
             part["labels"] = [numbers[label] for label in part["labels"]]
         return list(map(str, names))
+
+
+def find_target(value: Any, keys: Sequence[str]) -> Any:
+    """Return the second element of a sample or batch that is a pair, the first of these keys that a mapping has, or None."""
+    if isinstance(value, Mapping):
+        return next((value[key] for key in keys if key in value), None)
+    return value[1] if isinstance(value, (tuple, list)) and len(value) == 2 else None
 
 
 def default_labels(data: Any) -> Any:
@@ -196,6 +290,12 @@ def _array(values: Any) -> Any:
     if _is_instance(values, "torch", "Tensor"):
         return values.cpu().numpy()
     return np.asarray(values if isinstance(values, np.ndarray) else [getattr(value, "tolist", lambda: value)() for value in values])
+
+
+def _is_stream(data: Any) -> bool:
+    if not _is_instance(data, "torch.utils.data", "IterableDataset"):
+        return False
+    return not hasattr(data, "__len__") or type(data).__getitem__ is sys.modules["torch.utils.data"].Dataset.__getitem__
 
 
 # The worker of a starling.Client need not have PyTorch.

@@ -16,8 +16,9 @@ from . import seeds
 from .buffers import Buffers
 from .losses import Loss
 from .placement import Constants
-from .task import Task, default_loss, default_outputs, forward, require_module
-from .task_data import FIELDS, Reference, TaskData, feed, references
+from .task import Step, Task, default_loss, default_outputs, forward, require_module
+from .task_data import FIELDS, Reference, TaskData, feed, find_target, references
+from .task_hooks import record_results
 from .trained_parameters import TrainedParameters
 
 _MICRO_BATCH = 64
@@ -38,6 +39,21 @@ class TaskTraits(NamedTuple):
     has_targets: bool = False
     """Whether a sample's class is known, from its batch or from `labels`."""
     metrics: Sequence[str] = ()
+    """The names that the task's `metrics` returns."""
+    methods: Sequence[str] = ()
+    """The optional methods and arguments that are used; see `task_methods.py`."""
+    evaluated: Sequence[str] = ()
+    """The names that the task's `evaluate` returns, which may include `loss`."""
+    loader_size: Optional[int] = None
+    """The batch size for `evaluate`, or None for a single batch."""
+    evaluates_loss: bool = True
+    """Whether evaluation calls `loss`."""
+    observes_scores: bool = False
+    """Whether the scores are the module's result within `loss`, and not that of a separate call."""
+    resets_module: bool = False
+    """Whether evaluation must restore the mode and the buffers after each call of the task."""
+    target_key: str = "labels"
+    """The key of the classes in a batch that is a mapping."""
 
 
 class Piece(NamedTuple):
@@ -72,6 +88,8 @@ class TaskNetwork:
         self.dim, self.device = len(self.start), next(iter(self.memory.named.values())).device
         self.is_on_given_device = device is not None
         self._shares_forward = not self.defines("loss") and not self.defines("outputs")
+        self.traits = TaskTraits()
+        self.step = Step()
 
     def adopt(self, traits: TaskTraits) -> None:
         """Complete the network with the findings about it. Raises ValueError if they are those of another model."""
@@ -80,7 +98,12 @@ class TaskNetwork:
         self.traits = traits
         self.buffers = Buffers(self.module, traits.buffers, self._mode == "constant")
         self.buffers.are_frozen = self._mode == "frozen"
-        self._constants = Constants(self.module, self.buffers.tensors)
+        self.constants = Constants(self.module, self.buffers.tensors)
+
+    @property
+    def methods(self) -> Sequence[str]:
+        """The optional methods and arguments that are used."""
+        return self.traits.methods
 
     def defines(self, method: str) -> bool:
         """Whether the task overrides a method."""
@@ -94,7 +117,14 @@ class TaskNetwork:
         """Read samples, and return their batch on the module's device."""
         read = self.data.samples(samples)
         seeds.seed_step(samples[0].seed, 1)
-        return _moved(self.task.collate(read), self.device)
+        return _moved(self.collate(read, samples[0].dataset), self.device)
+
+    def collate(self, samples: List[Any], dataset: int) -> Any:
+        """Return the batch of samples that have been read from a dataset."""
+        if dataset in self.data.loaders and not self.defines("collate"):
+            return self.data.loaders[dataset].collate(samples)
+        arguments = {"train": self.step.is_training} if "collate_train" in self.methods else {}
+        return self.task.collate(samples, **arguments)
 
     def piece(self, samples: Sequence[Reference], batch: Any = None) -> Piece:
         """Read samples, unless their batch is given, and weigh them."""
@@ -111,14 +141,23 @@ class TaskNetwork:
         if self._shares_forward:
             result = forward(self.module, piece.batch)
             loss, outputs = default_loss(self.task, self.module, piece.batch, result), default_outputs(result)
+        elif self.traits.observes_scores:
+            with record_results(self.module) as results:
+                loss = self._call_loss(piece)
+            if with_outputs and len(results) != 1:
+                raise TypeError(f"{self.name}.loss called the module {len(results)} times, so its scores are unknown; define outputs")
+            outputs = default_outputs(results[0]) if with_outputs else None
         else:
-            loss, outputs = self.task.loss(self.module, piece.batch), self.outputs(piece) if with_outputs else None
+            loss = self._call_loss(piece)
+            outputs = self.outputs(piece) if with_outputs else None
         if not isinstance(loss, Tensor) or loss.numel() != 1:
             raise TypeError(f"{self.name}.loss must return the mean loss as a tensor with one element")
         return loss.reshape(()), outputs
 
     def outputs(self, piece: Piece) -> Any:
         """Return the task's outputs."""
+        if self.traits.observes_scores:
+            return self.compute(piece, with_outputs=True)[1]
         seeds.seed_step(piece.samples[0].seed, 2)
         return self.task.outputs(self.module, piece.batch)
 
@@ -127,9 +166,9 @@ class TaskNetwork:
         Store the gradient of the mean loss, times n·scale, adding that of the scaled `term(outputs, representation)` if given.
         `batch` replaces the samples of `inputs`.
         """
-        self._begin(training=True)
+        self.begin(training=True)
         samples = references(inputs)
-        pieces = [self.piece(samples, batch)] if batch is not None else list(self._pieces(samples, term is None and self.traits.splits_batches))
+        pieces = [self.piece(samples, batch)] if batch is not None else list(self.split(samples, term is None and self.traits.splits_batches))
         total, value = sum(piece.weight for piece in pieces), 0.0
         if total == 0:
             self.memory.grad.zero_()
@@ -140,45 +179,23 @@ class TaskNetwork:
                 loss.backward()  # type: ignore[no-untyped-call]
             self.memory.collect(is_first=number == 0)
             value += loss.item()
-        self._constants.check()
+        self.constants.check()
         return value
 
     def update_statistics(self, inputs: Tensor, is_first: bool) -> None:
         """Add a batch to the statistics of all BatchNorm layers."""
-        self._begin(training=True)
+        self.begin(training=True)
         with self.buffers.cumulative(is_first), torch.no_grad():
             self.compute(self.piece(references(inputs)))
 
     def layers(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the scores, of shape (n, outputs), and the representation, of shape (n, width), in evaluation mode."""
-        self._begin(training=False)
+        self.begin(training=False)
+        # An algorithm compares these values with those of a gradient, so the batch is collated in the same way.
+        self.step = self.step._replace(is_training=True)
         with torch.no_grad():
-            scores, representations = zip(*(split_outputs(self.outputs(piece)) for piece in self._pieces(references(inputs))))
+            scores, representations = zip(*(split_outputs(self.outputs(piece)) for piece in self.split(references(inputs))))
         return torch.cat(scores), torch.cat(representations)
-
-    def results(self, inputs: Tensor, labels: Tensor, for_metrics: bool, with_own_metrics: bool) -> Tensor:
-        """
-        Return a row for each sample: its piece's mean loss, its share of the piece's weight, its accuracy, its predicted class, the last
-        score minus the first, and its piece's metrics.
-        """
-        self._begin(training=False)
-        names = [name for name in self.traits.metrics if name != "accuracy"]
-        has_own_accuracy, has_scores = "accuracy" in self.traits.metrics, self.traits.outputs > 0 and self.traits.has_targets
-        table, at = torch.zeros(len(inputs), 5 + len(names)), 0
-        for piece in self._pieces(references(inputs)):
-            rows, known, at = table[at:at + len(piece.samples)], labels[at:at + len(piece.samples)], at + len(piece.samples)
-            with torch.no_grad():
-                loss, outputs = self.compute(piece, has_scores)
-                own = self.metrics(piece) if piece.weight > 0 and (has_own_accuracy or (with_own_metrics and names)) else {}
-            rows[:, 0], rows[:, 1] = loss.item() if piece.weight > 0 else 0, piece.weight / len(rows)
-            if has_scores:
-                z = split_outputs(outputs)[0]
-                z = torch.cat([torch.zeros_like(z), z], 1) if z.shape[1] == 1 else z
-                rows[:, 2], rows[:, 3], rows[:, 4] = z.argmax(1) == self._targets(piece, known, for_metrics), z.argmax(1), z[:, -1] - z[:, 0]
-            for name, value in own.items():
-                rows[:, 2 if name == "accuracy" else 5 + names.index(name)] = value
-        self._constants.check()
-        return table
 
     def metrics(self, piece: Piece, is_trial: bool = False) -> Dict[str, float]:
         """Return the task's own metrics."""
@@ -188,32 +205,40 @@ class TaskNetwork:
             raise TypeError(f"{self.name}.metrics must return a dict with the same names for every batch")
         return {name: float(value) for name, value in values.items()}
 
-    def _begin(self, training: bool) -> None:
+    def begin(self, training: bool) -> None:
+        """Load the parameters, and put the module in training or evaluation mode."""
+        self.step = self.step._replace(is_training=training or self.step.round > 0)
         self.memory.push()
         if training:
             self.buffers.train()
         else:
             self.module.eval()
 
-    def _pieces(self, samples: List[Reference], may_split: bool = True) -> Iterator[Piece]:
+    def split(self, samples: Sequence[Reference], may_split: bool = True) -> Iterator[Piece]:
+        """Read samples in micro-batches."""
         size = (self.task.micro_batch or _MICRO_BATCH) if may_split else len(samples)
         return (self.piece(samples[first:first + size]) for first in range(0, len(samples), size))
 
+    def find_targets(self, piece: Piece, labels: Tensor, must_match: bool) -> Tensor:
+        """Return the classes in the batch, or else the engine's `labels`. With `must_match`, raises ValueError if they differ."""
+        targets = targets_of(piece, self.traits.target_key)
+        if targets is not None and must_match and not torch.equal(targets, labels.long()):
+            raise ValueError(f"{self.name}.labels differ from the classes in the batch, but this experiment needs them to be equal")
+        return labels.long() if targets is None else targets
+
+    def _call_loss(self, piece: Piece) -> Tensor:
+        arguments = {"step": self.step} if "loss_step" in self.methods else {}
+        return self.task.loss(self.module, piece.batch, **arguments)
+
     def _with_term(self, piece: Piece, labels: Tensor, term: Loss) -> Tensor:
         if self.traits.has_targets and not self.traits.width:
-            self._targets(piece, labels, must_match=True)
+            self.find_targets(piece, labels, must_match=True)
         loss, outputs = self.compute(piece)
         if not self._shares_forward:
             # Only the first forward pass moves the buffers.
             moved, outputs = self.buffers.read(), self.outputs(piece)
             self.buffers.write(moved)
         return loss + term(*split_outputs(outputs)).to(loss.device) / len(piece.samples)
-
-    def _targets(self, piece: Piece, labels: Tensor, must_match: bool) -> Tensor:
-        targets = targets_of(piece)
-        if targets is not None and must_match and not torch.equal(targets, labels.long()):
-            raise ValueError(f"{self.name}.labels differ from the classes in the batch, but this experiment needs them to be equal")
-        return labels.long() if targets is None else targets
 
 
 def create_task_module(task: Task, seed: int) -> nn.Module:
@@ -245,10 +270,9 @@ def split_outputs(outputs: Any) -> Tuple[Tensor, Tensor]:
     return scores.float().cpu(), representation.float().cpu()
 
 
-def targets_of(piece: Piece) -> Optional[Tensor]:
+def targets_of(piece: Piece, key: str = "labels") -> Optional[Tensor]:
     """Return the class of each sample if the batch has them in the usual place."""
-    batch = piece.batch
-    targets = batch.get("labels") if isinstance(batch, Mapping) else batch[1] if isinstance(batch, (tuple, list)) and len(batch) == 2 else None
+    targets = find_target(piece.batch, [key])
     if isinstance(targets, Tensor) and targets.shape == (len(piece.samples),) and not targets.is_floating_point():
         return targets.long().cpu()
     return None

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import warnings
 from collections.abc import Mapping
-from typing import Any, Dict, List, Sequence
+from typing import Any, Dict, List, Optional, Sequence
 
 import torch
 from torch import Tensor
@@ -13,35 +13,54 @@ from torch.nn.modules.batchnorm import _BatchNorm
 
 from . import seeds
 from .buffers import restore_changed
-from .task import check_metric_names
+from .placement import are_equal
+from .task import Step
 from .task_data import Reference
-from .task_network import Piece, TaskNetwork, TaskTraits, base_hash, targets_of
+from .task_evaluation import list_metrics
+from .task_evaluation_probe import EvaluationProbe
+from .task_fit import call_fit, create_optimizer
+from .task_hooks import record_calls
+from .task_loader import Loader
+from .task_methods import TaskMethods
+from .task_network import Piece, TaskNetwork, TaskTraits, base_hash
+from .task_trial import LARGE_TRIAL, choose_samples, draws_random_numbers, explain_trial
 
 _SAMPLES = 4
+_FULL_BATCH_SAMPLES = 64
+_RATE = 1e-3
+
+
+class _RejectedBatch(Exception):
+    """The task cannot compute the loss of a trial batch."""
 
 
 class TaskProbe:
     """The findings about one task. It completes the network, which can be used afterwards. Raises TypeError if it cannot be trained."""
 
     def __init__(self, network: TaskNetwork, description: Dict[str, Any]) -> None:
-        self._network, self._name, self._classes = network, network.name, description["told"]["classes"]
-        self._has_label_indices = description["task"]["has_label_indices"]
-        self._notes: List[str] = []
-        samples = self._samples(description["task"]["trial"])
+        self._network = network
+        self._name = network.name
+        self._local = description["task"]["local"]
+        self._dataset = description["task"]["trial"]
+        self._unused: List[str] = []
+        self._has_plain_inputs = True
+        methods = TaskMethods(network.task, description["task"]["methods"])
+        self._notes = methods.notes
+        network.traits = TaskTraits(methods=methods.names)
+        samples = choose_samples(network, self._dataset, _SAMPLES)
+        # Two samples are the least for BatchNorm.
+        self._batch = samples[:2]
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
-            # Two samples are the least for BatchNorm.
-            piece = network.piece(samples[:2])
-            self._check_weight(piece)
-            changing = self._try_step(piece)
-            network.adopt(TaskTraits(changing, base_hash(network.untrained, changing)))
+            changing = self._try_training()
+            network.adopt(network.traits._replace(buffers=changing, base=base_hash(network.untrained, changing)))
             self._has_batch_norm = any(isinstance(part, _BatchNorm) and part.training for part in network.buffers.train().modules())
             self._note_frozen_layers()
             self._note_device()
-            network.module.eval()
             with torch.no_grad():
-                network.traits = network.traits._replace(
-                    splits_batches=self._splits_batches(samples), metrics=self._metrics(piece), **self._outputs(piece))
+                self._evaluation = EvaluationProbe(network, description, self._batch)
+                self._evaluation.complete_traits(self._has_plain_inputs)
+                network.traits = network.traits._replace(splits_batches="fit" not in network.methods and self._splits_batches(samples))
 
     def report(self) -> Dict[str, Any]:
         """Return the findings for the engine."""
@@ -49,14 +68,11 @@ class TaskProbe:
         return dict(
             layout=[(name, list(p.shape)) for name, p in network.memory.named.items()], changing=network.buffers.describe(),
             traits=network.traits._asdict(), width=network.traits.width, batch_norm=self._has_batch_norm, unused=self._unused,
-            notes=self._notes, whole_batch=True, whole_evaluation=False,
+            notes=self._notes + self._evaluation.notes, whole_batch=True, whole_evaluation="evaluate" in network.methods,
+            metrics=list_metrics(network.traits), has_loss=network.traits.evaluates_loss or "loss" in network.traits.evaluated,
+            needs_correction=self._evaluation.needs_correction,
+            has_gradient="fit" not in network.methods or network.defines("loss") or network.traits.evaluates_loss,
         )
-
-    def _samples(self, dataset: int) -> List[Reference]:
-        count = len(self._network.data.dataset(dataset))
-        if count == 0:
-            raise TypeError(f"{self._name}.data has no samples")
-        return [Reference(dataset, i * count // _SAMPLES, i) for i in range(_SAMPLES)]
 
     def _check_weight(self, piece: Piece) -> None:
         labels = piece.batch.get("labels") if isinstance(piece.batch, Mapping) else None
@@ -67,19 +83,74 @@ class TaskProbe:
             )
 
     # Returns the names of the buffers that change.
-    def _try_step(self, piece: Piece) -> List[str]:
-        module, trained = self._network.module, self._network.memory.named
-        before = {key: buffer.clone() for key, buffer in module.named_buffers()}
-        module.train()
-        loss = self._network.compute(piece)[0]
+    def _try_training(self) -> List[str]:
+        network = self._network
+        before = {key: buffer.clone() for key, buffer in network.module.named_buffers()}
+        network.step = Step(round=1, client=self._dataset // 2, is_training=True)
+        if "fit" in network.methods:
+            self._try_fit()
+        else:
+            self._try_step()
+        if "optimizer" in network.methods:
+            create_optimizer(network, _RATE)
+        network.module.zero_grad(set_to_none=True)
+        return restore_changed(network.module, before)
+
+    def _try_fit(self) -> None:
+        local = self._local
+        count = len(self._network.data.dataset(self._dataset))
+        size = min(count, local["batch_size"] or _FULL_BATCH_SAMPLES)
+        try:
+            self._call_fit(min(count, 2 * size), size, steps=2)
+        except Exception:
+            # A loop may rely on the length of its loader, as a scheduler does.
+            count = min(count, max(LARGE_TRIAL, 2 * size))
+            size = min(count, local["batch_size"] or count)
+            per_epoch = count // size if local["drop_last"] else math.ceil(count / size)
+            self._call_fit(count, size, local["steps"] or local["epochs"] * per_epoch)
+
+    def _call_fit(self, count: int, size: int, steps: int) -> None:
+        network = self._network
+        samples = choose_samples(network, self._dataset, count)
+        loader = Loader(network, samples, size, steps, lambda number: [samples[(number * size + i) % count] for i in range(size)])
+        self._batch = samples[:size]
+        first = network.collated(self._batch)
+        network.module.train()
+        seeds.seed_all(0)
+        try:
+            with explain_trial(f"calls fit on {steps} batches of {size} samples"), record_calls([network.module], limit=4) as calls:
+                call_fit(network, loader, _RATE)
+        finally:
+            network.memory.take_back()
+            network.memory.place(network.start, torch.empty(0))
+            network.memory.push()
+        if isinstance(first, (tuple, list)):
+            self._has_plain_inputs = isinstance(first[0], Tensor) and any(are_equal(call.input, first[0]) for call in calls)
+
+    def _compute_trial_loss(self) -> Tensor:
+        network = self._network
+        with explain_trial(f"computes the training loss of a batch of {len(self._batch)} samples"):
+            piece = network.piece(self._batch)
+            self._check_weight(piece)
+            network.module.train()
+            return network.compute(piece)[0]
+
+    def _try_step(self) -> None:
+        network = self._network
+        trained = network.memory.named
+        try:
+            loss = self._compute_trial_loss()
+        except Exception:
+            # The loss may need the real batch size.
+            size = min(len(network.data.dataset(self._dataset)), self._local["batch_size"] or _FULL_BATCH_SAMPLES)
+            self._batch = choose_samples(network, self._dataset, size)
+            loss = self._compute_trial_loss()
         if not loss.requires_grad:
             raise TypeError(f"{self._name}.loss does not depend on any parameter that requires a gradient")
         loss.backward()  # type: ignore[no-untyped-call]
         self._unused = [name for name, p in trained.items() if p.grad is None]
         if len(self._unused) == len(trained):
             raise TypeError(f"{self._name}.loss does not depend on the module that it is given; call its argument, not a global model")
-        module.zero_grad(set_to_none=True)
-        return restore_changed(module, before)
 
     def _note_device(self) -> None:
         if self._network.device.type != "cpu" and not self._network.is_on_given_device:
@@ -102,15 +173,24 @@ class TaskProbe:
 
     def _splits_batches(self, samples: Sequence[Reference]) -> bool:
         network = self._network
-        is_separable = self._is_separable(samples)
+        try:
+            is_separable: Optional[bool] = self._is_separable(samples)
+        except _RejectedBatch:
+            is_separable = None
         if self._has_batch_norm or (network.buffers.dim > 0 and not network.buffers.are_frozen):
             reason, remedy = "its model has BatchNorm or other buffers that change", "lower local.batch_size, or freeze model.buffers"
+        elif is_separable is None:
+            reason = f"its loss failed in a trial on batches of 1 to {_SAMPLES} samples in evaluation mode"
+            remedy = "lower local.batch_size"
         elif not is_separable:
             reason, remedy = "its loss is not the weighted mean of the losses of a batch's parts", "define weight(self, batch) if it should be"
             self._notes.append(f"{self._name}: batches are never split, and losses depend on the evaluation's batches, because {reason}.")
         else:
             # A few samples cannot prove that a loss may be split: its class weights may differ only for a rare class.
             has_own_loss = network.defines("loss") or callable(getattr(network.module, "loss", None))
+            # The trial has not seen what these do in training.
+            if {"loss_step", "collate_train"} & set(network.methods):
+                return network.task.micro_batch is not None
             return not has_own_loss or network.defines("weight") or network.task.micro_batch is not None
         if network.task.micro_batch is not None:
             raise TypeError(f"model.micro_batch: the batches of {self._name} cannot be split, because {reason}; remove this option, and {remedy}")
@@ -118,8 +198,11 @@ class TaskProbe:
 
     def _is_separable(self, samples: Sequence[Reference]) -> bool:
         network = self._network
-        parts = [network.piece(part) for part in (samples[:1], samples[1:])]
-        first, second, whole, twice = (self._loss(piece) for piece in (*parts, network.piece(samples), network.piece([samples[0]] * 2)))
+        try:
+            parts = [network.piece(part) for part in (samples[:1], samples[1:])]
+            first, second, whole, twice = (self._loss(piece) for piece in (*parts, network.piece(samples), network.piece([samples[0]] * 2)))
+        except Exception as failure:
+            raise _RejectedBatch from failure
         if not all(map(math.isfinite, (first, second, whole, twice))):
             return True
         if first != 0 and math.isclose(twice, 2 * first, rel_tol=1e-3) and math.isclose(whole, first + second, rel_tol=1e-3):
@@ -135,14 +218,9 @@ class TaskProbe:
 
     def _draws(self, samples: Sequence[Reference]) -> bool:
         network = self._network
-        piece, drawn = network.piece(samples), []
-        # Each stage starts by seeding the generators, so it has drawn if they are no longer as seeded.
-        for stage, call in (1, lambda: network.collated(samples)), (2, lambda: network.compute(piece)):
-            seeds.seed_step(samples[0].seed, stage)
-            seeded = seeds.State()
-            call()  # type: ignore[no-untyped-call]
-            drawn.append(seeded.torch_has_drawn() or seeded.python_has_drawn())
-        return any(drawn)
+        piece = network.piece(samples)
+        in_collate = draws_random_numbers(lambda: network.collated(samples), samples[0].seed, stage=1)
+        return in_collate or draws_random_numbers(lambda: network.compute(piece), samples[0].seed, stage=2)
 
     def _loss(self, piece: Piece) -> float:
         try:
@@ -152,29 +230,3 @@ class TaskProbe:
             if len(piece.samples) == 1:
                 return math.nan
             raise
-
-    def _metrics(self, piece: Piece) -> List[str]:
-        names = list(self._network.metrics(piece, is_trial=True))
-        check_metric_names(f"{self._name}.metrics", names)
-        return names
-
-    def _outputs(self, piece: Piece) -> Dict[str, Any]:
-        network, is_own = self._network, self._network.defines("outputs")
-        try:
-            outputs = network.outputs(piece)
-        except Exception:
-            # The default calls the module in a way that a task with its own loss need not allow.
-            if is_own:
-                raise
-            outputs = None
-        parts = [] if outputs is None else list(outputs) if isinstance(outputs, (tuple, list)) else [outputs]
-        if len(parts) > 2 or not all(isinstance(part, Tensor) and part.dim() == 2 and len(part) == len(piece.samples) for part in parts):
-            if is_own:
-                raise TypeError(f"{self._name}.outputs must return scores of shape (n, classes), optionally with a representation (n, width)")
-            return {}
-        # With a loss of the task's own, the module's result may be a reconstruction or an embedding.
-        if not parts or (not is_own and network.defines("loss") and parts[0].shape[1] != self._classes):
-            return {}
-        is_classifier = network.task._loss_name == "logistic" or (network.task._loss_name == "cross_entropy" and parts[0].shape[1] > 1)
-        has_targets = is_classifier and (targets_of(piece) is not None or self._has_label_indices)
-        return dict(outputs=parts[0].shape[1], width=parts[1].shape[1] if len(parts) == 2 else 0, has_targets=has_targets)

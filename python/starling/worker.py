@@ -24,6 +24,10 @@ from .network import Network, Traits
 from .probe import Probe
 from .program import Program
 from .shared_memory import SharedFile
+from .task import Step
+from .task_data import Reference, references
+from .task_evaluation import TaskEvaluation
+from .task_fit import train_client
 from .task_network import TaskNetwork, TaskTraits
 from .task_probe import TaskProbe
 
@@ -155,12 +159,30 @@ class Worker:
             self._part(end + len(z), len(losses)).copy_(losses)
         return [len(z), len(losses)]
 
-    def results(self, rows: int, for_metrics: bool, with_own_metrics: bool) -> None:
+    def results(self, rows: int, for_metrics: bool, wanted: List[str]) -> None:
         inputs, labels, end = self._samples(rows)
         self._load_buffers()
         assert isinstance(self.own, TaskNetwork)
-        table = self.own.results(inputs, labels, for_metrics, with_own_metrics).reshape(-1)
+        table = TaskEvaluation(self.own, wanted, for_metrics).compute_table(references(inputs), labels).reshape(-1)
         self._part(end, len(table)).copy_(table)
+
+    def set_step(self, *position: Any) -> None:
+        """Tells a task the round, client and local step of the next call. There are no arguments outside of local training."""
+        assert isinstance(self.own, TaskNetwork)
+        self.own.step = Step(*position)
+
+    def fit_task(self, rows: int, call: Dict[str, Any]) -> None:
+        """Runs a task's own training on a client's samples, and writes the result to the second vector. The engine forms the batches."""
+        inputs, _, end = self._samples(rows)
+
+        def fetch_batch(number: int) -> List[Reference]:
+            self._connection.ask("batch", number)
+            count = int(self._part(end, 1, torch.int32))
+            return references(self._part(end + 1, count * inputs.shape[1]).view(count, -1))
+
+        assert isinstance(self.own, TaskNetwork)
+        with self.lent(call["are_frozen"]):
+            self.vector(1).copy_(train_client(self.own, references(inputs), fetch_batch, call))
 
     @contextmanager
     def lent(self, are_frozen: bool) -> Iterator[None]:

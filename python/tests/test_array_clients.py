@@ -104,6 +104,8 @@ def runs(home):
     return run_all(home, "clients.py", {
         "fedavg": experiment(),
         "counting": experiment("Counting", local={"learning_rate": 0.5, "learning_rate_decay": 0.5}),
+        "dfedavg": experiment(algorithm={"name": "dfedavg"}, topology={"kind": "complete"}),
+        "uniform": experiment(algorithm=UNIFORM),
         "no-local": experiment("Counting", local=None),
         "noisy": experiment("Noisy"),
         "two-workers": experiment("Noisy", parallelism=2),
@@ -127,6 +129,11 @@ def test_fedavg_matches_a_plain_loop(home, runs):
     assert [run[f"test_{name}"][-1] for name in ("loss", "accuracy", "median")] == pytest.approx([loss, metrics["accuracy"], metrics["median"]])
     assert run["train_loss"][-1] == pytest.approx(np.mean([client.evaluate(x, client.data(True, i), {})[0] for i in range(2)]))
     assert run["test_imported"][-1] == 0
+
+
+def test_dfedavg_on_a_complete_graph_is_fedavg(runs):
+    for name, expected in runs["uniform"].parameters.items():
+        assert runs["dfedavg"].parameters[name] == pytest.approx(expected, abs=1e-6)
 
 
 def test_config_has_the_round_the_client_and_the_rate(runs):

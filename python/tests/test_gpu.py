@@ -69,6 +69,10 @@ class Normed(Points):
     def model(self):
         return nn.Sequential(nn.Linear(4, 5), nn.BatchNorm1d(5), nn.Tanh(), nn.Linear(5, 3))
 
+class Optimizing(Normed):
+    def optimizer(self, model, rate):
+        return torch.optim.SGD(model.parameters(), rate, 0.9, foreach=False)
+
 class Dying(Points):
     def metrics(self, model, batch):
         self.calls = getattr(self, "calls", 0) + 1
@@ -97,6 +101,8 @@ SETTINGS = {
     "adam": dict(kind="Points", local={**LOCAL, "optimizer": {"kind": "adam"}, "clip_norm": 0.5}),
     "top-k": dict(kind="Points", compression={"up": {"kind": "top_k", "fraction": 0.1, "error_feedback": True}}),
     "python": dict(kind="Normed", algorithm={"name": "Plain"}),
+    "own-loop": dict(kind="Optimizing"),
+    "groups": dict(kind="Points", local={**LOCAL, "groups": [{"on": "*.bias", "weight_decay": 0.1, "rate_factor": 2}]}),
     "module": dict(kind="Net"),
     "fedbn": dict(kind="Net", model={"parts": {"personal": "bn*"}}),
     "moon": dict(kind="Net", algorithm={"name": "moon"}),

@@ -279,7 +279,8 @@ def test_two_gradients_of_one_batch_see_the_same_random_numbers(runs):
 def test_notes_name_a_loss_that_mixes_samples_and_statistics_of_a_frozen_layer(runs):
     assert "batches are never split" in runs["contrastive"].notes
     assert "to keep pretrained statistics" in runs["imbalanced"].notes
-    assert runs["noisy"].notes == runs["tokens"].notes == ""
+    assert "define collate(self, samples, train)" in runs["noisy"].notes and "never split" not in runs["noisy"].notes
+    assert runs["tokens"].notes == ""
 
 
 def test_two_workers_give_the_same_hash_and_other_data_or_frozen_tensors_are_rejected(home, runs):

@@ -97,6 +97,8 @@ internal sealed class CountedObjective(IObjective inner, Action<int> progress) :
 
     public int SampleCount => inner.SampleCount;
 
+    public bool HasOwnTraining => inner.HasOwnTraining;
+
     public bool IsAugmented => ILayers.From(inner).IsAugmented;
 
     ILayers? IObjective.Layers => inner.Layers is null ? null : this;
@@ -121,7 +123,7 @@ internal sealed class CountedObjective(IObjective inner, Action<int> progress) :
         progress(++_count);
     }
 
-    public bool TryFit(Vector y, Batch batch, LocalContext ctx) => inner.TryFit(y, batch, ctx);
+    public void Fit(Vector y, LocalFit fit) => inner.Fit(y, fit);
 
     public double Loss(Vector x, Batch batch) => inner.Loss(x, batch);
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Starling.Experiments.Setup;
 
 namespace Starling.Python;
 
@@ -7,10 +8,6 @@ namespace Starling.Python;
 /// <param name="definition">The class.</param>
 internal sealed class ClientModel(PythonProgram program, PythonDefinition definition)
 {
-    // These use a client's data only through FedAvg.Update, and do not count its steps.
-    private static readonly string[] _algorithms =
-        ["fedavg", "fedavgm", "fedopt", "fedadam", "fedyogi", "fedadagrad", "fedau", "mifa", "fedvarp", "dp_fedavg", "noloco"];
-
     public ModelKind Kind => TaskModel.KindOf(definition, definition.Options, Create, Validate) with
     {
         HasOwnTraining = true,
@@ -19,15 +16,18 @@ internal sealed class ClientModel(PythonProgram program, PythonDefinition defini
     private void Validate(Validation v)
     {
         var cause = $"{definition.Name} is a starling.Client, which trains with its own fit";
-        if (v.Algorithm is { } algorithm && !_algorithms.Contains(algorithm.Name))
-            v.Reject("algorithm.name", $"{algorithm.Name} needs gradients, but {cause}; use one of {string.Join(", ", _algorithms)}");
+        var algorithms = OwnTraining.ClientAlgorithms;
+        if (v.Algorithm is { } algorithm && !algorithms.Contains(algorithm.Name))
+            v.Reject("algorithm.name", $"{algorithm.Name} needs gradients, but {cause}; use one of {string.Join(", ", algorithms)}");
+        if (OwnTraining.FindStepwiseOption(v.Algorithm?.Name ?? "", name => v.Get<object>($"algorithm.{name}")) is { } option)
+            v.Reject($"algorithm.{option}", $"this value acts between local steps, but {cause}; remove this key");
         const string remedy = "remove this key, and make it an option of the class if fit needs it";
         if (v.Integer("local.steps") > 1)
             v.Reject("local.steps", $"{cause}; {remedy}");
         v.Forbid(
             $"{cause}; {remedy}", "local.epochs", "local.batch_size", "local.momentum", "local.weight_decay", "local.clip_norm",
             "local.optimizer", "local.curriculum", "local.adversarial", "local.privacy", "local.schedule.clock", "model.loss",
-            "model.regulariser", "model.buffers");
+            "model.regulariser", "model.buffers", "local.drop_last", "local.shuffle", "local.groups");
         v.Forbid($"this needs gradients, but {cause}; remove it", "model.parts", "bilevel", "evaluation.fine_tune");
         v.Forbid($"{definition.Name} has no outputs that Starling can see; return the metrics from its evaluate", "evaluation.metrics");
         if (v.Get<string>("device") != "cpu")

@@ -1,3 +1,5 @@
+using Starling.Algorithms.Local;
+
 namespace Starling.Python;
 
 /// <summary>The <c>fit</c> and <c>evaluate</c> of a <c>starling.Client</c>, as one thread sees them.</summary>
@@ -20,17 +22,17 @@ internal sealed class ClientNetwork(PythonProgram program, PythonModel model, in
 
     public void Descend(Vector y, in Step step) => throw NoGradient;
 
-    public Vector Fit(Vector x, LocalContext ctx) => program.With(model, process =>
+    public void Fit(Vector y, LocalFit fit, IObjective f) => program.With(model, process =>
     {
-        Send(process, x, _samples, results: 0);
+        var ctx = fit.Context;
+        Send(process, y, _samples, results: 0);
 
         // scikit-learn takes seeds below 2³².
         var seed = (uint)ctx.Key.Stream(Purpose.Python).NextUInt64();
-        var config = new { round = ctx.Round, client = ctx.Client, rate = ctx.LearningRate, seed };
+        var config = new { round = ctx.Round, client = ctx.Client, rate = fit.Rates[0], seed };
         process.Train(() => process.Ask("fit", _samples.Count, config), ctx.Cancellation);
-        return process.Read(1, x) is var y && y.IsFinite()
-            ? y
-            : throw new DivergedException("result of fit", ctx.Client, ctx.Round, null, "Check fit, or lower its learning rate.");
+        y.Set(process.Read(1, y));
+        return true;
     });
 
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)

@@ -13,7 +13,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [PythonModule.Semantics]);
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
     private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [_weighting]);
-    private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), [TaskModel.BaseHash]);
+    private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), TaskModel.CommonKeys);
     private readonly PythonDefinition[] _clients = Read(content, "clients", typeof(ModelSection), []);
 
     /// <summary>The functions and imported classes that cannot be selected, because built-in kinds have their names.</summary>

@@ -37,6 +37,15 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         trial = task.Input.Task?.Trial ?? 0,
         has_label_indices = task.Input.Task?.HasLabelIndices == true,
         is_evaluated = task.Input.Task?.IsEvaluated != false,
+        methods = task.Context.TaskMethods,
+        corrects_evaluation = task.Context.CorrectsEvaluation,
+        local = task.Context.Local is not { } local ? null : new
+        {
+            batch_size = local.BatchSize,
+            steps = local.Steps,
+            epochs = local.Epochs,
+            drop_last = local.DropLast,
+        },
     });
 
     /// <summary>As JSON, what creates the module again after the run.</summary>
@@ -55,6 +64,12 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
 
     /// <summary>What a worker must know about the module's loss and its use of random numbers.</summary>
     public JsonElement Traits { get; private init; }
+
+    /// <summary>The optional methods and arguments of a task that are used.</summary>
+    public string[] Methods => field ??= Form == ModelForm.Task ? PythonDefinition.Texts(Traits.GetProperty("methods")) : [];
+
+    /// <summary>Whether a task must be told the local step of each batch.</summary>
+    public bool ReadsStep => Methods.Contains("loss_step") || Methods.Contains("collate_train");
 
     /// <summary>The buffers of <c>model.init</c>, which replace those of the constructor.</summary>
     public IReadOnlyList<SafeTensor> GivenBuffers { get; private init; } = [];

@@ -17,9 +17,15 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
 
     private readonly LoadedSamples _samples = new(model.Features);
     private bool _areBuffersFrozen;
+    private SampleDraws? _draws;
 
     /// <inheritdoc/>
-    public int Capacity => model.NeedsWholeEvaluation ? Math.Max(Piece, EvaluatedNumbers / (model.Features + model.Outputs)) : Piece;
+    public int Capacity => model switch
+    {
+        { NeedsWholeEvaluation: false } => Piece,
+        { IsTask: true } => 1 << 30,
+        _ => Math.Max(Piece, EvaluatedNumbers / (model.Features + model.Outputs)),
+    };
 
     /// <inheritdoc/>
     public int BatchCapacity => model.NeedsWholeBatch ? 1 << 30 : Piece;
@@ -27,7 +33,11 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private int Piece => model.IsText ? TokenLoss.CapacityFor(model.Features) : dim > LargeModel && !model.IsTask ? 64 : 256;
 
     /// <inheritdoc/>
-    public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
+    public void Load(Dataset data, ReadOnlySpan<int> rows)
+    {
+        _samples.Load(data, rows);
+        _draws = data.References?.Draws;
+    }
 
     /// <inheritdoc/>
     public void Gradient(Vector x, float scale, bool accumulate, Vector into) => Gradient(x, scale, accumulate, null, into);
@@ -37,6 +47,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     {
         var values = term is null ? [] : RoomFor(term.Layer);
         var end = Send(process, x, _samples, values.Length);
+        SendStep(process, _draws);
         var answer = term is null
             ? process.Ask("gradient", _samples.Count, scale, _areBuffersFrozen)
             : process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, _areBuffersFrozen, term.Layer == Layer.Representation);
@@ -73,6 +84,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         program.With(model, process =>
         {
             Send(process, x, _samples, outputs: 0);
+            SendStep(process, _draws);
             process.Ask("statistics", _samples.Count, isFirst);
             process.Read(process.Buffers, buffers);
             return true;
@@ -85,6 +97,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     {
         var values = RoomFor(layer);
         var end = Send(process, x, _samples, values.Length);
+        SendStep(process, _draws);
         process.Ask("layer", _samples.Count, layer == Layer.Representation);
         process.Read(end, values);
         return values;
@@ -112,13 +125,36 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     public void Descend(Vector y, in Step step) => this.DescendByGradient(y, step, _samples.Count);
 
     /// <inheritdoc/>
+    public void Fit(Vector y, LocalFit fit, IObjective f)
+    {
+        var result = y.Storage is FlatStorage ? y : Vector.Of(new float[y.Length]);
+        program.With(model, process =>
+        {
+            var end = Send(process, y, _samples, outputs: 1 + _samples.Inputs.Length);
+            process.Train(() => process.Ask(SendBatch, "fit_task", _samples.Count, DescribeFit(fit)), fit.Context.Cancellation);
+            process.Read(dim, result.Writable[..dim]);
+            process.Read(process.Buffers, result.Writable[dim..]);
+            return true;
+
+            void SendBatch(System.Text.Json.JsonElement request)
+            {
+                var batch = fit.GetBatch(request[1].GetInt32());
+                process.Write<int>(end, [batch.Count]);
+                process.Write<float>(end + 1, f.SamplesOf(batch)!.Inputs);
+            }
+        });
+        if (y.Storage is not FlatStorage)
+            y.Storage.CopyFromHost(result.Values);
+    }
+
+    /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
         var samples = new LoadedSamples(model.Features);
         samples.Load(data, rows);
         if (report is not null)
         {
-            EvaluateTask(x, samples, report, into, start);
+            EvaluateTask(x, samples, data.References?.Draws, report, into, start);
             return;
         }
 
@@ -139,8 +175,27 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             into.Losses[start + i] = losses[i];
     }
 
-    // The columns are those of TaskNetwork.results in Python.
-    private void EvaluateTask(Vector x, LoadedSamples samples, TaskReport task, SampleResults into, int start)
+    private object DescribeFit(LocalFit fit) => new
+    {
+        round = fit.Context.Round,
+        client = fit.Context.Client,
+        rates = fit.Rates,
+        batch_size = fit.Context.Options.BatchSize ?? _samples.Count,
+        clip_norm = fit.Context.Options.ClipNorm,
+        frozen = fit.Context.Problem.Parts?.Layout.Frozen.Layout.Slots.Select(tensor => tensor.Name) ?? [],
+        are_frozen = fit.Context.Buffers?.AreFrozen == true,
+        seed = (long)(fit.Context.Key.Stream(Purpose.Python).NextUInt64() >> 1),
+    };
+
+    // Only the batches of local steps have draws.
+    private void SendStep(PythonProcess process, SampleDraws? draws)
+    {
+        if (model.ReadsStep)
+            process.Ask("set_step", draws is { Key: var key, Step: var step } ? [key.Round, key.Client, step - 1] : []);
+    }
+
+    // The columns are those of TaskEvaluation.compute_table in Python.
+    private void EvaluateTask(Vector x, LoadedSamples samples, SampleDraws? draws, TaskReport task, SampleResults into, int start)
     {
         const int loss = 0, weight = 1, accuracy = 2, predicted = 3, score = 4, metrics = 5;
         var width = metrics + task.Metrics.Count;
@@ -148,7 +203,9 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         program.With(model, process =>
         {
             var end = Send(process, x, samples, table.Length);
-            process.Ask("results", samples.Count, into.ForMetrics && task.ScoresClasses, into.TaskMetrics.Length > 0);
+            string[] wanted = into.IsLossOnly ? ["loss"] : ["loss", "accuracy", .. task.Metrics.Take(into.TaskMetrics.Length)];
+            SendStep(process, draws);
+            process.Ask("results", samples.Count, into.ForMetrics && task.ScoresClasses, wanted);
             process.Read(end, table);
             return true;
         });

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Starling.Experiments.Setup;
 
 namespace Starling.Python;
 
@@ -18,7 +19,10 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         DefaultText = "not checked",
     };
 
-    public ModelKind Kind => KindOf(definition, [.. definition.Options, BaseHash], Create, _ => { });
+    /// <summary>The keys that every task has beside its own options.</summary>
+    public static IReadOnlyList<Option> CommonKeys { get; } = [BaseHash, TaskMethods.Key];
+
+    public ModelKind Kind => KindOf(definition, [.. definition.Options, .. CommonKeys], Create, _ => { });
 
     /// <summary>Returns the kind of a class that has its own samples.</summary>
     public static ModelKind KindOf(
@@ -55,17 +59,17 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
 
         var (parameters, layout, changing) = PythonModule.TensorsOf(found);
         program.Register(layout, model);
-        var (outputs, metrics) = (traits.GetProperty("outputs").GetInt32(), PythonDefinition.Texts(traits.GetProperty("metrics")));
-        var hasScores = outputs > 0 && traits.GetProperty("has_targets").GetBoolean();
-        var scoresClasses = hasScores && Math.Max(outputs, 2) == task.Input.Classes;
-        var report = TaskReport.Of(metrics, hasScores, scoresClasses);
+        var report = ReadReport(found, task.Input.Classes);
+        if (model.Methods.Length > 0)
+            options = options.With(TaskMethods.Key.Name, new ValueList<string>(model.Methods));
         var start = PythonModule.Start(program, model, layout);
         return program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
         {
-            Layers = [.. model.Width > 0 ? [Layer.Representation] : (Layer[])[], .. scoresClasses ? [Layer.Outputs] : (Layer[])[]],
+            Layers = [.. model.Width > 0 ? [Layer.Representation] : (Layer[])[], .. report.ScoresClasses ? [Layer.Outputs] : (Layer[])[]],
             Buffers = [.. changing.Select(buffer => buffer with { IsSaved = true })],
             HasBatchNorm = found.GetProperty("batch_norm").GetBoolean(),
             Task = report,
+            HasOwnTraining = model.Methods.Any(method => method is "fit" or "optimizer"),
             Module = new(options.With(BaseHash.Name, hash), [], [], path => ReadTensors(path, changing))
             {
                 Notes = PythonDefinition.Texts(found.GetProperty("notes")),
@@ -73,6 +77,20 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
                 Recipe = model.Recipe,
             },
         });
+    }
+
+    private static TaskReport ReadReport(JsonElement found, int classes)
+    {
+        var traits = found.GetProperty("traits");
+        var outputs = traits.GetProperty("outputs").GetInt32();
+        var hasScores = outputs > 0 && traits.GetProperty("has_targets").GetBoolean();
+        var scoresClasses = hasScores && Math.Max(outputs, 2) == classes;
+        return TaskReport.Of(PythonDefinition.Texts(found.GetProperty("metrics")), hasScores, scoresClasses) with
+        {
+            HasLoss = found.GetProperty("has_loss").GetBoolean(),
+            HasGradient = found.GetProperty("has_gradient").GetBoolean(),
+            NeedsCorrection = found.GetProperty("needs_correction").GetBoolean(),
+        };
     }
 
     // The worker that tries the task keeps its model.

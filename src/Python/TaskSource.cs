@@ -41,7 +41,11 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
         int[] train = !HasClientDatasets ? [0] : context.OwnClient is { } own ? [own] : [.. Enumerable.Range(0, clients)];
         int[] test = context.OwnClient is not null ? []
             : [.. Enumerable.Range(0, HasClientDatasets ? clients + context.ExternalClients : 1)];
-        object[] arguments = [definition.Name, definition.Arguments(context.Model), train, test, task.LaterRules.ReadsAsBefore];
+        object?[] arguments =
+        [
+            definition.Name, definition.Arguments(context.Model), train, test, task.LaterRules.ReadsAsBefore, context.Methods,
+            context.NeedsLabels,
+        ];
         var text = JsonSerializer.Serialize(arguments);
         lock (_lock)
         {
@@ -60,7 +64,12 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
             parts.ToDictionary(part => part.Dataset, part => part.Fingerprint),
             Array.Find(parts, part => part.Count > 0)?.Dataset ?? 0,
             HasLabelIndices: classes > 0 && names is null,
-            IsEvaluated: context.OwnClient is null);
+            IsEvaluated: context.OwnClient is null)
+        {
+            Weights = parts.Where(part => part.Weights is not null).ToDictionary(part => part.Dataset, part => part.Weights!),
+            Loaders = [.. parts.Select(part => part.Loader).OfType<LoaderSettings>().Distinct()],
+            IsLater = found.GetProperty("is_later").GetBoolean(),
+        };
         Part[] train = Array.FindAll(parts, part => part.Dataset % 2 == 0), test = Array.FindAll(parts, part => part.Dataset % 2 == 1);
         if (Array.Find(train, part => part.Count == 0) is { } empty)
         {
@@ -95,5 +104,6 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
 
     private static int[] OwnersOf(Part[] parts) => [.. parts.SelectMany(part => Enumerable.Repeat(part.Dataset / 2, part.Count))];
 
-    private sealed record Part(int Dataset, int Count, string Fingerprint, int[]? Labels, string[]? Groups);
+    private sealed record Part(
+        int Dataset, int Count, string Fingerprint, int[]? Labels, string[]? Groups, double[]? Weights, LoaderSettings? Loader);
 }

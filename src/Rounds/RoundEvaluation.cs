@@ -138,6 +138,7 @@ internal sealed class ModelEvaluation
         // Where clients share samples, each is evaluated once.
         _distinctRows = _trainRows.Length > _samples.Count && _samples.Task is null ? [.. Enumerable.Range(0, _samples.Count)] : _trainRows;
         (_train, _test) = (SampleResults.For(_distinctRows.Length), SampleResults.For(_testRows.Length, _requested.AreOfTest));
+        _train = _train with { IsLossOnly = !setup.Experiment.Evaluation.PerClient };
         _test = _test with { TaskMetrics = [.. setup.Experiment.Task?.Metrics.Select(_ => new double[_testRows.Length]) ?? []] };
         _robust = setup.TestPerturbation is null ? null : SampleResults.For(_testRows.Length);
     }
@@ -159,7 +160,8 @@ internal sealed class ModelEvaluation
     public ModelResults At(IModels models, int round)
     {
         var x = models.Model;
-        var train = _clients.Length == 0 ? null : TrainResults(x);
+        var hasLoss = _setup.Experiment.Task is not { HasLoss: false };
+        var train = _clients.Length == 0 || !hasLoss ? null : TrainResults(x);
         var test = _testRows.Length == 0 ? null : _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, _test);
         var metrics = _requested.AreOfTest ? new TestResults(_setup.Data.Test!, test!) : null;
         var clients = _setup.Experiment.Evaluation.PerClient ? OfClients(x, models.NodeModels, train!) : null;
@@ -167,7 +169,7 @@ internal sealed class ModelEvaluation
         var robust = _setup.TestPerturbation is { } how ? _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, how, _robust!) : null;
         return new(
             train is null ? null : TrainLoss(train) + Regulariser(x),
-            test?.MeanLoss,
+            hasLoss ? test?.MeanLoss : null,
             CountsClasses ? test?.Accuracy : null,
             _requested.Values(test, metrics, clients, personal, robust),
             CountsClasses && _samples is { IsText: false, Classes: > 0 } ? metrics?.Confusion : null,

@@ -80,7 +80,7 @@ internal sealed class RunReport(
             yield return (NumberFormat.Count(sum / records.Sum(r => r.Participants)), "mean staleness of updates");
         }
 
-        var last = records.LastOrDefault(r => r.TrainLoss is not null);
+        var last = records.LastOrDefault(r => (r.TrainLoss ?? r.TestAccuracy) is not null);
         foreach (var (measure, value) in last is null ? [] : ClientAccuracy.ReadAll(last))
             yield return (NumberFormat.Percent(value, 2), $"final {measure.Title}");
         if (last?.TestAccuracy is { } accuracy)

@@ -12,6 +12,9 @@ public interface IObjective
     /// <summary>The model's layers, or null if the objective does not expose them.</summary>
     internal ILayers? Layers => null;
 
+    /// <summary>Whether the model runs a client's whole local training itself.</summary>
+    internal bool HasOwnTraining => false;
+
     /// <summary>Computes the gradient ∇f_i(x) on a batch.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="batch">The samples to average over.</param>
@@ -80,8 +83,8 @@ public interface IObjective
     /// <param name="scale">The factor on the output of each hidden layer, greater than 0.</param>
     internal IObjective Narrow(double width, double scale) => throw new NotSupportedException("This objective has no sub-models.");
 
-    /// <summary>Runs the model's own training on y, shape (d), in place. Returns false if it is trained by its gradients.</summary>
-    internal bool TryFit(Vector y, Batch batch, LocalContext ctx) => false;
+    /// <summary>With <see cref="HasOwnTraining"/>, runs all local steps of a round on y, shape (d), in place.</summary>
+    internal void Fit(Vector y, LocalFit fit) => throw new NotSupportedException("This objective is trained by its gradients.");
 }
 
 /// <summary>A copy of the samples of a batch.</summary>

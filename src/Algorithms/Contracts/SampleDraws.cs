@@ -6,7 +6,8 @@ namespace Starling.Algorithms.Contracts;
 /// </summary>
 /// <param name="Key">The client's random key for the round.</param>
 /// <param name="First">Index of the first sample in the stream: k·B for batch k (0-based), where B is the maximum batch size.</param>
-internal readonly record struct SampleDraws(RandomKey Key, long First)
+/// <param name="Step">The local step that the batch belongs to, 1-based.</param>
+internal readonly record struct SampleDraws(RandomKey Key, long First, int Step = 1)
 {
     /// <summary>Returns the four random numbers for the sample at a position (0-based) in the batch.</summary>
     public (uint A, uint B, uint C, uint D) At(int place) => Key.Words(Purpose.Augment, First + place);

@@ -46,6 +46,13 @@ public sealed record AdamRule(double Beta1, double Beta2, double Epsilon, bool B
         var next = x.Clone();
         using var temporaries = new VectorScope();
         var direction = m / v.Sqrt().Affine(1, Epsilon);
+        if (options.SharedGroups is { } groups)
+        {
+            groups.AddDecay(direction, x);
+            groups.TakeStep(next, options.RateAt(round), direction);
+            return next;
+        }
+
         new Contracts.Step((float)options.RateAt(round), (float)options.WeightDecay).Apply(next, direction);
         return next;
     }

@@ -22,7 +22,9 @@ internal static class WorkerGradient
     public static Vector Gradient(this LocalContext ctx, IObjective f, Vector x)
     {
         var g = ctx.LossGradient(f, x);
-        if (ctx.Options.WeightDecay != 0)
+        if (ctx.Options.SharedGroups is { } groups)
+            groups.AddDecay(g, x);
+        else if (ctx.Options.WeightDecay != 0)
             g.Add(ctx.Options.WeightDecay, x);
         return g;
     }

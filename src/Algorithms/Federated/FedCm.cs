@@ -64,8 +64,9 @@ internal sealed class FedCm(double alpha) : IFederatedAlgorithm<FedCm.Server, No
     public Vector Model(Server server) => server.X;
 
     /// <summary>A solver whose rate holds the factor α of αg + (1 − α)Γ = α(g + ((1 − α)/α)Γ); weight decay is not scaled.</summary>
-    internal static LocalSolver Solver(LocalContext ctx, double alpha) =>
-        new(ctx.Options with { WeightDecay = ctx.Options.WeightDecay / alpha }, alpha * ctx.LearningRate);
+    internal static LocalSolver Solver(LocalContext ctx, double alpha) => new(
+        ctx.Options with { WeightDecay = ctx.Options.WeightDecay / alpha, SharedGroups = ctx.Options.SharedGroups?.DivideDecay(alpha) },
+        alpha * ctx.LearningRate);
 
     /// <summary>Server state: model x and momentum Γ in units of a gradient, each of shape (d).</summary>
     public sealed record Server(Vector X, Vector Gamma);

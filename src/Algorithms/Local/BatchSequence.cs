@@ -2,7 +2,7 @@ namespace Starling.Algorithms.Local;
 
 /// <summary>
 /// The mini-batches of one client in one round: its samples in a fresh random order, cut into batches, a short last one
-/// kept, a new order when one is used up. Each batch opens a scope for the step's temporaries.
+/// kept by default, a new order when one is used up. Each batch opens a scope for the step's temporaries.
 /// </summary>
 internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationToken cancellation) : IEnumerable<Batch>, IEnumerator<Batch>
 {
@@ -10,6 +10,7 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
     private const long PersonalDraws = 1L << 31;
 
     private readonly VectorScope _step = new();
+    private readonly WeightedSampler? _sampler = ctx.Options.SampleWeights?.Invoke(ctx.Client) is { } weights ? new(weights) : null;
     private RandomStream? _random;
     private int[] _order = [];
     private int _position;
@@ -47,7 +48,7 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
             { } size when IsPoisson => Sample(Math.Min(1, (double)size / samples)),
             { } size => Next(size),
         };
-        return batch with { Draws = new(ctx.Key, (ctx.IsOfPersonalSteps ? PersonalDraws : 0) + (_batches++ * Largest)) };
+        return batch with { Draws = new(ctx.Key, (ctx.IsOfPersonalSteps ? PersonalDraws : 0) + (_batches++ * Largest), ctx.Steps) };
     }
 
     public void Dispose()
@@ -70,7 +71,10 @@ internal sealed class BatchSequence(LocalContext ctx, int samples, CancellationT
             StartOrder();
         // Drawn batch by batch: of many samples and in few steps, only those that are seen ask for random numbers.
         var batch = new Batch(_order, _position, Math.Min(size, samples - _position));
-        _random!.Draw(_order.AsSpan(_position, samples - _position), batch.Count);
+        if (_sampler is not null)
+            _sampler.DrawInto(_order.AsSpan(_position, batch.Count), _random!);
+        else if (ctx.Options.Shuffle)
+            _random!.Draw(_order.AsSpan(_position, samples - _position), batch.Count);
         _position += batch.Count;
         return batch;
     }

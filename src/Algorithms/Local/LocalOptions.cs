@@ -45,6 +45,24 @@ public sealed record LocalOptions
     /// <summary>The section <c>privacy</c>; null: gradients are not made private.</summary>
     public OptionValues? Privacy { get; init; }
 
+    /// <summary>The items of <c>groups</c>, which give some tensors their own weight decay or learning rate, or null for none.</summary>
+    public ValueList<OptionValues>? Groups { get; init; }
+
+    /// <summary>Whether an epoch's last batch is left out if it is shorter than <see cref="BatchSize"/>. The default is false.</summary>
+    public bool DropLast { get; init; }
+
+    /// <summary>Whether each epoch has a new random order. Otherwise batches follow the file order. The default is true.</summary>
+    public bool Shuffle { get; init; } = true;
+
+    /// <summary><see cref="Groups"/> for the vector that the algorithm sees.</summary>
+    internal ParameterGroups? SharedGroups { get; init; }
+
+    /// <summary><see cref="Groups"/> for the personal part.</summary>
+    internal ParameterGroups? PersonalGroups { get; init; }
+
+    /// <summary>Returns a client's weights, shape (n_i), by which its batches are drawn with replacement, or null if it has none.</summary>
+    internal Func<int, double[]?>? SampleWeights { get; init; }
+
     /// <summary>Where the noise of <see cref="Privacy"/> comes from.</summary>
     internal PrivacyNoise Noise { get; init; } = PrivacyNoise.Drawn;
 
@@ -116,7 +134,11 @@ public sealed record LocalOptions
     }
 
     /// <summary>The number of samples that one epoch uses of a client's n_i.</summary>
-    internal int EpochLength(int samples) => DropsSingleSample && samples > BatchSize && samples % BatchSize == 1 ? samples - 1 : samples;
+    internal int EpochLength(int samples)
+    {
+        var rest = samples > BatchSize ? samples % BatchSize.Value : 0;
+        return DropLast || (DropsSingleSample && rest == 1) ? samples - rest : samples;
+    }
 
     /// <summary>
     /// ‖a‖₁: what K steps with rate 1 add up to while the gradient stays 1. Without momentum that is K; a momentum ρ, which starts at zero

@@ -33,10 +33,14 @@ public sealed class LocalSolver(LocalOptions options, double rate)
     /// <param name="drift">Correction added to the gradient, shape (d), or null.</param>
     public void Descend(IObjective f, Vector y, Batch batch, double mu = 0, Vector? anchor = null, Vector? drift = null)
     {
+        if (f.HasOwnTraining)
+        {
+            FitWholeRound(f, y);
+            return;
+        }
+
         if (options is not { Optimizer: null, Rates: null })
             Begin();
-        if (Context is not null && f.TryFit(y, batch, Context))
-            return;
         if (options.Privacy is not null)
         {
             _private ??= new PrivateGradient(options, Context!);
@@ -50,7 +54,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             return;
         }
 
-        if (options is { Momentum: 0, ClipNorm: null, Optimizer: null })
+        if (options is { Momentum: 0, ClipNorm: null, Optimizer: null, SharedGroups: null })
         {
             f.Descend(y, batch, new Step((float)Rate, _weightDecay, (float)mu, anchor, drift));
             return;
@@ -83,20 +87,31 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             return;
         }
 
-        if (options.Momentum == 0)
+        if (options is { Momentum: 0, SharedGroups: null })
         {
             new Step((float)Rate, _weightDecay, (float)mu, anchor, drift).Apply(y, gradient);
             return;
         }
 
         var direction = gradient;
-        direction.Add(options.WeightDecay, y);
+        if (options.SharedGroups is null)
+            direction.Add(options.WeightDecay, y);
+        else
+            options.SharedGroups.AddDecay(direction, y);
         if (anchor is not null)
             direction.Add(mu, y - anchor);
         if (drift is not null)
             direction.Add(drift);
-        Momentum(y).Blend(options.Momentum, 1, direction);
-        y.Add(-Rate, Momentum(y));
+        if (options.Momentum != 0)
+        {
+            Momentum(y).Blend(options.Momentum, 1, direction);
+            direction = Momentum(y);
+        }
+
+        if (options.SharedGroups is null)
+            y.Add(-Rate, direction);
+        else
+            options.SharedGroups.TakeStep(y, Rate, direction);
     }
 
     /// <summary>Clips a gradient if <c>clip_norm</c> is set: g ← g·min(1, c/(‖g‖ + 1e-6)).</summary>
@@ -116,6 +131,22 @@ public sealed class LocalSolver(LocalOptions options, double rate)
         return this;
     }
 
+    // All K steps are counted here, which ends the algorithm's loop over the batches.
+    private void FitWholeRound(IObjective f, Vector y)
+    {
+        var rates = new double[options.StepsFor(f.SampleCount)];
+        for (var k = 0; k < rates.Length; k++)
+        {
+            Context!.Steps = k + 1;
+            if (options.Rates is not null)
+                Begin();
+            rates[k] = Rate;
+        }
+
+        using var fit = new LocalFit(Context!, f.SampleCount, rates);
+        f.Fit(y, fit);
+    }
+
     // The rate of this step, which state.npz shows.
     private void Begin()
     {
@@ -132,7 +163,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             gradient.Add(drift);
         if (_optimizer is null)
         {
-            _optimizer = new Optimizer(options.Optimizer!, Context!.Problem.Layout);
+            _optimizer = new Optimizer(options.Optimizer!, Context!.Problem.Layout) { Groups = options.SharedGroups };
             Context.Optimizer = Context.Optimizer?.Copy() ?? _optimizer.Start(y);
             Array.ForEach(Context.Optimizer.Vectors, VectorScope.KeepOutside);
         }

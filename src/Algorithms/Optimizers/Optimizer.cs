@@ -72,6 +72,9 @@ internal sealed class Optimizer
     /// <summary>Like <see cref="Key"/>, but plain SGD if the section is left out.</summary>
     public static Option SgdByDefault { get; } = Key with { Required = false, Section = Key.Section! with { DefaultKind = "sgd" } };
 
+    /// <summary>The weight decay and the rate factor of each tensor, or null if all are treated alike.</summary>
+    public ParameterGroups? Groups { get; init; }
+
     /// <summary>Whether the rule has a momentum, which a schedule may move.</summary>
     public bool HasMomentum => _rule.Momentum is not null;
 
@@ -95,7 +98,7 @@ internal sealed class Optimizer
     public void Step(Vector x, Vector g, OptimizerState state, double rate, double? momentum)
     {
         state.Numbers[0]++;
-        if (!_rule.IsElementwise || _isCautious || x.Storage is not FlatStorage || x.Length < 4 * SliceLength)
+        if (!_rule.IsElementwise || _isCautious || Groups is not null || x.Storage is not FlatStorage || x.Length < 4 * SliceLength)
         {
             Update(x, g, state, rate, momentum);
             return;
@@ -118,22 +121,43 @@ internal sealed class Optimizer
 
     private void Update(Vector x, Vector g, OptimizerState state, double rate, double? momentum)
     {
-        if (_weightDecay > 0 && !_rule.IsDecoupled)
-            g = Vector.Combine(1, g, _weightDecay, x);                  // g ← g + λθ
+        if (!_rule.IsDecoupled)
+            g = AddDecay(g, x);
         var step = new OptimizerStep(x, g, state, rate, momentum ?? Momentum);
         var u = _rule.Direction(step);
         if (_isCautious)
             MaskDisagreeing(u, g);
         else if (_isGrams)
             u = OptimizerRules.Sign(g) * u.Abs();
-        if (_weightDecay > 0 && _rule.IsDecoupled)
-            x.Scale(1 - (step.Length * _weightDecay));                  // θ ← θ(1 − ηλ)
-        x.Add(-step.Length, u);                                         // θ ← θ − ηu
+        MoveParameters(x, u, step.Length);
         if (_lookahead is not var (steps, alpha) || state.Numbers[0] % steps != 0)
             return;
         var slow = state.Vectors[^1];
         slow.Blend(1 - alpha, alpha, x);                                // φ ← φ + α(θ − φ) ; θ ← φ
         x.Set(slow);
+    }
+
+    // Returns g + λθ, and leaves g as it is.
+    private Vector AddDecay(Vector g, Vector x)
+    {
+        if (Groups is null)
+            return _weightDecay > 0 ? Vector.Combine(1, g, _weightDecay, x) : g;
+        var sum = g.Clone();
+        Groups.AddDecay(sum, x);
+        return sum;
+    }
+
+    private void MoveParameters(Vector x, Vector u, double rate)
+    {
+        if (Groups is not null)
+        {
+            Groups.TakeStep(x, rate, _rule.IsDecoupled ? AddDecay(u, x) : u);
+            return;
+        }
+
+        if (_weightDecay > 0 && _rule.IsDecoupled)
+            x.Scale(1 - (rate * _weightDecay));                         // θ ← θ(1 − ηλ)
+        x.Add(-rate, u);                                                // θ ← θ − ηu
     }
 
     // φ = 1[u ⊙ g > 0] and u ← u ⊙ φ / max(mean φ, 1e-3), in each tensor by itself.

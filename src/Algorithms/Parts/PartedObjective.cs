@@ -31,6 +31,8 @@ internal sealed class PartedObjective : IObjective, ILayers
 
     public int SampleCount => _f.SampleCount;
 
+    public bool HasOwnTraining => _f.HasOwnTraining;
+
     public bool IsAugmented => ILayers.From(_f).IsAugmented;
 
     ILayers? IObjective.Layers => _f.Layers is null ? null : this;
@@ -86,6 +88,14 @@ internal sealed class PartedObjective : IObjective, ILayers
         _hasFrozen = false;
         Layout.Shared.Take(_all, y);
         _personal?.KeepResult(_all);
+    }
+
+    public void Fit(Vector y, LocalFit fit)
+    {
+        _f.Fit(Whole(y), fit);
+        Layout.Shared.Take(_all, y);
+        _personal?.KeepResult(_all);
+        _buffers?.Follow(_all);
     }
 
     public double Loss(Vector x, Batch batch) => _f.Loss(Whole(x), batch);

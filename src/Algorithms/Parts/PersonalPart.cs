@@ -22,9 +22,9 @@ internal sealed class PersonalPart
     {
         (_part, _ctx, V, _kept) = (parts.Layout.Personal, ctx, parts.Placed(v), parts.Room(v.Length));
         First = V.Clone();
-
-        // The state of local.optimizer has the shape of the shared part, so the personal part always takes SGD steps.
-        _solver = new LocalSolver(ctx.Options with { Optimizer = null }, ctx.LearningRate).WithMomentumFor(V);
+        var options = ctx.Options with { Optimizer = null, SharedGroups = ctx.Options.PersonalGroups };
+        _solver = new LocalSolver(options, ctx.LearningRate).WithMomentumFor(V);
+        Optimizer = ctx.Options.Optimizer is null ? null : new(ctx.Options, _part.Layout, V);
     }
 
     private enum Kept
@@ -39,6 +39,11 @@ internal sealed class PersonalPart
 
     /// <summary>v_i before the first step of the algorithm.</summary>
     public Vector First { get; }
+
+    /// <summary>The optimiser of v_i, or null for SGD.</summary>
+    public PersonalOptimizer? Optimizer { get; }
+
+    private int ScheduleTime => _ctx.Options.TimeOf(_ctx.Round, Math.Max(1, _ctx.Steps));
 
     /// <summary>Makes steps of v_i alone, on batches of their own, and then holds it.</summary>
     /// <param name="f">The problem, which hands its gradients to <see cref="KeepGradient"/>.</param>
@@ -62,7 +67,7 @@ internal sealed class PersonalPart
     {
         _isInStep = !_isHeld;
         if (_ctx.Options.CountsSteps)
-            _solver.Rate = _ctx.Options.Rates!.Rate(_ctx.Options.TimeOf(_ctx.Round, Math.Max(1, _ctx.Steps)));
+            _solver.Rate = _ctx.Options.Rates!.Rate(ScheduleTime);
     }
 
     /// <summary>Keeps g_v of a gradient of all tensors.</summary>
@@ -70,7 +75,8 @@ internal sealed class PersonalPart
 
     /// <summary>Whether a step of the whole model does to v_i what its own would, or v_i does not move at all.</summary>
     public bool AgreesWith(in Step step) => !_isInStep
-        || (_ctx.Options is { Momentum: 0, ClipNorm: null } && step == new Step((float)_solver.Rate, (float)_ctx.Options.WeightDecay));
+        || (_ctx.Options is { Momentum: 0, ClipNorm: null, Optimizer: null, Groups: null }
+            && step == new Step((float)_solver.Rate, (float)_ctx.Options.WeightDecay));
 
     /// <summary>Keeps what such a step has made of v_i, among all tensors.</summary>
     public void KeepResult(Vector all) => Keep(all, Kept.Result);
@@ -78,7 +84,7 @@ internal sealed class PersonalPart
     public void EndStep()
     {
         if (_what == Kept.Gradient)
-            _solver.Step(V, _kept);                                     // v_i ← v_i − η(g_v + wd·v_i)
+            FollowGradient();
         else if (_what == Kept.Result)
             V.Set(_kept);
         (_what, _isInStep) = (Kept.Nothing, false);
@@ -90,6 +96,15 @@ internal sealed class PersonalPart
     {
         EndStep();
         return V.IsFinite() ? V.ToArray() : throw new DivergedException("personal part", _ctx.Client, _ctx.Round, _ctx.Steps);
+    }
+
+    private void FollowGradient()
+    {
+        _solver.Clip(_kept);
+        if (Optimizer is null)
+            _solver.StepUnclipped(V, _kept);                            // v_i ← v_i − η(g_v + wd·v_i)
+        else
+            Optimizer.TakeStep(V, _kept, _solver.Rate, _ctx.Options.Rates?.Momentum?.Invoke(ScheduleTime));
     }
 
     private void Keep(Vector all, Kept what)

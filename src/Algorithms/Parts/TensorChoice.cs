@@ -6,7 +6,7 @@ internal static class TensorChoice
     private const int MostNames = 100;
 
     /// <summary>The chosen tensors in their order.</summary>
-    /// <param name="key">The key below <c>model.parts</c>, for messages.</param>
+    /// <param name="key">The key below <c>model.parts</c>, or the whole path of one in <c>local</c>, for messages.</param>
     /// <param name="value">Its value; null names none.</param>
     /// <param name="model">The model, whose layers are counted.</param>
     /// <param name="among">The tensors that may be chosen.</param>
@@ -20,7 +20,7 @@ internal static class TensorChoice
         return idle is null || (value is int && chosen.Length > 0)
             ? chosen
             : throw new InputException(
-                $"model.parts.{key}: '{idle}' matches none of the tensors {Names(among)}; use these names, with * as a wildcard.");
+                $"{QualifyKey(key)}: '{idle}' matches none of the tensors {Names(among)}; use these names, with * as a wildcard.");
     }
 
     /// <summary>The value as patterns: layers are the names of their tensors.</summary>
@@ -33,7 +33,7 @@ internal static class TensorChoice
         return count <= layers.Length
             ? [.. layers[^count..].SelectMany(layer => layer)]
             : throw new InputException(
-                $"model.parts.{key}: the model has fewer than {count} layers (its tensors are {Names(model.Slots)}); use at most "
+                $"{QualifyKey(key)}: the model has fewer than {count} layers (its tensors are {Names(model.Slots)}); use at most "
                     + $"{layers.Length}.");
     }
 
@@ -45,4 +45,6 @@ internal static class TensorChoice
     /// <summary>Whether a name matches a pattern in which * is a wildcard.</summary>
     public static bool Matches(string pattern, string name) =>
         System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+
+    private static string QualifyKey(string key) => key.StartsWith("local.", StringComparison.Ordinal) ? key : $"model.parts.{key}";
 }

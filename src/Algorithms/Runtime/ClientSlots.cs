@@ -47,6 +47,7 @@ internal sealed class ClientSlots
             parts is { HasPersonal: true } ? new PersonalSlot(parts) : null,
             buffers?.Personal.Dim > 0 ? new BufferSlot("PersonalBuffers", buffers.Personal, parts!) : null,
             isNode && buffers?.Averaged.Dim > 0 ? new BufferSlot("AveragedBuffers", buffers.Averaged, parts!) : null,
+            parts is { HasPersonal: true } && settings.Local.Optimizer?["keep_state"] is true ? new PersonalOptimizerSlot() : null,
         ];
         _slots = [.. slots.OfType<ClientSlot>()];
         Initial = Array.ConvertAll(_slots, slot => slot.Initial);
@@ -106,6 +107,18 @@ internal sealed class PersonalSlot(ModelParts parts) : ClientSlot("Personal", ty
     public override object? Save(object? value, LocalContext ctx) => ctx.Personal!.Result();
 
     public override IEnumerable<StateValue> Report(object? value) => [StateValue.Of("personal", Vector.Of((float[])value!))];
+}
+
+/// <summary>The state of the personal part's optimiser, with <c>local.optimizer.keep_state</c>.</summary>
+internal sealed class PersonalOptimizerSlot() : ClientSlot("PersonalOptimizer", typeof(PersonalOptimizerState), null)
+{
+    public override void Load(object? value, LocalContext ctx)
+    {
+        if (value is PersonalOptimizerState kept)
+            ctx.Personal!.Optimizer!.LoadState(kept);
+    }
+
+    public override object? Save(object? value, LocalContext ctx) => ctx.Personal!.Optimizer!.SaveState();
 }
 
 /// <summary>A group of the module's buffers.</summary>

@@ -32,10 +32,38 @@ internal static class NewCommand
         {
             file,
         }.Does((parsed, _) => Task.FromResult(WriteExperiment(parsed.GetValue(file)!, terminal)));
-        return new Command("new", "Create an experiment file or an algorithm plug-in from a template.")
+        return new Command("new", "Create an experiment file, a PyTorch task or an algorithm plug-in from a template.")
         {
-            experiment, algorithm,
+            experiment, CreateTaskCommand(terminal), algorithm,
         };
+    }
+
+    private static Command CreateTaskCommand(Terminal terminal)
+    {
+        var name = new Argument<string>("name")
+        {
+            Description = "Name of the files, without .py: a-z, 0-9 and _.",
+            DefaultValueFactory = _ => "my_task",
+        };
+        return new ExampleCommand(
+            "task",
+            "Create a PyTorch task with its own training loop, NAME.py, and an experiment file NAME.yaml that uses it.",
+            "starling new task shapes",
+            "starling run shapes.py shapes.yaml")
+        {
+            name,
+        }.Does((parsed, _) => Task.FromResult(WriteTask(parsed.GetValue(name)!, terminal)));
+    }
+
+    private static int WriteTask(string name, Terminal terminal)
+    {
+        name = name.EndsWith(".py", StringComparison.Ordinal) ? name[..^3] : name;
+        RequireIdentifier(name);
+        if (name is "torch" or "numpy" or "starling" or "random" or "none" or "null" or "true" or "false" or "tensor_dataset")
+            throw new InputException($"name: '{name}' already has a meaning in the generated files; choose another name");
+        Write(($"{name}.py", Text("task.py.txt", name)), ($"{name}.yaml", Text("task.yaml", name)));
+        terminal.Out.WriteLine($"Created {name}.py and {name}.yaml. Run them with: starling run {name}.py {name}.yaml");
+        return ExitCode.Done;
     }
 
     private static int WriteExperiment(string name, Terminal terminal)
@@ -52,9 +80,7 @@ internal static class NewCommand
     {
         var isPython = Path.GetExtension(name) == ".py";
         name = isPython ? Path.GetFileNameWithoutExtension(name) : name;
-        if (!Regex.IsMatch(name, @"^[a-z][a-z0-9_]*\z"))
-            throw new InputException(
-                $"name: '{name}' is not allowed; allowed: lower-case letters, digits and underscores, starting with a letter");
+        RequireIdentifier(name);
         if (Catalogue.BuiltIn.Algorithms.Any(entry => entry.Name == name))
             throw new InputException($"name: an algorithm named '{name}' already exists; choose another name");
         var file = isPython ? $"{name}.py" : $"{name}.cs";
@@ -64,6 +90,13 @@ internal static class NewCommand
         Write((file, Text(isPython ? "algorithm.py.txt" : "algorithm.cs.txt", name)), ($"{name}.yaml", experiment));
         terminal.Out.WriteLine($"Created {file} and {name}.yaml. Run them with: starling run {file} {name}.yaml");
         return ExitCode.Done;
+    }
+
+    private static void RequireIdentifier(string name)
+    {
+        if (!Regex.IsMatch(name, @"^[a-z][a-z0-9_]*\z"))
+            throw new InputException(
+                $"name: '{name}' is not allowed; allowed: lower-case letters, digits and underscores, starting with a letter");
     }
 
     private static void Write(params (string Path, string Text)[] files)

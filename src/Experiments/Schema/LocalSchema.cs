@@ -46,6 +46,9 @@ internal static class LocalSchema
         Curriculum.Key with { IsLater = true },
         Perturbation.Key with { Traits = [.. Perturbation.Key.Traits, Trait.Server.Needed] },
         PrivateGradient.Key with { IsLater = true },
+        ParameterGroups.Key,
+        Option.Flag("drop_last", false, "Whether an epoch's last batch is left out if it is shorter.") with { IsLater = true },
+        Option.Flag("shuffle", true, "Whether each epoch has a new random order; false: file order.") with { IsLater = true },
     ])
     {
         ExactlyOne = [["steps"], ["epochs"]],

@@ -54,6 +54,11 @@ internal static class Corrections
         "topology.path: the columns are read by position, although the header of the file describes another graph",
         setup => GraphFiles.HasContradictingHeader(setup.Experiment));
 
+    public static Correction TaskEvaluation { get; } = new(
+        "task-evaluation",
+        "model.kind: the task's test metrics are missing, or are computed with other inputs or buffers than its model should get",
+        setup => setup.Architecture.Task is { NeedsCorrection: true });
+
     /// <summary>In the order in which resolved files list them, so add new ones at the end.</summary>
     public static IReadOnlyList<Correction> All { get; } =
     [
@@ -66,5 +71,6 @@ internal static class Corrections
         ShuffledGroups,
         EdgeProbability,
         GraphHeader,
+        TaskEvaluation,
     ];
 }

@@ -68,7 +68,7 @@ internal static class ExperimentData
             Normalises = section.Normalise is not null,
             LaterRules = laterRules,
             Recent = experiment.Recent,
-            Context = new(experiment.Model.Options, section.ExternalClients),
+            Context = TaskSetup.CreateContext(experiment),
         };
         return DataLoader.Load(catalogue.Sources.Named(section.Source), section.Options, task);
     }

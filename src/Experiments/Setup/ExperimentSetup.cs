@@ -52,9 +52,11 @@ public static class ExperimentSetup
         CheckMetrics(experiment, data);
         CheckAttack(experiment, data.Partition.Clients);
         AlgorithmSetup.CheckSharedData(experiment, data);
+        experiment = SamplingSetup.FollowLoaders(experiment, data.Train);
         var model = ModelOf(experiment, InputShape.Of(data.Train), target);
         model = SubModelSetup.WithSubModels(experiment, model, width => ModelOf(experiment, InputShape.Of(data.Train), target, width));
         experiment = PartsSetup.Resolved(PlugInSetup.Resolved(experiment, model), model);
+        TaskSetup.CheckMethods(experiment);
         TaskSetup.CheckEvaluation(experiment, data);
         ClusterSetup.Check(experiment, data, model);
         var clients = data.Partition.Clients + experiment.Data.ExternalClients;
@@ -88,7 +90,9 @@ public static class ExperimentSetup
         problem = problem with { Exchange = AlgorithmSetup.ExchangeOf(experiment, problem) };
         var epsilon = PrivacyAccount.TargetOf(experiment);
         experiment = PrivacyAccount.WithNoise(experiment, problem.SamplingRate, data);
-        var runtime = AlgorithmSetup.Create(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
+        var local = experiment.Local.For(problem.Layout, experiment.Rounds).WithGroups(experiment, problem)
+            .WithSampling(experiment, data.Train, Enumerable.Range(0, data.Partition.Clients), i => data.Partition.Samples(i).ToArray());
+        var runtime = AlgorithmSetup.Create(experiment, problem, local with
         {
             Lessons = LessonsOf(experiment, data),
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, data.Normalisation?.Section),

@@ -51,6 +51,7 @@ public sealed record ExternalSetup(
                 throw new InputException("--data: missing; give this client's samples, as an .npz or .csv file."),
             _ => Fit(data, input, experiment.Model.HasClasses),
         };
+        experiment = SamplingSetup.FollowLoaders(experiment, samples);
         input = samples.Task is null ? input : InputShape.Of(samples);
         if (experiment.Data.Normalise is { } numbers)
             samples = samples.Normalised(Normalisation.Given(numbers, input));
@@ -69,7 +70,9 @@ public sealed record ExternalSetup(
         {
             Rounds = experiment.Rounds,
         }.SharedPart(experiment, parts);
-        var runtime = AlgorithmSetup.Create(experiment, problem, experiment.Local.For(problem.Layout, experiment.Rounds) with
+        var local = experiment.Local.For(problem.Layout, experiment.Rounds).WithGroups(experiment, problem)
+            .WithSampling(experiment, samples, [client ?? 0], _ => [.. Enumerable.Range(0, samples.Count)]);
+        var runtime = AlgorithmSetup.Create(experiment, problem, local with
         {
             Perturbation = PerturbationSetup.OfTraining(experiment, architecture, experiment.Data.Normalise),
         });

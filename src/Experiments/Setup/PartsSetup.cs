@@ -91,8 +91,6 @@ internal static class PartsSetup
             yield return $"{key}: the steps of {algorithm.Name} provide no gradient with which to train a personal part; {remedy}";
         if (experiment.Local.Privacy is not null)
             yield return $"{key}: local.privacy does not cover the personal part, on which the updates depend; {remedy}";
-        if (experiment.Local.Optimizer is not null)
-            yield return $"{key}: a personal part is trained with SGD and does not support local.optimizer; {remedy}";
     }
 
     private static IEnumerable<string> FaultsOfShared(Experiment experiment, AlgorithmEntry algorithm, PartLayout layout)

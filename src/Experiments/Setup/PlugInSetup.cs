@@ -19,6 +19,9 @@ internal static class PlugInSetup
                 : BufferMode.Constant,
             Initialisation = experiment.Model.Init.Word,
             Seed = experiment.Seed,
+            Local = experiment.Local,
+            TaskMethods = TaskMethods.GetFixed(experiment),
+            CorrectsEvaluation = experiment.Uses(Corrections.TaskEvaluation),
             Workers = experiment.Parallelism ?? 1,
             NeedsHostVectors = !Catalogue.BuiltIn.Algorithms.Intersect(experiment.Catalogue.Algorithms)
                 .Any(entry => entry.Name == experiment.Algorithm.Name),

@@ -5,13 +5,53 @@ internal static class TaskSetup
 {
     public static bool IsTask(Experiment experiment) => experiment.Catalogue.Models.Named(experiment.Model.Kind).IsTask;
 
+    /// <summary>Returns what a task's data source needs to know about the experiment.</summary>
+    public static TaskContext CreateContext(Experiment experiment) => new(experiment.Model.Options, experiment.Data.ExternalClients)
+    {
+        Methods = TaskMethods.GetFixed(experiment),
+
+        // Labels are part of the data's hash, so they are read from the samples only where their absence would be an error.
+        NeedsLabels = experiment.Data.Partition?.Kind is "dirichlet" or "dirichlet-per-client" or "pathological" or "shards"
+            || experiment.Metrics.Any(metric => metric.OfClasses && metric != TestMetrics.Perplexity),
+    };
+
+    /// <summary>Whether the experiment's local training or task needs submission version 10.</summary>
+    public static bool NeedsRecentSilos(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        return experiment.Local is not { Groups: null, DropLast: false, Shuffle: true }
+            || (experiment.Local.Optimizer is not null && setup.Problem.Parts is { HasPersonal: true })
+            || TaskMethods.GetListed(experiment) is not null
+            || experiment.Task is { HasLoss: false }
+            || setup.Data.Train.Task is { IsLater: true }
+            || (setup.Architecture.HasOwnTraining && OwnTraining.LaterAlgorithms.Contains(experiment.Algorithm.Name));
+    }
+
+    /// <summary>Checks that the experiment can follow the task's optional methods, and needs no loss that it lacks.</summary>
+    /// <exception cref="InputException">A key does not suit the task.</exception>
+    public static void CheckMethods(Experiment experiment)
+    {
+        var name = experiment.Model.Kind;
+        var methods = TaskMethods.GetListed(experiment) ?? [];
+        var faults = new List<string>();
+        if (methods.FirstOrDefault(method => method is "fit" or "optimizer") is { } loop)
+            faults.AddRange(OwnTraining.FindFaults(experiment, loop));
+        if (experiment.Task is { HasLoss: false } && FindKeyThatNeedsLoss(experiment) is { } key)
+            faults.Add($"{key}: this needs loss values, but {name} is evaluated without a loss; return one from its evaluate method.");
+        if (methods.Contains("loss_step") && FindKeyWithoutSteps(experiment) is { } other)
+            faults.Add($"{other}: this takes gradients outside of local steps, but {name}.loss needs a step; remove that argument.");
+        if (faults.Count > 0)
+            throw new InputException(faults);
+    }
+
     /// <summary>Loads the training samples of an external client.</summary>
     /// <param name="experiment">The experiment as the server has sent it.</param>
     /// <param name="client">The client's ID.</param>
     /// <param name="classes">The number of classes that the server knows, or 0.</param>
     public static Dataset OwnSamples(Experiment experiment, int client, int classes)
     {
-        var task = new DataTask(default, new(DataFolders.Default)) { Context = new(experiment.Model.Options, 0, client) };
+        var context = new TaskContext(experiment.Model.Options, 0, client) { Methods = TaskMethods.GetListed(experiment) ?? [] };
+        var task = new DataTask(default, new(DataFolders.Default)) { Context = context };
         var samples = experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task).Samples;
         return samples.Classes > 0 && samples.Classes < classes ? samples.WithClasses(classes) : samples;
     }
@@ -35,4 +75,26 @@ internal static class TaskSetup
                 + "metric in its metrics method.");
         }
     }
+
+    private static string? FindKeyThatNeedsLoss(Experiment experiment) => experiment switch
+    {
+        { Evaluation.Personalised: true } => "evaluation.personalised",
+        { Evaluation.PerClient: true } => "evaluation.per_client",
+        { Local.Curriculum: not null } => "local.curriculum",
+        { Output.State: true, Algorithm.Name: "ditto" or "pfedme" or "per_fedavg" } => "output.state",
+        { Bilevel: not null } => "bilevel",
+        _ when experiment.Metrics.Contains(TestMetrics.Perplexity) => "evaluation.metrics",
+        _ when NeedsLoss(AlgorithmSetup.EntryOf(experiment)) => "algorithm.name",
+        _ when NeedsLoss(experiment.Catalogue.Participation.Named(experiment.Participation.Kind)) => "participation.kind",
+        _ => null,
+    };
+
+    private static bool NeedsLoss(Kind kind) => kind.Claims.Any(claim => claim.Trait == Trait.LossValues);
+
+    private static string? FindKeyWithoutSteps(Experiment experiment) => experiment switch
+    {
+        { Bilevel: not null } => "bilevel",
+        { Algorithm.Name: "gradient_coding" or "sequential_coding" or "fedgda_gt" or "proxskip_vip" } => "algorithm.name",
+        _ => null,
+    };
 }

@@ -131,10 +131,10 @@ internal sealed class CheckedRounds
 
         public void UpdateStatistics(Vector x, bool isFirst) => inner.UpdateStatistics(x, isFirst);
 
-        public Vector Fit(Vector x, LocalContext ctx)
+        public void Fit(Vector y, LocalFit fit, IObjective f)
         {
-            count.Add(_loaded);
-            return inner.Fit(x, ctx);
+            count.Add((int)fit.Context.Options.SamplesFor(_loaded));
+            inner.Fit(y, fit, f);
         }
 
         public ReadOnlySpan<float> Perturb(Vector x, Perturbation how, RandomStream? random)

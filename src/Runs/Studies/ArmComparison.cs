@@ -110,7 +110,9 @@ internal sealed class ArmComparison
         var errors = runs.Where(run => !run.IsDiverged).Select(run => options.Measure?.ErrorFor(run.Manifest.Name, run.Evaluated));
         return errors.OfType<string>().Distinct().ToArray() is [_, ..] missing ? throw new InputException(missing)
             : options.Measure ?? Measure.FirstInCommon(runs)
-            ?? throw new InputException("These runs have no evaluation metric in common; evaluate them on test samples.");
+            ?? throw new InputException(
+                "These runs have no evaluation metric in common; evaluate them on test samples. To compare a metric of your own, name it, "
+                + "as in --measure test_map:max.");
     }
 
     /// <summary>The runs of an arm that count.</summary>

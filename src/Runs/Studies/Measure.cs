@@ -73,10 +73,11 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public static IEnumerable<string> ColumnsOf(RunSetup setup)
     {
         var hasTest = setup.Data.Test is { Count: > 0 };
+        var hasLoss = setup.Experiment.Task is not { HasLoss: false };
         var hasAccuracy = hasTest && setup.Experiment.HasAccuracy;
         (string Column, bool IsRecorded)[] standard =
         [
-            (Accuracy.Column, hasAccuracy), (TestLoss.Column, hasTest), (TrainLoss.Column, true),
+            (Accuracy.Column, hasAccuracy), (TestLoss.Column, hasTest && hasLoss), (TrainLoss.Column, hasLoss),
             (NodeAccuracy.Column, hasAccuracy && setup.IsGossip), ("consensus_distance", setup.IsGossip),
         ];
         return standard.Where(one => one.IsRecorded).Select(one => one.Column)

@@ -79,6 +79,7 @@ internal sealed partial class LoadedExperiments(
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
             experiment = experiment with { Device = submission.IsOnGpu ? "cuda" : "cpu" };
         experiment = BackendSetup.AsResolved(experiment, submission.Resolved);
+        experiment = TaskMethods.Restore(experiment, submission.Resolved);
         experiment = CorrectionRecord.Restore(experiment, submission.Resolved);
         var setup = ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target);
         store.CompareKernels(id, submission, setup);

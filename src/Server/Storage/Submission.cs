@@ -93,7 +93,7 @@ internal sealed partial record Submission(
             || (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false });
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
         var hasBackend = model == ResNetModel.Kind && experiment.Model.Options[ResNetModel.CpuBackend.Name] is not null;
-        if (experiment.Corrections is not null || experiment.Model.Init.Word == ResNetModel.TorchvisionInit)
+        if (TaskSetup.NeedsRecentSilos(setup) || experiment.Corrections is not null || experiment.Model.Init.Word == ResNetModel.TorchvisionInit)
             return 10;
         if (model == ResNetModel.WithBatchNorm || hasBackend)
             return 8;

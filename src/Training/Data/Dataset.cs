@@ -53,6 +53,9 @@ public sealed class Dataset
     /// <summary>The datasets of the Python task that has the samples, or null if their features are here.</summary>
     internal TaskDatasets? Task => (_features as SampleReferences)?.Source;
 
+    /// <summary>The references to a Python task's samples, if these are such.</summary>
+    internal SampleReferences? References => _features as SampleReferences;
+
     /// <summary>Whether a sample may look different in every training step.</summary>
     internal bool VariesInSteps => Augmentation is not null || _features is SampleReferences;
 

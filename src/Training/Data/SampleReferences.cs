@@ -14,6 +14,8 @@ internal sealed class SampleReferences((int Dataset, int Row)[] samples, TaskDat
 
     public TaskDatasets Source => source;
 
+    public SampleDraws? Draws => draws;
+
     public int Count => samples.Length;
 
     public long Bytes => 2L * sizeof(int) * Count;
@@ -37,12 +39,20 @@ internal sealed class SampleReferences((int Dataset, int Row)[] samples, TaskDat
     /// <summary>Returns the samples of a batch, in order.</summary>
     public SampleReferences InStep(int[] rows, SampleDraws? ofBatch) => new(Array.ConvertAll(rows, row => samples[row]), source, ofBatch);
 
+    /// <summary>Returns the sampling weights of some samples, or null if none has one. The default weight is 1.</summary>
+    public double[]? GetWeights(int[] rows) => rows.Any(row => source.Weights.ContainsKey(samples[row].Dataset))
+        ? Array.ConvertAll(rows, row => source.Weights.GetValueOrDefault(samples[row].Dataset)?[samples[row].Row] ?? 1)
+        : null;
+
     public void AddTo(IncrementalHash hash)
     {
         hash.AppendData("references;"u8);
         hash.AppendData(MemoryMarshal.AsBytes<int>([.. samples.SelectMany(sample => (int[])[sample.Dataset, sample.Row])]));
         foreach (var dataset in samples.Select(sample => sample.Dataset).Distinct())
+        {
             hash.AppendData(Encoding.UTF8.GetBytes(source.Fingerprints[dataset]));
+            hash.AppendData(MemoryMarshal.AsBytes<double>(source.Weights.GetValueOrDefault(dataset)));
+        }
     }
 }
 
@@ -51,10 +61,30 @@ internal sealed class SampleReferences((int Dataset, int Row)[] samples, TaskDat
 /// <param name="Trial">A dataset on which the task can be tried.</param>
 /// <param name="HasLabelIndices">Whether the task's labels are class indices.</param>
 /// <param name="IsEvaluated">False at an external client, which only trains.</param>
-internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprints, int Trial, bool HasLabelIndices, bool IsEvaluated);
+internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprints, int Trial, bool HasLabelIndices, bool IsEvaluated)
+{
+    /// <summary>The sampling weight of each row, for the datasets that have them.</summary>
+    public Dictionary<int, double[]> Weights { get; init; } = [];
+
+    /// <summary>The distinct settings of the training loaders that the task has returned in place of datasets.</summary>
+    public IReadOnlyList<LoaderSettings> Loaders { get; init; } = [];
+
+    /// <summary>Whether it has loaders, or labels that were read from the samples. Earlier silos cannot load it then.</summary>
+    public bool IsLater { get; init; }
+}
+
+/// <summary>How a PyTorch <c>DataLoader</c> forms its batches.</summary>
+internal sealed record LoaderSettings(int BatchSize, bool DropLast, bool Shuffle);
 
 /// <summary>What the data source of a Python task needs to know beyond its own options.</summary>
 /// <param name="Model">The options of the <c>model</c> section, which are the task's.</param>
 /// <param name="ExternalClients">The number of external clients.</param>
 /// <param name="OwnClient">At an external client, its ID; otherwise null.</param>
-internal sealed record TaskContext(OptionValues Model, int ExternalClients, int? OwnClient = null);
+internal sealed record TaskContext(OptionValues Model, int ExternalClients, int? OwnClient = null)
+{
+    /// <inheritdoc cref="Models.ModuleContext.TaskMethods"/>
+    public IReadOnlyList<string>? Methods { get; init; }
+
+    /// <summary>Whether the experiment cannot run without the class of every sample.</summary>
+    public bool NeedsLabels { get; init; }
+}

@@ -86,6 +86,9 @@ public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predic
     /// <summary>Whether <see cref="Shares"/> are weighted like the losses.</summary>
     internal bool WeighsShares { get; set; }
 
+    /// <summary>Whether only the losses will be read, so that a Python task can skip its accuracy.</summary>
+    internal bool IsLossOnly { get; init; }
+
     /// <summary>For each metric of a Python task, the value of each sample's batch. Empty if they are not wanted.</summary>
     internal double[][] TaskMetrics { get; init; } = [];
 

@@ -76,7 +76,7 @@ public sealed record Architecture(
     /// <summary>What the evaluation of a Python task gives, or null for other models.</summary>
     internal TaskReport? Task { get; init; }
 
-    /// <summary>Whether its networks have no gradient, and run a client's whole local training themselves.</summary>
+    /// <summary>Whether its networks run a client's whole local training themselves.</summary>
     internal bool HasOwnTraining { get; init; }
 
     /// <summary>Estimates the bytes of one network's activations for a batch size. Null if they are small or not on the heap.</summary>

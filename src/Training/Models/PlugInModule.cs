@@ -96,6 +96,15 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 
     /// <summary>Whether vectors must stay in host memory, because the algorithm runs in Python too.</summary>
     public bool NeedsHostVectors { get; init; }
+
+    /// <summary>The section <c>local</c>, or null outside of an experiment.</summary>
+    public LocalOptions? Local { get; init; }
+
+    /// <summary>The optional methods of a task that are used, or null if its code decides.</summary>
+    public IReadOnlyList<string>? TaskMethods { get; init; }
+
+    /// <summary>Whether the run has the correction <c>task-evaluation</c>.</summary>
+    public bool CorrectsEvaluation { get; init; } = true;
 }
 
 /// <summary>How a module treats the buffers that training would change.</summary>

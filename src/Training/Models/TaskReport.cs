@@ -9,6 +9,15 @@ internal sealed record TaskReport(bool HasScores, bool ScoresClasses, bool HasOw
 {
     public bool HasAccuracy => HasScores || HasOwnAccuracy;
 
+    /// <summary>Whether its evaluation gives a loss. The default is true.</summary>
+    public bool HasLoss { get; init; } = true;
+
+    /// <summary>Whether it has a loss function, from which gradients can be computed. The default is true.</summary>
+    public bool HasGradient { get; init; } = true;
+
+    /// <summary>Whether the correction <c>task-evaluation</c> changes its results.</summary>
+    public bool NeedsCorrection { get; init; }
+
     /// <summary>Creates the report from the names of all of a workload's metrics, which may include <c>accuracy</c>.</summary>
     public static TaskReport Of(string[] metrics, bool hasScores, bool scoresClasses) =>
         new(hasScores, scoresClasses, metrics.Contains("accuracy"), [.. metrics.Except(["accuracy"])]);

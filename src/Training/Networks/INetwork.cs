@@ -56,8 +56,11 @@ public interface INetwork
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     void Descend(Vector y, in Step step);
 
-    /// <summary>With <see cref="Architecture.HasOwnTraining"/>, trains from x on the loaded samples, and returns the result.</summary>
-    internal Vector Fit(Vector x, LocalContext ctx) => throw new NotSupportedException("This network is trained by its gradients.");
+    /// <summary>With <see cref="Architecture.HasOwnTraining"/>, trains on the loaded samples, which are all of a client's.</summary>
+    /// <param name="y">The whole model, changed in place.</param>
+    /// <param name="fit">The client's round.</param>
+    /// <param name="f">Provides the samples of a batch.</param>
+    internal void Fit(Vector y, LocalFit fit, IObjective f) => throw new NotSupportedException("This network is trained by its gradients.");
 
     /// <summary>Replaces the loaded inputs with adversarial examples, until other samples are loaded.</summary>
     /// <param name="x">Parameters, shape (d).</param>

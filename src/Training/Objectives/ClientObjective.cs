@@ -25,6 +25,8 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
 
     ILayers? IObjective.Layers => model.Layers.Length > 0 ? this : null;
 
+    bool IObjective.HasOwnTraining => model.HasOwnTraining;
+
     bool ILayers.IsAugmented => _data.VariesInSteps;
 
     private Dataset Data => _isReversed ? _data.Reversed : _data;
@@ -138,13 +140,13 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         return scale == 1 ? f : new ScaledObjective(f, sub, scale);
     }
 
-    bool IObjective.TryFit(Vector y, Batch batch, LocalContext ctx)
+    void IObjective.Fit(Vector y, LocalFit fit)
     {
-        if (!model.HasOwnTraining)
-            return false;
-        network.Load(SamplesOf(batch, out var rows), rows);
-        y.Set(network.Fit(y, ctx));
-        return true;
+        var all = Batch.Full(SampleCount) with { Draws = new(fit.Context.Key, 0) };
+        network.Load(SamplesOf(all, out var rows), rows);
+        network.Fit(y, fit, this);
+        if (!y.IsFinite())
+            throw fit.CreateDivergence();
     }
 
     // What is beside the loss of the samples is known here alone.

@@ -46,12 +46,12 @@ internal readonly ref struct MeanLoss(INetwork network, Dataset data, ReadOnlySp
     }
 
     /// <summary>The loss at x, shape (d).</summary>
-    public double Value(Vector x) => Results(x).MeanLoss;
+    public double Value(Vector x) => Results(x, isLossOnly: true).MeanLoss;
 
     /// <summary>What the network says of each sample at x, shape (d).</summary>
-    public SampleResults Results(Vector x)
+    public SampleResults Results(Vector x, bool isLossOnly = false)
     {
-        var results = SampleResults.For(_rows.Length);
+        var results = SampleResults.For(_rows.Length) with { IsLossOnly = isLossOnly };
         for (var start = 0; start < _rows.Length; start += network.Capacity)
             network.Evaluate(x, data, _rows[start..Math.Min(_rows.Length, start + network.Capacity)], results, start);
         return results;

@@ -34,7 +34,6 @@ public sealed class PartsSetupTests
     [InlineData("fedavg", "adapters: { rank: 2, on: '*.bias' }", "adapters.on: '*.bias' matches none of the tensors 0.weight, 2.weight;")]
     [InlineData("fedavg", "adapters: { rank: 10000000 }", "model.parts.adapters.rank: ")]
     [InlineData("fedavg", "adapters: { rank: 2 }, frozen: '*B.weight'", "0.lora_B.weight is frozen at 0")]
-    [InlineData("fedavg", "personal: 1", "does not support local.optimizer", "local.optimizer={ kind: adam }")]
     [InlineData("fedavg", "personal: 1", "local.privacy does not cover", "local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, delta: 0.001 }")]
     [InlineData("fedavg", "personal: '*'", "compression: model.parts shares no parameters", "compression.up={ kind: sign }")]
     [InlineData("fedavg", "personal: '*'", "data.external_clients: model.parts shares no parameters", "data.external_clients=1")]

@@ -1,0 +1,35 @@
+"""What a worker finds out during a call. It is sent with the call's answer, and the engine shows each finding once per run."""
+
+from __future__ import annotations
+
+from typing import List
+
+_pending: List[List[str]] = []
+
+
+def add(text: str) -> None:
+    """Tell the user something, in one sentence."""
+    report("note", text)
+
+
+def reject(text: str) -> None:
+    """Make the current call fail. A run that an earlier version started continues, with the text as a note."""
+    report("fault", text)
+
+
+def report(kind: str, *values: str) -> None:
+    """Queue a finding of one of the kinds that RunFindings.cs and ImportedFiles.cs read."""
+    _pending.append([kind, *values])
+
+
+def take() -> List[List[str]]:
+    """Return the queued findings, and empty the queue."""
+    taken = list(_pending)
+    _pending.clear()
+    return taken
+
+
+def list_names(names: List[str]) -> str:
+    """Return the first few names, for a message."""
+    shown = ", ".join(names[:3])
+    return shown if len(names) <= 3 else f"{shown} and {len(names) - 3} more"

@@ -1,0 +1,191 @@
+"""The reported metrics of a task are those of its saved model, and ordinary datasets and losses are accepted."""
+
+import runpy
+
+import numpy as np
+import pytest
+from conftest import call, run_all, write_all
+
+TASKS = """
+import starling
+import torch
+from torch import nn
+from torch.nn import functional as F
+from torch.utils import data
+
+def blobs(seed):
+    generator = torch.Generator().manual_seed(seed)
+    y = torch.randint(4, (64,), generator=generator)
+    return 3 * torch.eye(4)[y] + torch.randn(64, 4, generator=generator), y
+
+class Blobs(starling.Task):
+    def model(self):
+        return nn.Linear(4, 4)
+
+    def data(self, train):
+        return data.TensorDataset(*blobs(int(train)))
+
+class Scaling(Blobs):
+    def data(self, train):
+        x, y = blobs(int(train))
+        return data.TensorDataset(100 + 10 * x, y)
+
+    def loss(self, model, batch):
+        return F.cross_entropy(model((batch[0] - 100) / 10), batch[1])
+
+class ScalingWithNoise(Scaling):
+    def loss(self, model, batch):
+        return super().loss(model, (batch[0] + torch.randn_like(batch[0]), batch[1]))
+
+class ScalingInFit(Blobs):
+    def fit(self, model, loader, step):
+        for x, y in loader:
+            F.cross_entropy(model(x / 255), y).backward()
+            torch.optim.SGD(model.parameters(), step.rate).step()
+
+class MixingInLoss(Blobs):
+    def loss(self, model, batch):
+        return F.cross_entropy(model(batch[0].lerp(batch[0].flip(0), 0.4)), batch[1])
+
+class Mixing(Blobs):
+    def collate(self, samples, train):
+        x, y = data.default_collate(samples)
+        share, soft = torch.rand(len(x), 1), F.one_hot(y, 4).float()
+        return (x.lerp(x.flip(0), share), soft.lerp(soft.flip(0), share)) if train else (x, y)
+
+class TrainingMode(Blobs):
+    def model(self):
+        return nn.Sequential(nn.BatchNorm1d(4, momentum=0.9), nn.Linear(4, 4))
+
+    def data(self, train):
+        x, y = blobs(int(train))
+        return data.TensorDataset(x - torch.tensor([6, 0, 0, 0]) * train, y)
+
+    def loss(self, model, batch):
+        return F.cross_entropy(model.train()(batch[0]), batch[1])
+
+class Penalised(Blobs):
+    def loss(self, model, batch):
+        loss = F.cross_entropy(model(batch[0].requires_grad_()), batch[1])
+        return loss + torch.autograd.grad(loss, batch[0], create_graph=True)[0].square().mean()
+
+class WithoutLoss(Penalised):
+    def metrics(self, model, batch):
+        return {"accuracy": (model(batch[0]).argmax(1) == batch[1]).float().mean()}
+
+class Flower(Blobs):
+    def data(self, train):
+        return [{"img": x, "label": y} for x, y in super().data(train)]
+
+    def outputs(self, model, batch):
+        return model(batch["img"])
+
+    def loss(self, model, batch):
+        return F.cross_entropy(model(batch["img"]), batch["label"])
+
+class FixedSize(Blobs):
+    def loss(self, model, batch):
+        assert len(batch[0]) % 16 == 0
+        return super().loss(model, batch)
+
+class Pairs(Blobs):
+    def data(self, train):
+        return list(super().data(train))
+
+class Loaders(Blobs):
+    def data(self, train):
+        both = data.TensorDataset(*map(torch.cat, zip(blobs(0), blobs(1))))
+        return data.DataLoader(both, 16, sampler=data.SubsetRandomSampler(range(64, 128) if train else range(64)))
+
+class Leaking(Loaders):
+    def data(self, train):
+        return super().data(train).dataset
+
+class Repeated(Blobs):
+    def data(self, train, client):
+        return data.TensorDataset(*blobs(train * (client + 1)))
+
+class Central(Repeated):
+    def data(self, train, client):
+        return super().data(train, client) if train or client == 0 else None
+
+class Stream(data.IterableDataset):
+    def __len__(self):
+        return 4
+
+    def __iter__(self):
+        return iter(range(4))
+
+class Streaming(Blobs):
+    def data(self, train):
+        return Stream()
+
+class Distributed(Blobs):
+    def data(self, train):
+        return data.DataLoader(super().data(train), sampler=data.DistributedSampler(range(64), 2, 0))
+
+class Percent(ScalingInFit):
+    def evaluate(self, model, loader):
+        return {"accuracy": 25}
+
+class Negative(Blobs):
+    def sample_weights(self, data):
+        return -data.tensors[1]
+"""
+ACCURATE = ["Scaling", "MixingInLoss", "Mixing", "TrainingMode", "WithoutLoss", "Flower", "FixedSize", "Pairs", "Loaders", "Central"]
+NOTES = {
+    "ScalingWithNoise": "has no test_accuracy, because its loss transforms the inputs",
+    "ScalingInFit": "is not evaluated",
+    "WithoutLoss": "has no train_loss or test_loss",
+    "Leaking": "the test samples seem to be the training samples",
+    "Repeated": "it is evaluated 2 times",
+}
+
+
+def experiment(kind):
+    partition = {"partition": {"kind": "dirichlet", "alpha": 5}} if kind == "Pairs" else {}
+    return {
+        "rounds": 2, "data": {"source": kind, "clients": 2, **partition}, "model": {"kind": kind}, "participation": {"kind": "full"},
+        "local": {"epochs": 2, "batch_size": 16, "learning_rate": 0.3},
+    }
+
+
+@pytest.fixture(scope="module")
+def home(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("evaluated")
+    (folder / "evaluated.py").write_text(TASKS)
+    return folder
+
+
+@pytest.fixture(scope="module")
+def runs(home):
+    return run_all(home, "evaluated.py", {kind: experiment(kind) for kind in [*ACCURATE, *NOTES]})
+
+
+@pytest.mark.parametrize("kind", ACCURATE)
+def test_the_reported_accuracy_is_that_of_the_saved_model(home, runs, kind):
+    x, y = runpy.run_path(str(home / "evaluated.py"))["blobs"](0)
+    assert runs[kind]["test_accuracy"][-1] == pytest.approx((runs[kind].model()(x).argmax(1) == y).double().mean().item())
+
+
+def test_notes_explain_metrics_that_are_missing_or_misleading(runs):
+    assert [kind for kind, note in NOTES.items() if note not in runs[kind].notes] == []
+    assert np.isnan([runs["ScalingWithNoise"]["test_accuracy"], runs["ScalingInFit"]["test_accuracy"], runs["WithoutLoss"]["test_loss"]]).all()
+    assert {runs[kind].notes for kind in ("Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central")} == {""}
+
+
+def test_only_runs_with_corrected_metrics_record_the_correction(runs):
+    corrected = {kind for kind, run in runs.items() if "task-evaluation" in (run.path / "experiment.yaml").read_text()}
+    assert corrected == {"Scaling", "ScalingWithNoise", "TrainingMode", "Flower"}
+
+
+def test_errors_name_their_cause_and_remedy(home):
+    rejected = {
+        "Penalised": "a trial before round 1, which calls loss on 2 samples in evaluation mode and without gradients",
+        "Streaming": "returned an IterableDataset, but Starling reads samples by index",
+        "Distributed": "with a DistributedSampler, which Starling cannot follow",
+        "Percent": "return a share from 0 to 1",
+        "Negative": "sample_weights must give one finite weight >= 0 for each of the 64 samples",
+    }
+    code, output = call("run", "evaluated.py", *write_all(home, {kind: experiment(kind) for kind in rejected}), cwd=home)
+    assert code == 2 and [message for message in rejected.values() if message not in " ".join(output.split())] == [], output
