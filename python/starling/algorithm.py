@@ -43,7 +43,11 @@ class Local:
         raise NotImplementedError
 
     def model(self, x: Tensor) -> Module:
-        """Return your module with its parameters set to `x`, for an ordinary PyTorch training loop. You may convert it with `to`."""
+        """
+        Return your module with its parameters set to `x`, for an ordinary PyTorch training loop. You may convert it with `to`.
+
+        Every call returns the same object. For a second model, such as a fixed reference, use `copy.deepcopy(f.model(x))`.
+        """
         raise NotImplementedError
 
     def vector(self) -> Tensor:
@@ -51,7 +55,11 @@ class Local:
         raise NotImplementedError
 
     def pack(self, v: Tensor) -> Tensor:
-        """Return `v`, the first vector of the update, as the server will receive it after compression. Use this for error feedback."""
+        """
+        Compress `v` as the first vector of the update, and return it as the server will receive it. Use this for error feedback.
+
+        Call it once. `client` must return `v` or the result as its first update, or the run fails.
+        """
         raise NotImplementedError
 
 

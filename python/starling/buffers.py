@@ -15,7 +15,7 @@ from .placement import are_equal
 class Buffers:
     """
     Copies the named buffers of a module to and from a float32 vector s of shape (b). They are looked up by name each time, because a
-    module may replace them.
+    module may replace them. The frozen parameters in a task's `state` count as buffers.
     """
 
     def __init__(self, module: nn.Module, keys: Sequence[str], are_constant: bool = False) -> None:
@@ -82,7 +82,7 @@ class Buffers:
         for (owner, name), values, shape in zip(self._places.values(), s.split_with_sizes(self._sizes), self._shapes):
             tensor = getattr(owner, name)
             # A module that assigns to a buffer may have attached it to a graph.
-            if tensor.requires_grad:
+            if tensor.requires_grad and not isinstance(tensor, nn.Parameter):
                 tensor = owner._buffers[name] = tensor.detach()
             tensor.data.copy_((values if tensor.is_floating_point() else values.round()).view(shape))
 
@@ -106,14 +106,18 @@ def restore_changed(module: nn.Module, before: Dict[str, Tensor]) -> List[str]:
             owners.add(key.rpartition(".")[0])
     keys = [key for key in before if key.rpartition(".")[0] in owners]
     for key in keys:
-        value = before[key]
-        if value.is_complex() or value.layout != torch.strided or not (value.is_floating_point() or value.float().to(value.dtype).equal(value)):
-            raise TypeError(
-                f"{type(module).__name__}: the buffer {key} belongs to a layer whose buffers change, but float32 cannot hold its values; "
-                "move it to a layer of its own"
-            )
-        now[key].data = value
+        require_float32(module, key, before[key])
+        now[key].data = before[key]
     return keys
+
+
+def require_float32(module: nn.Module, key: str, value: Tensor) -> None:
+    """Raise TypeError if a tensor cannot be part of s."""
+    if value.is_complex() or value.layout != torch.strided or not (value.is_floating_point() or value.float().to(value.dtype).equal(value)):
+        raise TypeError(
+            f"{type(module).__name__}: the buffer {key} belongs to a layer whose buffers change, but float32 cannot hold its values; "
+            "move it to a layer of its own"
+        )
 
 
 def _resized(module: nn.Module, key: str) -> TypeError:

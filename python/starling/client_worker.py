@@ -14,6 +14,7 @@ from .connection import Arena
 from .program import Program
 from .task import check_metric_names
 from .task_data import FIELDS, Reference, TaskData, references
+from .variable_watch import VariableWatch
 
 # A trial evaluation on so many samples reveals the names of the metrics. With a few, metrics that need every class would fail.
 _TRIAL_SAMPLES = 1024
@@ -50,6 +51,7 @@ class ClientWorker:
         self._dim = sum(array.size for array in self._first)
         if self._dim == 0 or not all(array.size and np.isfinite(array).all() for array in self._first):
             raise ValueError(f"{self._name}.parameters must return at least one array, and none that is empty or not finite")
+        self.watch = VariableWatch(self._client)
 
     def client_start(self, model: Dict[str, Any]) -> None:
         """Write the initial parameters for the experiment's seed to the first vector."""

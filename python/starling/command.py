@@ -10,7 +10,7 @@ import sys
 import threading
 import time
 from collections import deque
-from typing import Any, Callable, Deque, Dict, Iterable, List
+from typing import Any, Callable, Deque, Dict, Iterable, List, Optional
 
 from . import engine
 
@@ -19,12 +19,12 @@ _WATCHED, _LOGGED = 0.2, 10.0
 _BAR = 20       # characters
 
 
-def call(arguments: List[str], on_line: Callable[[str], None]) -> None:
+def call(arguments: List[str], on_line: Callable[[str], None], variables: Optional[Dict[str, str]] = None) -> None:
     """Run a command of the engine, and pass each line of its output to `on_line`. Raises RuntimeError with the reason if it fails."""
     if engine.IS_WORKER:
         raise RuntimeError('a plug-in must not start a run while it is being imported; put the call under if __name__ == "__main__":')
     line = [*engine.command(), *arguments]
-    environment = {**os.environ, "STARLING_PYTHON": sys.executable}
+    environment = {**os.environ, **(variables or {}), "STARLING_PYTHON": sys.executable}
     errors: Deque[str] = deque(maxlen=50)
     with subprocess.Popen(line, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, encoding="utf-8", errors="replace") as process:
         relay = threading.Thread(target=_relay, args=(process.stderr, errors), daemon=True)

@@ -13,7 +13,7 @@ import sys
 from contextlib import suppress
 from typing import Any, Callable, Optional, Sequence
 
-from . import terminal
+from . import notes, terminal
 from .shared_memory import SharedFile
 
 
@@ -33,14 +33,18 @@ class Connection:
 
     def serve(self, handlers: Sequence[object], explain: Callable[[BaseException], str]) -> None:
         """Answer each call with the method of the same name, until the engine ends."""
-        methods = {name: getattr(handler, name) for handler in handlers for name, value in vars(type(handler)).items() if callable(value)}
+        self._methods = {name: getattr(handler, name) for handler in handlers for name, value in vars(type(handler)).items() if callable(value)}
         with suppress(_EngineGone, BrokenPipeError):
             for line in iter(self._calls.readline, ""):
                 name, *arguments = json.loads(line)
                 try:
-                    self._say(["ok", methods[name](*arguments)])
+                    self._say(["ok", self.dispatch(name, arguments), notes.take()])
                 except (Exception, SystemExit) as failure:
-                    self._say(["error", explain(failure)])
+                    self._say(["error", explain(failure), notes.take()])
+
+    def dispatch(self, name: str, arguments: Sequence[Any]) -> Any:
+        """Return the answer to a call."""
+        return self._methods[name](*arguments)
 
     def reject(self, reason: str) -> None:
         """Answer the first call with an error."""

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import sys
 from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 from torch import Tensor, nn
 
-from . import seeds
+from . import notes, seeds
 from .algorithm import Batch, Local
 from .task import Step
 from .task_data import references
@@ -27,6 +28,9 @@ class Objective(Local):
         self._moves_buffers = True
         # For a task, each step's batch as the engine has sent it.
         self._references: Dict[int, Tuple[Tensor, Tensor]] = {}
+        # The argument and the result of the last call of `pack`.
+        self._packed: List[Tensor] = []
+        self._model_calls = 0
 
     def batches(self) -> Iterator[Batch]:
         for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
@@ -79,11 +83,33 @@ class Objective(Local):
         return network.memory.grad.to(y.device, copy=True)
 
     def model(self, x: Tensor) -> nn.Module:
+        self._model_calls += 1
         self._worker.own.memory.load(x, lend=True)
         return self._worker.own.buffers.train()
 
     def vector(self) -> Tensor:
+        if self._model_calls > 1:
+            self._note_aliases(sys._getframe(1).f_locals)
         return self._worker.own.memory.vector()
 
     def pack(self, v: Tensor) -> Tensor:
-        return self._request(v, ["pack"])
+        if self._packed:
+            notes.add("f.pack is called more than once per client, but only the last result is sent compressed; call it for the first update only.")
+        self._packed = [v.detach().to("cpu", copy=True), self._request(v, ["pack"])]
+        return self._packed[1].clone()
+
+    def check_packed(self, place: str, name: str, update: Tensor) -> None:
+        """Reject a first update that differs by more than rounding from the packed one, which the engine sends in its place."""
+        if self._packed and all((update.detach().cpu() - v).abs().max() > 1e-3 * v.abs().max() + 1e-7 for v in self._packed):
+            notes.reject(
+                f"{place}: the returned update '{name}' is not the packed one, which would be sent in its place; call f.pack once, on "
+                f"the final value of '{name}', and return its argument or its result."
+            )
+
+    def _note_aliases(self, variables: Dict[str, Any]) -> None:
+        names = [name for name, value in variables.items() if value is self._worker.own.module]
+        if len(names) > 1:
+            notes.add(
+                f"{' and '.join(names)} are the same module, because f.model always returns one object; for a separate model, use "
+                "copy.deepcopy(f.model(x))."
+            )

@@ -18,6 +18,8 @@ from typing import Any, Dict, Iterable, List, NamedTuple, Optional
 
 import numpy as np
 
+from .construction import BEFORE_INIT, create_with_options
+
 EMPTY = inspect.Parameter.empty
 
 # The engine's names for the types of options.
@@ -59,11 +61,9 @@ def of_attributes(name: str, kind: type) -> List[Option]:
 
 def with_attributes(kind: Any, values: Dict[str, Any]) -> Any:
     """Create an object of a class, and set the options that are given, converted to the declared types."""
-    made, hints = kind(), _hints(kind)
-    for name, value in values.items():
-        if value is not None:
-            setattr(made, name, _declared(value, hints[name], getattr(kind, name, EMPTY)))
-    return made
+    hints = _hints(kind)
+    given = {name: _declared(value, hints[name], getattr(kind, name, EMPTY)) for name, value in values.items() if name != BEFORE_INIT}
+    return create_with_options(kind, {**values, **given})
 
 
 def as_declared(target: Any, values: Dict[str, Any]) -> Dict[str, Any]:

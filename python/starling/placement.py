@@ -48,7 +48,7 @@ class Constants:
         if key := self.changed():
             raise TypeError(
                 f"{self._name}: training changes the buffer {key}, which a trial step did not change, so it is not aggregated; "
-                "keep it constant, or change a buffer of its layer in every training step"
+                f'keep it constant, change a buffer of its layer in every training step, or declare it in a task with state = ["{key}"]'
             )
 
 

@@ -8,16 +8,18 @@ import os
 import tempfile
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, Dict, Iterator, List, Mapping, Optional
+from typing import Any, Container, Dict, Iterator, List, Mapping, Optional
 
 import numpy as np
 
-from . import options
+from . import options, script_values
+from .algorithm import Algorithm
 from .client import Client
 from .task import Workload
 
 # An attribute with one of these names is not an option.
 _MODEL_KEYS = ("kind", "bias", "loss", "init", "regulariser", "parts", "buffers", "options", "has_classes", "base_sha256")
+_ALGORITHM_KEYS = ("name", "options", "weighting")
 
 _CELLS = '''"""The classes of a notebook, written by cloudpickle. Loading them executes code, and needs the same version of Python."""
 import base64
@@ -32,6 +34,8 @@ class Definitions:
 
     def __init__(self) -> None:
         self.by_name: Dict[str, Any] = {}
+        self.environment: Dict[str, str] = {}
+        """The variables that the engine needs within `plug_in`."""
 
     def plain(self, key: str, value: Any) -> Any:
         """Return a value as JSON can hold it, and remember its classes. Raises TypeError for an object that has no such form."""
@@ -40,7 +44,8 @@ class Definitions:
                 raise ValueError(f"{key}: two classes or functions are named {value.__name__}, but all of a run must be defined in one file")
             return value.__name__
         if isinstance(value, Mapping):
-            return {name: self.plain(f"{key}.{name}", item) for name, item in {**_present_options(value.get("kind")), **value}.items()}
+            present = _present_options(value.get("kind"), Workload, _MODEL_KEYS) or _present_options(value.get("name"), Algorithm, _ALGORITHM_KEYS)
+            return {name: self.plain(f"{key}.{name}", item) for name, item in {**present, **value}.items()}
         if isinstance(value, (list, tuple, range)):
             return [self.plain(key, item) for item in value]
         if isinstance(value, os.PathLike):
@@ -66,7 +71,11 @@ class Definitions:
         elif len(files) > 1:
             raise ValueError(f"all classes of a run must be defined in one file, but these are in {', '.join(sorted(map(str, files)))}")
         else:
-            yield list(map(str, files))
+            with tempfile.TemporaryDirectory() as folder:
+                values = Path(folder, "values.json")
+                values.write_text(script_values.describe(self.by_name), encoding="utf-8")
+                self.environment = {script_values.VARIABLE: str(values)}
+                yield list(map(str, files))
 
     # A worker imports PyTorch unless the file's text names this class.
     def _hint(self) -> str:
@@ -85,10 +94,10 @@ class Definitions:
         return base64.b64encode(cloudpickle.dumps(self.by_name)).decode()
 
 
-# Workers import a task's file again, and would not see what the script has assigned to its attributes.
-def _present_options(kind: Any) -> Dict[str, Any]:
-    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, Workload) else []
-    return {option.name: option.default for option in found if option.default is not None and option.name not in _MODEL_KEYS}
+# Workers import a class's file again, and would not see what the script has assigned to its attributes.
+def _present_options(kind: Any, base: type, built_in: Container[str]) -> Dict[str, Any]:
+    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, base) else []
+    return {option.name: option.default for option in found if option.default is not None and option.name not in built_in}
 
 
 def _file_of(kind: Any) -> Optional[str]:

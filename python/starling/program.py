@@ -15,9 +15,12 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Optional, Tuple, Type
 
-from . import options, seeds
+from . import options, script_values, seeds
 from .algorithm import Algorithm
 from .client import Client
+from .construction import create_with_options, list_options_of_init
+from .ignored_methods import find_ignored_methods
+from .packages import find_package
 from .sources import Sources
 from .task import Task, Workload, require_module
 from .task_data import has_client_datasets
@@ -42,20 +45,19 @@ class Program:
     """A plug-in: the user's Python file."""
 
     def __init__(self, path: Path, files: Optional[Dict[str, bytes]] = None) -> None:
-        self.path, self._home = path, path.parent
-        self.sources = Sources(self._home, files or {}, self._is_own)
+        self.path = path
+        sent = dict(files or {})
+        source = sent.pop(path.name) if path.name in sent else path.read_bytes()
+        self._package = find_package(path, source)
+        self._home = path.parent if self._package is None else self._package.root
+        self.sources = Sources(self._home, {path: source, **{self._home / name: content for name, content in sent.items()}}, self._is_own)
 
     def load(self) -> None:
         """Import the file as a module named after it. It sees no command-line arguments, and seeded random number generators."""
         sys.path.insert(0, str(self._home))
         sys.argv = [self.path.name]
-        name = self.path.stem if self.path.stem not in sys.modules else f"program_{self.path.stem}"
-        spec = importlib.util.spec_from_file_location(name, self.path)
-        assert spec is not None and spec.loader is not None
-        self._module = importlib.util.module_from_spec(spec)
-        sys.modules[name] = self._module
         seeds.seed_all(0)
-        spec.loader.exec_module(self._module)
+        self._module = self._import_file() if self._package is None else importlib.import_module(self._package.module_name)
         self.random_state = seeds.State()
 
     def definition(self, kind: str) -> Any:
@@ -76,10 +78,7 @@ class Program:
 
     def algorithm(self, kind: str, values: Dict[str, Any]) -> Algorithm:
         """Create the algorithm named `kind`, and set its options."""
-        algorithm: Algorithm = getattr(self._module, kind)()
-        for name, value in values.items():
-            if value is not None:
-                setattr(algorithm, name, value)
+        algorithm: Algorithm = create_with_options(self.definition(kind), values)
         return algorithm
 
     def samples(self, kind: str, values: Dict[str, Any]) -> Tuple[Any, Optional[Any]]:
@@ -101,6 +100,7 @@ class Program:
 
     def describe(self) -> Dict[str, Any]:
         """Describe the plug-in's models, data sources, algorithms, tasks and clients for the engine."""
+        script_values.compare(vars(self._module))
         return {
             **(self._torch_kinds() if sys.modules.get("torch") else dict(models=[], sources=[])),
             "algorithms": self._kinds(
@@ -114,10 +114,11 @@ class Program:
         """Return the plug-in's files for other workers, and the hash of those that it has imported, which a run's manifest records."""
         imported = [self._home / name for name in sorted(self._imports())]
         digests = [hashlib.sha256(self.sources.read(file)).digest() for file in [self.path, *imported]]
-        files = self.sources.collect_files(self.path, imported)
+        main = self.path if self._package is None else self._package.file
+        files = {self.path.name: self.path, **{self._name(str(file)): file for file in self.sources.collect_files(main, imported)}}
         return {
             "sha256": hashlib.sha256(b"".join(digests)).hexdigest() if imported else digests[0].hex(),
-            "files": [dict(name=self._name(str(file)), content=base64.b64encode(self.sources.read(file)).decode()) for file in files],
+            "files": [dict(name=name, content=base64.b64encode(self.sources.read(file)).decode()) for name, file in files.items()],
         }
 
     def explain(self, failure: BaseException) -> str:
@@ -141,6 +142,14 @@ class Program:
         if context := vars(failure).get("starling_context"):
             callers += f"\n  {context}"
         return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}"
+
+    def _import_file(self) -> ModuleType:
+        name = self.path.stem if self.path.stem not in sys.modules else f"program_{self.path.stem}"
+        spec = importlib.util.spec_from_file_location(name, self.path)
+        assert spec is not None and spec.loader is not None
+        module = sys.modules[name] = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(module)
+        return module
 
     def _torch_kinds(self) -> Dict[str, Any]:
         from torch import nn
@@ -173,7 +182,11 @@ class Program:
             if issubclass(base, Workload):
                 kind.update(has_client_datasets=has_client_datasets(value), has_groups=value.groups is not Workload.groups)
             try:
-                kinds.append({**kind, **details(name, value)})
+                kind.update(details(name, value))
+                if base in _BASES:
+                    kind["options_of_init"] = list_options_of_init(value, [option.name for option in kind["options"]])
+                    kind["notes"] = find_ignored_methods(value, base)
+                kinds.append(kind)
             except Exception as failure:
                 kinds.append({**kind, "fault": f"{self.path.name}: {failure}"})
         return kinds

@@ -131,7 +131,7 @@ def run(
     definitions, progress = Definitions(), command.Progress()
     sets = [f"--set={key}={json.dumps(definitions.plain(key, value))}" for key, value in keys.items()]
     with definitions.plug_in() as program, _experiment_file(experiment) as path:
-        command.call(["run", *program, path, "--out", os.fspath(out), *sets, *remote, "--json"], progress.show)
+        command.call(["run", *program, path, "--out", os.fspath(out), *sets, *remote, "--json"], progress.show, definitions.environment)
     result = Run(progress.directory)
     result._definitions = definitions.by_name
     return result
@@ -175,7 +175,7 @@ def join(
     definitions.plain("kind", kind)
     with definitions.plug_in() as program, _stored(data) as samples_option:
         output: List[str] = []
-        command.call(["join", *program, *samples_option, *line], output.append)
+        command.call(["join", *program, *samples_option, *line], output.append, definitions.environment)
     return "".join(output).split()[-1]
 
 

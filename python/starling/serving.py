@@ -14,6 +14,7 @@ from .client_worker import ClientWorker
 from .connection import Arena, Connection
 from .imports import when_imported
 from .program import Program
+from .state_check import StateCheck
 from .task_data import TaskData
 from .task_methods import TaskMethods
 
@@ -29,6 +30,9 @@ class PlugInCalls:
 
     def sources(self) -> Dict[str, Any]:
         return self._program.describe_sources()
+
+    def show_note(self, text: str) -> None:
+        print(f"note: {text}", file=sys.stderr)
 
     def signature(self) -> str:
         """Return the versions and the CPU instruction set, which must match for results to be bit-identical."""
@@ -62,7 +66,7 @@ def main(path: str, files: Dict[str, bytes], torch_fault: str) -> None:
     if lacks_torch and not program.has_clients():
         connection.reject(lacks_torch)
         return
-    connection.serve([arena, PlugInCalls(program), ClientWorker(program, arena), *_torch_handlers(program, connection, arena)], program.explain)
+    connection.serve([arena, PlugInCalls(program), *_create_handlers(program, connection, arena)], program.explain)
     arena.close()
 
 
@@ -74,12 +78,15 @@ def _configure_torch(torch: Any) -> None:
     seeds.repeat_last()
 
 
-def _torch_handlers(program: Program, connection: Connection, arena: Arena) -> List[object]:
+def _create_handlers(program: Program, connection: Connection, arena: Arena) -> List[object]:
+    clients = ClientWorker(program, arena)
     if sys.modules.get("torch") is None:
-        return []
+        return [clients, StateCheck(connection, arena, clients)]
     from .algorithm_worker import AlgorithmWorker
+    from .saved_check import SavedCheck
     from .worker import Worker
 
     worker = Worker(program, connection, arena)
     arena.on_resize = worker.place
-    return [worker, worker.gpu, AlgorithmWorker(program, connection, worker)]
+    algorithms = AlgorithmWorker(program, connection, worker)
+    return [clients, worker, worker.gpu, algorithms, StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]

@@ -15,21 +15,26 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Callable, Dict, Iterator, List, Optional, Sequence
 
+from .recorded_imports import RecordedImports
+
 
 class Sources(importlib.abc.MetaPathFinder):
     """The contents of a plug-in's files. Those that the engine has not sent are read from disk once."""
 
-    def __init__(self, home: Path, contents: Dict[str, bytes], is_own: Callable[[Path], bool]) -> None:
+    def __init__(self, home: Path, contents: Dict[Path, bytes], is_own: Callable[[Path], bool]) -> None:
         self._home = home
         self._is_own = is_own
-        self._contents = {home / name: content for name, content in contents.items()}
+        self._contents = contents
 
     def install(self) -> None:
         """Make imports use these contents. The loader is patched so that this includes modules that are imported by path."""
         get_code = SourceFileLoader.get_code
+        recorded = RecordedImports(self._home)
 
         def get_fixed_code(loader: SourceFileLoader, name: str) -> Optional[CodeType]:
             file = Path(loader.path)
+            if recorded.includes(file, name):
+                recorded.report(file, name, self.read(file))
             if file in self._contents or self._is_user_code(file):
                 return self._compile(file)
             return get_code(loader, name)

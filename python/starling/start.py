@@ -76,7 +76,7 @@ def _main() -> None:
     preamble = json.loads(_read_input(int(_read_input(10))))
     files = {name: base64.b64decode(content) for name, content in preamble["files"].items()}
     name = os.path.basename(sys.argv[1])
-    if not files:
+    if name not in files:
         with open(sys.argv[1], "rb") as file:
             files[name] = file.read()
 

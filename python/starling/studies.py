@@ -77,7 +77,7 @@ def study(
         for name, experiment in experiments.items():
             Path(folder, f"{name}.yaml").write_text(json.dumps(_with_full_paths(experiment)), encoding="utf-8")
         files = [*stack.enter_context(definitions.plug_in()), *(os.path.join(folder, f"{name}.yaml") for name in experiments)]
-        command.call(["run", *files, "--seeds", str(int(seeds)), "--out", os.fspath(out), *options, "--json"], _show)
+        command.call(["run", *files, "--seeds", str(int(seeds)), "--out", os.fspath(out), *options, "--json"], _show, definitions.environment)
     return Study(out)
 
 

@@ -6,6 +6,8 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Dict, Iterable, List, NamedTuple, Optional
 
+from .options import signature
+
 if TYPE_CHECKING:
     from torch import Tensor
     from torch.nn import Module
@@ -57,6 +59,9 @@ class Task(Workload):
     that require a gradient, and the buffers that training changes, are sent and stored. An annotated class attribute, such as
     `rank: int = 8`, is an option of the `model` section.
 
+    If training changes frozen parameters, as for an EMA teacher, list their names in a class attribute without an annotation, such as
+    `state = ["teacher.*"]`. They are then averaged and saved like changing buffers.
+
     A task can also define these methods, with exactly these argument names:
 
     - `fit(self, model, loader, step)` trains the module in place for one client and round. `step` is a `Step`.
@@ -74,7 +79,7 @@ class Task(Workload):
     _loss_name = "cross_entropy"
 
     def model(self) -> Module:
-        """Return the module. It is called once in each worker, with the random number generators seeded from the experiment's seed."""
+        """Return the module. It is called in each worker and for a final check, with the generators seeded from the experiment's seed."""
         raise NotImplementedError(f"{type(self).__name__} must define model(self)")
 
     def collate(self, samples: List[Any]) -> Any:
@@ -112,6 +117,9 @@ def require_module(module: Any, origin: str) -> Module:
 
     if not isinstance(module, nn.Module):
         raise TypeError(f"{origin} returned a {type(module).__name__}, but a model must be a torch.nn.Module")
+    for kind in dict.fromkeys(map(type, module.modules())):
+        if any(p.default is p.empty and p.kind is p.POSITIONAL_OR_KEYWORD for p in list(signature(getattr(kind, "train")).parameters.values())[2:]):
+            raise TypeError(f"{kind.__name__}.train replaces nn.Module.train, which Starling calls to set the mode; rename your method")
     return module
 
 

@@ -17,6 +17,7 @@ from .task_network import Piece, TaskNetwork, TaskTraits, split_outputs
 
 # The columns of the results. The task's other metrics follow them.
 _LOSS, _WEIGHT, _ACCURACY, _PREDICTED, _SCORE, _METRICS = range(6)
+OUTPUT_COLUMNS = [_ACCURACY, _PREDICTED, _SCORE]
 
 
 class TaskEvaluation:
@@ -51,7 +52,7 @@ class TaskEvaluation:
         table[:, _WEIGHT] = 1
         if self._calls_loss or self._calls_metrics or self._needs_scores:
             first = 0
-            for piece in network.split(samples):
+            for piece in network.split_evaluation(samples):
                 rows = slice(first, first + len(piece.samples))
                 with torch.no_grad():
                     self._evaluate_piece(piece, labels[rows], table[rows])

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import copy
-import dataclasses
 import hashlib
 from collections.abc import Mapping
 from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
@@ -13,6 +11,7 @@ import torch
 from torch import Tensor, nn
 
 from . import seeds
+from .batches import BatchCache, move_batch, split_for_evaluation
 from .buffers import Buffers
 from .losses import Loss
 from .placement import Constants
@@ -54,6 +53,8 @@ class TaskTraits(NamedTuple):
     """Whether evaluation must restore the mode and the buffers after each call of the task."""
     target_key: str = "labels"
     """The key of the classes in a batch that is a mapping."""
+    evaluation_size: Optional[int] = None
+    """The training batch size, if evaluation must not exceed it."""
 
 
 class Piece(NamedTuple):
@@ -76,7 +77,7 @@ class TaskNetwork:
         self._mode, task._loss_name = description["buffers"], description["loss"]
         self.module = create_task_module(task, self.seed)
         if not any(p.requires_grad for p in self.module.parameters()):
-            raise TypeError(f"{self.name}.model has no parameter that requires a gradient")
+            raise TypeError(f"{self.name}.model has no parameter that requires a gradient; keep layers in an nn.ModuleList, not in a list")
         if task.micro_batch is not None and task.micro_batch < 1:
             raise ValueError(f"model.micro_batch: {task.micro_batch} is out of range; use an integer >= 1")
         self.untrained = untrained_hashes(self.module)
@@ -90,6 +91,7 @@ class TaskNetwork:
         self._shares_forward = not self.defines("loss") and not self.defines("outputs")
         self.traits = TaskTraits()
         self.step = Step()
+        self._cache = BatchCache()
 
     def adopt(self, traits: TaskTraits) -> None:
         """Complete the network with the findings about it. Raises ValueError if they are those of another model."""
@@ -117,7 +119,7 @@ class TaskNetwork:
         """Read samples, and return their batch on the module's device."""
         read = self.data.samples(samples)
         seeds.seed_step(samples[0].seed, 1)
-        return _moved(self.collate(read, samples[0].dataset), self.device)
+        return move_batch(self.collate(read, samples[0].dataset), self.device)
 
     def collate(self, samples: List[Any], dataset: int) -> Any:
         """Return the batch of samples that have been read from a dataset."""
@@ -168,7 +170,11 @@ class TaskNetwork:
         """
         self.begin(training=True)
         samples = references(inputs)
-        pieces = [self.piece(samples, batch)] if batch is not None else list(self.split(samples, term is None and self.traits.splits_batches))
+        if batch is None:
+            may_split = term is None and self.traits.splits_batches
+            pieces = self._cache.read((samples, may_split), lambda: list(self.split(samples, may_split)))
+        else:
+            pieces = [self.piece(samples, batch)]
         total, value = sum(piece.weight for piece in pieces), 0.0
         if total == 0:
             self.memory.grad.zero_()
@@ -179,6 +185,7 @@ class TaskNetwork:
                 loss.backward()  # type: ignore[no-untyped-call]
             self.memory.collect(is_first=number == 0)
             value += loss.item()
+        self.memory.report_unused()
         self.constants.check()
         return value
 
@@ -218,6 +225,13 @@ class TaskNetwork:
         """Read samples in micro-batches."""
         size = (self.task.micro_batch or _MICRO_BATCH) if may_split else len(samples)
         return (self.piece(samples[first:first + size]) for first in range(0, len(samples), size))
+
+    def split_evaluation(self, samples: Sequence[Reference]) -> Iterator[Piece]:
+        """Read samples in the batches of an evaluation."""
+        size = self.traits.evaluation_size
+        if size is None or size >= _MICRO_BATCH or self.task.micro_batch is not None:
+            return self.split(samples)
+        return (self.piece(samples[part]) for part in split_for_evaluation(len(samples), size))
 
     def find_targets(self, piece: Piece, labels: Tensor, must_match: bool) -> Tensor:
         """Return the classes in the batch, or else the engine's `labels`. With `must_match`, raises ValueError if they differ."""
@@ -276,19 +290,3 @@ def targets_of(piece: Piece, key: str = "labels") -> Optional[Tensor]:
     if isinstance(targets, Tensor) and targets.shape == (len(piece.samples),) and not targets.is_floating_point():
         return targets.long().cpu()
     return None
-
-
-def _moved(value: Any, device: torch.device) -> Any:
-    if device.type == "cpu":
-        return value
-    if hasattr(value, "to"):
-        return value.to(device)
-    if isinstance(value, Mapping):
-        moved = copy.copy(value) if isinstance(value, dict) else {}
-        moved.update({key: _moved(item, device) for key, item in value.items()})
-        return moved
-    if dataclasses.is_dataclass(value):
-        return dataclasses.replace(value, **{field.name: _moved(getattr(value, field.name), device) for field in dataclasses.fields(value)})
-    if isinstance(value, (list, tuple)):
-        return getattr(value, "_make", type(value))(_moved(item, device) for item in value)
-    return value

@@ -13,7 +13,9 @@ from torch.nn.modules.batchnorm import _BatchNorm
 
 from . import seeds
 from .buffers import restore_changed
+from .declared_state import DeclaredState
 from .placement import are_equal
+from .precision import has_low_precision
 from .task import Step
 from .task_data import Reference
 from .task_evaluation import list_metrics
@@ -45,8 +47,11 @@ class TaskProbe:
         self._unused: List[str] = []
         self._has_plain_inputs = True
         methods = TaskMethods(network.task, description["task"]["methods"])
-        self._notes = methods.notes
-        network.traits = TaskTraits(methods=methods.names)
+        is_recent = description["version"] >= 3
+        self._state = DeclaredState(network.task if is_recent else None, network.module)
+        self._is_rounded = False
+        self._notes = methods.notes + self._state.notes
+        network.traits = TaskTraits(methods=methods.names, evaluation_size=self._local["batch_size"] if is_recent else None)
         samples = choose_samples(network, self._dataset, _SAMPLES)
         # Two samples are the least for BatchNorm.
         self._batch = samples[:2]
@@ -70,7 +75,7 @@ class TaskProbe:
             traits=network.traits._asdict(), width=network.traits.width, batch_norm=self._has_batch_norm, unused=self._unused,
             notes=self._notes + self._evaluation.notes, whole_batch=True, whole_evaluation="evaluate" in network.methods,
             metrics=list_metrics(network.traits), has_loss=network.traits.evaluates_loss or "loss" in network.traits.evaluated,
-            needs_correction=self._evaluation.needs_correction,
+            needs_correction=self._evaluation.needs_correction, has_state=bool(self._state.names),
             has_gradient="fit" not in network.methods or network.defines("loss") or network.traits.evaluates_loss,
         )
 
@@ -94,7 +99,9 @@ class TaskProbe:
         if "optimizer" in network.methods:
             create_optimizer(network, _RATE)
         network.module.zero_grad(set_to_none=True)
-        return restore_changed(network.module, before)
+        changed = restore_changed(network.module, before)
+        self._state.restore()
+        return list(dict.fromkeys([*changed, *self._state.names]))
 
     def _try_fit(self) -> None:
         local = self._local
@@ -164,7 +171,7 @@ class TaskProbe:
         layers = dict(network.module.named_modules())
         for key in () if network.buffers.are_frozen else network.buffers.tensors:
             parameters = list(layers[key.rpartition(".")[0]].parameters(recurse=False))
-            if parameters and not any(p.requires_grad for p in parameters):
+            if parameters and key not in self._state.names and not any(p.requires_grad for p in parameters):
                 self._notes.append(
                     f"{self._name}: training changes the buffer {key} of a frozen layer, as after model.train() in PyTorch; to keep "
                     "pretrained statistics, set model.buffers: { kind: frozen }."
@@ -188,11 +195,11 @@ class TaskProbe:
         else:
             # A few samples cannot prove that a loss may be split: its class weights may differ only for a rare class.
             has_own_loss = network.defines("loss") or callable(getattr(network.module, "loss", None))
-            # The trial has not seen what these do in training.
-            if {"loss_step", "collate_train"} & set(network.methods):
+            # The trial has not seen what these do in training, and rounding may have hidden a difference.
+            if self._is_rounded or {"loss_step", "collate_train"} & set(network.methods):
                 return network.task.micro_batch is not None
             return not has_own_loss or network.defines("weight") or network.task.micro_batch is not None
-        if network.task.micro_batch is not None:
+        if network.task.micro_batch is not None and network.task.micro_batch < (self._local["batch_size"] or math.inf):
             raise TypeError(f"model.micro_batch: the batches of {self._name} cannot be split, because {reason}; remove this option, and {remedy}")
         return False
 
@@ -214,7 +221,10 @@ class TaskProbe:
             return True
         is_precise = all(p.dtype in (torch.float32, torch.float64) for p in network.module.parameters())
         weighted = (parts[0].weight * first + parts[1].weight * second) / (parts[0].weight + parts[1].weight or 1)
-        return math.isclose(whole, weighted, rel_tol=1e-4 if is_precise else 2e-2, abs_tol=1e-7)
+        if math.isclose(whole, weighted, rel_tol=1e-4 if is_precise else 2e-2, abs_tol=1e-7):
+            return True
+        self._is_rounded = has_low_precision(network.module, lambda: network.compute(parts[1])[0])
+        return self._is_rounded and math.isclose(whole, weighted, rel_tol=2e-2)
 
     def _draws(self, samples: Sequence[Reference]) -> bool:
         network = self._network

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Container
+from typing import Container, List
 
 import torch
 from torch import Tensor, nn
 
+from . import notes
 from .placement import Constants
 
 
@@ -17,6 +18,7 @@ class TrainedParameters:
         self.named = {name: p for name, p in module.named_parameters() if p.requires_grad}
         self._module, self._types = module, [p.dtype for p in module.parameters()]
         self._sizes = [p.numel() for p in self.named.values()]
+        self._unused: List[str] = []
 
     def place(self, flat: Tensor, gradient: Tensor) -> None:
         """Use these two vectors from now on."""
@@ -36,6 +38,8 @@ class TrainedParameters:
 
     def collect(self, is_first: bool) -> None:
         """Add the parameters' gradients to `grad`, or replace it if `is_first`, and clear them."""
+        unused = [name for name, p in self.named.items() if p.grad is None]
+        self._unused = unused if is_first else [name for name in self._unused if name in unused]
         for p, into in zip(self.named.values(), self.grad.split_with_sizes(self._sizes)):
             if p.grad is not None:
                 (into.copy_ if is_first else into.add_)((p.grad.to_dense() if p.grad.is_sparse else p.grad).reshape(-1).to(into))
@@ -43,15 +47,24 @@ class TrainedParameters:
                 into.zero_()
             p.grad = None
 
+    def report_unused(self) -> None:
+        """Tell the engine which parameters have had no gradient since the first `collect` of this step."""
+        if self._unused:
+            notes.report("unused", *self._unused)
+
     def vector(self) -> Tensor:
         """Return a copy of the parameters."""
         return torch.cat([p.detach().reshape(-1).to("cpu", torch.float32) for p in self.named.values()])
 
     def take_back(self) -> None:
         """End the use of the module by user code. There is no copy of the frozen tensors from which a conversion could be undone."""
-        trained = [id(p) for p in self._module.parameters() if p.requires_grad]
-        if [p.dtype for p in self._module.parameters()] != self._types or trained != list(map(id, self.named.values())):
-            raise TypeError("an algorithm must not convert, replace or freeze the parameters of this model; do that where the model is created")
+        trained = set(map(id, self.named.values()))
+        if [p.dtype for p in self._module.parameters()] != self._types or not trained <= set(map(id, self._module.parameters())):
+            raise TypeError("a training loop must not convert or replace the parameters of this model; do that where the model is created")
+        for p in self._module.parameters():
+            if id(p) not in trained:
+                p.grad = None
+            p.requires_grad_(id(p) in trained)
 
 
 class CopiedParameters(TrainedParameters):

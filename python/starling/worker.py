@@ -20,6 +20,7 @@ from torch import Tensor
 from . import samples, seeds, tensors
 from .connection import Arena, Connection
 from .gpu import Gpu
+from .model_check import ModelCheck
 from .network import Network, Traits
 from .probe import Probe
 from .program import Program
@@ -39,6 +40,7 @@ class Worker:
         self._program, self._connection, self._arena = program, connection, arena
         self._network: Union[Network, TaskNetwork, None] = None
         self.gpu, self.dim, self._has_given_buffers = Gpu(arena), 0, False
+        self.check: Optional[ModelCheck] = None
 
     @property
     def own(self) -> Union[Network, TaskNetwork]:
@@ -63,17 +65,18 @@ class Worker:
         if model.get("task"):
             task = TaskNetwork(self._program.task(model["kind"], model["options"]), model, self.gpu.device)
             task.adopt(TaskTraits(**traits))
-            self._use(task)
+            self._use(task, model)
         else:
-            self._use(self._made(model, 0, Traits(**traits), buffers, self.gpu.device))
+            self._use(self._made(model, 0, Traits(**traits), buffers, self.gpu.device), model)
         self._has_given_buffers = buffers is not None
 
     def probe_task(self, model: Dict[str, Any]) -> Dict[str, Any]:
         """Creates the task that the following calls use, and returns the findings about it."""
         self.without_model()
         task = TaskNetwork(self._program.task(model["kind"], model["options"]), model, self.gpu.device)
+        check = ModelCheck(task)
         found = TaskProbe(task, model).report()
-        self._use(task)
+        self._use(task, model, check)
         return found
 
     def start(self, model: Dict[str, Any], seed: int) -> None:
@@ -88,6 +91,7 @@ class Worker:
 
     def without_model(self) -> None:
         was_large, self._network = isinstance(self._network, TaskNetwork) or self.gpu.device is not None, None
+        self.check = None
         if was_large:
             gc.collect()        # before the next model takes its memory
 
@@ -194,6 +198,32 @@ class Worker:
         finally:
             if self._network is not None:
                 self._network.memory.take_back()
+            # In earlier versions, what one client had frozen stayed frozen.
+            if isinstance(self._network, Network) and self._description["version"] >= 3:
+                self._network.module.requires_grad_()
+
+    def create_copy(self) -> Union[Network, TaskNetwork]:
+        """Creates the model again, as `run.model()` does, with the current parameters. A task's datasets are shared."""
+        model = self._description
+        fresh: Union[Network, TaskNetwork]
+        if isinstance(self.own, Network):
+            fresh = self._made(model, 0, self.own.traits, None, self.gpu.device)
+            fresh.module.load_state_dict(self.own.module.state_dict())
+        else:
+            assert self.check is not None
+            task = self._program.task(model["kind"], model["options"])
+            fresh = TaskNetwork(task, model, self.gpu.device)
+            vars(task).update(self.check.variables.read_setup_attributes())
+            fresh.data = self.own.data
+            fresh.adopt(self.own.traits)
+        fresh.memory.place(self.own.memory.flat, self.own.memory.grad)
+        return fresh
+
+    def prepare_evaluation(self, network: Union[Network, TaskNetwork], rows: int) -> Tuple[Tensor, Tensor]:
+        """Gives a network the buffers in shared memory, and returns the samples there."""
+        if network.buffers.dim:
+            network.buffers.write(self._buffers())
+        return self._samples(rows)[:2]
 
     def load(self, name: Optional[List[int]]) -> None:
         """On a GPU, sets the parameters to the named vector, which ends with the buffers, or else to those in shared memory."""
@@ -232,8 +262,11 @@ class Worker:
         network.buffers.are_frozen = mode == "frozen"
         return network
 
-    def _use(self, network: Union[Network, TaskNetwork]) -> None:
+    def _use(self, network: Union[Network, TaskNetwork], model: Dict[str, Any], check: Optional[ModelCheck] = None) -> None:
         self._network, self.dim = network, network.dim
+        self._description = model
+        self.check = check or ModelCheck(network)
+        self.check.variables.carried = set(network.buffers.tensors)
         if self.gpu.device is not None:
             network.memory.place(*(torch.empty(self.dim, dtype=torch.float32, device=self.gpu.device) for _ in range(2)))
         self.place()

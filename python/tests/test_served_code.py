@@ -241,3 +241,15 @@ def test_the_hash_of_a_scalar_does_not_depend_on_the_version_of_numpy(value, tex
         digest = hashlib.sha256()
         feed(digest, [value], as_numpy2)
         assert digest.digest() == hashlib.sha256(b"list" + expected).digest()
+
+
+@pytest.mark.engine_only
+def test_state_between_calls_fails_an_experiment_on_a_server(server):
+    counting = "self.calls = SCALE = getattr(self, 'calls', 0) + 1"
+    Path("counting.py").write_text(MEAN.replace("from parts.scale import SCALE", counting))
+    server.start("counting.py")
+
+    name = server.post(EXPERIMENT)
+    wait_for(lambda: server.status(name)["state"] not in ("queued", "running"))
+
+    assert server.status(name)["state"] == "failed" and "Mean.calls: training changes this state" in server.request(f"/{name}")

@@ -125,6 +125,12 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The contents of its files as they were loaded. Null if an application created this record.</summary>
     internal PlugInCode? Code { get; init; }
 
+    /// <summary>All modules of the user's that its workers have imported. Null for a C# plug-in.</summary>
+    internal ImportedFiles? Imported { get; init; }
+
+    /// <summary>The tasks, clients and algorithms of a Python plug-in.</summary>
+    internal IReadOnlyList<PlugInClass> Classes { get; init; } = [];
+
     /// <summary>The hash by which servers and clients compare their code.</summary>
     internal string CodeHash => Code?.Sha256 ?? Sha256;
 

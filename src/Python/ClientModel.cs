@@ -37,7 +37,8 @@ internal sealed class ClientModel(PythonProgram program, PythonDefinition defini
     private Architecture Create(OptionValues options, ModelTask task)
     {
         task.RequireBias(definition.Name);
-        var plain = new PythonModel(definition.Name, definition.Arguments(options), task, isEarlier: false) { Form = ModelForm.Client };
+        var arguments = definition.Arguments(options, task.Context.Run.SetsOptionsFirst);
+        var plain = new PythonModel(definition.Name, arguments, task, isEarlier: false) { Form = ModelForm.Client };
         var found = program.Checked(process => process.Create(() => process.Ask("probe_client", plain.Description), Complete), plain);
         var (model, layout) = (Complete(found), PythonModule.TensorsOf(found).Parameters);
         var metrics = PythonDefinition.Texts(model.Traits.GetProperty("metrics"));

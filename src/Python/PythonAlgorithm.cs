@@ -50,10 +50,10 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
 
             void Serve(System.Text.Json.JsonElement request)
             {
-                using var scope = new VectorScope();
-                var v = process.Read(0, taken[0]);
                 if (request[0].GetString() == "gradient")
                 {
+                    using var scope = new VectorScope();
+                    var v = process.Read(0, taken[0]);
                     var g = v.Empty();
                     ctx.Buffers?.MovesNext = request[2].GetBoolean();
                     f.Gradient(v, work.BatchOf(request[1].GetInt32()), g);
@@ -61,8 +61,8 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
                     return;
                 }
 
-                packed = ctx.Pack(v);
-                scope.Keep(packed.Value);
+                // No scope here, because the residual of error feedback must outlive this request.
+                packed = ctx.Pack(process.Read(0, taken[0]));
                 process.Write(1, packed.Value);
             }
         });

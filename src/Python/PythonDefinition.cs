@@ -49,6 +49,20 @@ internal sealed class PythonDefinition
     public Dictionary<string, object?> Arguments(OptionValues values) =>
         Options.ToDictionary(option => option.Name, option => values[option.Name]);
 
+    /// <summary>The same for a task, client or algorithm. With <paramref name="setsFirst"/>, its <c>__init__</c> sees them.</summary>
+    public Dictionary<string, object?> Arguments(OptionValues values, bool setsFirst)
+    {
+        var arguments = Arguments(values);
+        if (setsFirst && ChangesOptionsOfInit(values))
+            arguments["__before_init__"] = true;
+        return arguments;
+    }
+
+    /// <summary>Whether an option that the <c>__init__</c> of a task, client or algorithm may read differs from its default.</summary>
+    public bool ChangesOptionsOfInit(OptionValues values) => Options
+        .IntersectBy(Texts(Content.GetProperty("options_of_init")), option => option.Name)
+        .Any(option => !Equals(values[option.Name], option.Default));
+
     private static Option OptionOf(JsonElement option)
     {
         var (name, kind, value) = (option[0].GetString()!, Enum.Parse<OptionKind>(option[1].GetString()!), option[2]);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Starling.Experiments.Setup;
 
 namespace Starling.Python;
 
@@ -26,6 +27,14 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
 
     /// <summary>The names of the algorithms that the file imports.</summary>
     public IReadOnlyList<string> ImportedAlgorithms => [.. _algorithms.Where(kind => !kind.IsOwnClass).Select(kind => kind.Name)];
+
+    /// <summary>The tasks, clients and algorithms that an experiment can name.</summary>
+    public IReadOnlyList<PlugInClass> Classes =>
+    [
+        .. from kind in _tasks.Concat(_clients).Concat(_algorithms)
+           where kind.Fault is null && Shadowed.All(other => other.Name != kind.Name)
+           select new PlugInClass(kind.Name, PythonDefinition.Texts(kind.Content.GetProperty("notes")), kind.ChangesOptionsOfInit),
+    ];
 
     /// <summary>Adds them to what experiment files may name.</summary>
     public Catalogue AddTo(Catalogue catalogue) => catalogue with
@@ -63,13 +72,19 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     private static T WithFault<T>(T kind, string? fault)
         where T : Kind => (T)((Kind)kind with { Fault = fault });
 
+    private PythonRule CreateRule(PythonDefinition kind, OptionValues options, RuntimeSettings settings)
+    {
+        var run = settings.PlugInRun ?? new();
+        return new(kind.Name, kind.Arguments(options, run.SetsOptionsFirst), settings.Problem.Layout.Dim, isEarlier) { Run = run };
+    }
+
     private AlgorithmEntry AlgorithmOf(PythonDefinition kind)
     {
         var vectors = kind.Fault is null ? PythonVectors.From(kind.Content.GetProperty("vectors")) : new([], [], [], []);
         return new(
             kind.Name, kind.Summary, "", AlgorithmKind.Federated, CompressionUse.Optional, [.. kind.Options, _weighting],
             (options, settings) => settings.Local.ClipNorm is null
-                ? new PythonRule(kind.Name, kind.Arguments(options), settings.Problem.Layout.Dim, isEarlier)
+                ? CreateRule(kind, options, settings)
                     .RuntimeOf(program, vectors, options.Choice<Weighting>(_weighting.Name), settings)
                 : throw new InputException(
                     $"local.clip_norm: {kind.Name} has its own update rule, which does not use this key; remove it."))

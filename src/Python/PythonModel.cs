@@ -23,6 +23,9 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     /// <summary>Whether the engine's vectors are on its GPU. With several GPUs, they stay in host memory.</summary>
     public bool KeepsVectorsOnGpu => Gpus.Count == 1 && !task.Context.NeedsHostVectors;
 
+    /// <summary>The experiment that uses it.</summary>
+    public PlugInRun Run => task.Context.Run;
+
     /// <summary>How busy its GPUs are in one experiment.</summary>
     public GpuLoad Load { get; } = new(task.Target.Gpus.Count);
 
@@ -144,6 +147,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
             _ => "cross_entropy",
         },
         outputs = task.Outputs,
+        version = Run.WorkerVersion,
         is_earlier = isEarlier,
         buffers = task.Context.Buffers.ToString().ToLowerInvariant(),
         task = ofTask,

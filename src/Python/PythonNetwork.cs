@@ -175,6 +175,21 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             into.Losses[start + i] = losses[i];
     }
 
+    /// <summary>Compares the module with a new one that has the tensors x, on a few evenly spaced samples.</summary>
+    /// <exception cref="StarlingException">Their outputs differ.</exception>
+    public void CheckSaved(Vector x, Dataset data)
+    {
+        var count = Math.Min(data.Count, Math.Min(Piece, 64));
+        _samples.Load(data, [.. Enumerable.Range(0, count).Select(i => (int)((long)i * data.Count / count))]);
+        program.With(model, process =>
+        {
+            Send(process, x, _samples, outputs: 0);
+            if (!process.Ask("check_saved", count).GetBoolean())
+                process.ForgetObjects();
+            return true;
+        });
+    }
+
     private object DescribeFit(LocalFit fit) => new
     {
         round = fit.Context.Round,

@@ -39,6 +39,12 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <summary>Called before it is killed for not returning from a cancelled call.</summary>
     public Action? OnOverdue { get; init; }
 
+    /// <summary>The experiment that has borrowed it, or null if the calls belong to none.</summary>
+    public PlugInRun? Run { get; set; }
+
+    /// <summary>Receives the findings that come with each answer.</summary>
+    public Action<JsonElement>? OnFindings { get; init; }
+
     /// <summary>The model that it has; null: none.</summary>
     public PythonModel? Model { get; private set; }
 
@@ -70,7 +76,8 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     public JsonElement Ask(Action<JsonElement> serve, string name, params object?[] arguments)
     {
         GpuVectors?.Flush();
-        return Exchange(serve, name, arguments);
+        var wrapped = Run?.WrapIfDue(name, arguments, _dim);
+        return Exchange(serve, wrapped is null ? name : "checked", wrapped ?? arguments);
     }
 
     /// <summary>Makes a call without sending the queued vector operations first.</summary>
@@ -85,6 +92,8 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
             var answer = document.RootElement;
             LastAnswer = Stopwatch.GetTimestamp();
             _isIdle = answer[0].GetString() is "ok" or "error";
+            if (_isIdle && answer.GetArrayLength() > 2 && answer[2].GetArrayLength() > 0)
+                HandleFindings(answer[2]);
             if (_isIdle)
                 return answer[0].GetString() == "ok" ? answer[1].Clone() : throw Failed(answer[1].GetString()!, isFirstCall);
             serve(answer);
@@ -114,7 +123,8 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <param name="others">Further numbers.</param>
     public void Prepare(PythonRule algorithm, PythonModel? model, int dim, int vectors, long others)
     {
-        if (model is null && Model is not null)
+        Run = algorithm.Run;
+        if (model is null && (Model is not null || _algorithm is null))
         {
             Ask("without_model");
             Model = null;
@@ -174,10 +184,17 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     public JsonElement Create(Func<JsonElement> call, Func<JsonElement, PythonModel> created)
     {
         var start = Stopwatch.GetTimestamp();
-        (Model, _algorithm) = (null, null);
+        ForgetObjects();
         var answer = call();
         (Model, _creation) = (created(answer), (Stopwatch.GetTimestamp(), Stopwatch.GetElapsedTime(start)));
         return answer;
+    }
+
+    /// <summary>Makes the next calls create the model and the algorithm again.</summary>
+    public void ForgetObjects()
+    {
+        Model = null;
+        _algorithm = null;
     }
 
     /// <summary>Lets it end after this use, since it holds memory that nobody needs any more.</summary>
@@ -224,6 +241,18 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
         pipe.Dispose();
         _arena?.Dispose();
         GpuVectors?.Dispose();
+    }
+
+    private void HandleFindings(JsonElement findings)
+    {
+        OnFindings?.Invoke(findings);
+        foreach (var note in Run?.Record(findings) ?? [])
+            Exchange(_ => { }, "show_note", [note]);
+        if (Run?.Fault is { } fault)
+        {
+            ForgetObjects();
+            throw new StarlingException(fault);
+        }
     }
 
     // Gives it a model in place of the one that it has.

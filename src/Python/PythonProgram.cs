@@ -11,9 +11,10 @@ internal sealed class PythonProgram : IDisposable
 {
     /// <summary>
     /// The version of the workers' behaviour, which a run's manifest records. Workers of version 1, which is not recorded, seeded only
-    /// PyTorch, left an algorithm's <c>server</c> unseeded, and did not follow parameters that user code had moved.
+    /// PyTorch, left an algorithm's <c>server</c> unseeded, and did not follow parameters that user code had moved. Those of version 2
+    /// rejected no hidden state, evaluated a task in batches of 64, and did not unfreeze what a training loop had frozen.
     /// </summary>
-    public const int WorkerVersion = 2;
+    public const int WorkerVersion = 3;
 
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
     private readonly PythonKinds _kinds;
@@ -45,6 +46,8 @@ internal sealed class PythonProgram : IDisposable
         {
             Code = description.Code,
             Workers = pool,
+            Imported = pool.Imported,
+            Classes = _kinds.Classes,
             Shadowed = _kinds.Shadowed,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
             RequireGpus = gpus => _gpus.Describe(gpus),
@@ -75,6 +78,7 @@ internal sealed class PythonProgram : IDisposable
         Dependencies = model.Gpus.Count == 0 ? Signature
             : $"{Signature}; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}",
         Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model.Gpus[0], values) : null,
+        CheckSaved = (x, data) => new PythonNetwork(this, model, x.Length - model.BufferDim).CheckSaved(x, data),
         GpuIdleShare = model is { Gpus.Count: > 0, KeepsVectorsOnGpu: false } ? model.Load.IdleShare : null,
     };
 
@@ -93,6 +97,7 @@ internal sealed class PythonProgram : IDisposable
     {
         using var lease = Pool.Lease(model, _cancellation);
         var process = lease.Process;
+        process.Run = model?.Run;
         try
         {
             if (process.Gpu is null)

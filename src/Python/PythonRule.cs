@@ -15,6 +15,9 @@ internal sealed class PythonRule(string kind, Dictionary<string, object?> option
     /// <summary>Number of parameters d.</summary>
     public int Dim => dim;
 
+    /// <summary>The experiment that uses it.</summary>
+    public required PlugInRun Run { get; init; }
+
     /// <summary>Equal for equal algorithms.</summary>
     public string Text => field ??= JsonSerializer.Serialize(Arguments);
 

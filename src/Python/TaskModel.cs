@@ -47,7 +47,8 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
     private Architecture Create(OptionValues options, ModelTask task)
     {
         task.RequireBias(definition.Name);
-        var (found, model) = Probe(new(definition.Name, definition.Arguments(options), task, isEarlier: false) { Form = ModelForm.Task });
+        var arguments = definition.Arguments(options, task.Context.Run.SetsOptionsFirst);
+        var (found, model) = Probe(new(definition.Name, arguments, task, isEarlier: false) { Form = ModelForm.Task });
         var traits = found.GetProperty("traits");
         var hash = traits.GetProperty("base").GetString();
         if (options.TextOrNull(BaseHash.Name) is { } expected && expected != hash)
@@ -89,6 +90,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         {
             HasLoss = found.GetProperty("has_loss").GetBoolean(),
             HasGradient = found.GetProperty("has_gradient").GetBoolean(),
+            HasState = found.GetProperty("has_state").GetBoolean(),
             NeedsCorrection = found.GetProperty("needs_correction").GetBoolean(),
         };
     }

@@ -43,8 +43,8 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
             : [.. Enumerable.Range(0, HasClientDatasets ? clients + context.ExternalClients : 1)];
         object?[] arguments =
         [
-            definition.Name, definition.Arguments(context.Model), train, test, task.LaterRules.ReadsAsBefore, context.Methods,
-            context.NeedsLabels,
+            definition.Name, definition.Arguments(context.Model, context.SetsOptionsFirst), train, test, task.LaterRules.ReadsAsBefore,
+            context.Methods, context.NeedsLabels,
         ];
         var text = JsonSerializer.Serialize(arguments);
         lock (_lock)

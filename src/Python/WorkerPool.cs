@@ -29,6 +29,9 @@ internal sealed class WorkerPool : IPlugInWorkers
 
     public string Path { get; }
 
+    /// <summary>What the workers have imported. A server records none, because submitters can download a run's files.</summary>
+    public ImportedFiles Imported { get; } = new();
+
     /// <summary>The workers that hold a task or use a GPU.</summary>
     public ModelWorkers Limited { get; }
 
@@ -111,14 +114,25 @@ internal sealed class WorkerPool : IPlugInWorkers
         }
     }
 
+    private void RecordImports(JsonElement findings)
+    {
+        foreach (var finding in findings.EnumerateArray().Select(PythonDefinition.Texts))
+        {
+            if (finding is ["import", var name, var path, var content])
+                Imported.Add(path, new(name, Convert.FromBase64String(content)));
+        }
+    }
+
     private PythonProcess StartWorker(int? gpu)
     {
         lock (_lock)
         {
             if (_isDisposed)
                 throw new OperationCanceledException("The plug-in has been unloaded.");
-            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin), WorkerStart.CreatePreamble(_code, _origin)), gpu)
+            var preamble = WorkerStart.CreatePreamble(_code, Imported, _origin);
+            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin), preamble), gpu)
             {
+                OnFindings = _origin == PlugInOrigin.Command ? RecordImports : null,
                 OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),
             };
             _started.RemoveAll(other => other.IsDisposed);

@@ -66,6 +66,8 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
                 : results.Requested ?? record.Extra,
             EvaluationSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds,
         };
+        if (IsLast(evaluated) && setup.Experiment.PlugInRun is { RejectsFaults: true })
+            PlugInChecks.CheckSavedModel(setup, models.Model);
         return (evaluated, EvaluationFile.Row(record.Round, results.Matrix, results.Clients, results.Personal));
 
         DivergedException Diverged(string what) => new(what, null, record.Round, null, setup.Runtime.Remedy(record.Round));

@@ -74,6 +74,9 @@ public sealed record RuntimeSettings(Problem Problem, ulong Seed, LocalOptions L
     /// <summary>Whether staleness weights apply only to the model's step, and not to the rest of the server state.</summary>
     internal bool DampsOnlyModel { get; init; }
 
+    /// <summary>The rules and findings of the experiment's Python workers, or null if it has none.</summary>
+    internal PlugInRun? PlugInRun { get; init; }
+
     internal RandomKey KeyOf(int round, int client) => new(Seed, round, 0, client);
 
     internal RoundContext ContextOf(int round, IReadOnlyList<int> who) => new(round, who, Problem, new RandomKey(Seed, round), Local);

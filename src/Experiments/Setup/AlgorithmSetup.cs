@@ -18,6 +18,7 @@ internal static class AlgorithmSetup
         var options = experiment.Algorithm.Options.Select(option => (option.Name, ValueOf(option, layout.Dim)));
         return EntryOf(experiment).Create(new(options), new(problem, experiment.Seed, local, up, down)
         {
+            PlugInRun = experiment.PlugInRun,
             DampsOnlyModel = BookkeepingSetup.WeighsTrackedChanges(experiment) && experiment.Uses(Corrections.StaleStates),
             Aggregation = experiment.Aggregation is { IsMean: false } aggregation
                 ? new(experiment.Catalogue.Aggregators.Named(aggregation.Kind).Create(aggregation.Options, problem), aggregation.Bucketing)

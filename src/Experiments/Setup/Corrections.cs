@@ -59,6 +59,11 @@ internal static class Corrections
         "model.kind: the task's test metrics are missing, or are computed with other inputs or buffers than its model should get",
         setup => setup.Architecture.Task is { NeedsCorrection: true });
 
+    public static Correction PythonOptions { get; } = new(
+        "python-options",
+        "plug-in: the __init__ of the task or algorithm sees the defaults of its options, and not the experiment's values",
+        setup => PlugInChecks.ChangesOptionsOfInit(setup.Experiment));
+
     /// <summary>In the order in which resolved files list them, so add new ones at the end.</summary>
     public static IReadOnlyList<Correction> All { get; } =
     [
@@ -72,5 +77,6 @@ internal static class Corrections
         EdgeProbability,
         GraphHeader,
         TaskEvaluation,
+        PythonOptions,
     ];
 }

@@ -45,7 +45,7 @@ public static class ExperimentSetup
     {
         target = DeviceSetup.TargetOf(experiment, target);
         var threads = experiment.Parallelism ?? DeviceSetup.ThreadsOf(experiment, target);
-        experiment = experiment with { Device = target.Device, Parallelism = threads };
+        experiment = PlugInChecks.StartRun(experiment with { Device = target.Device, Parallelism = threads });
         var stored = StoredModel.From(experiment);
         (experiment, var read) = InputAlignment.Align(experiment, stored);
         var data = Prepared(experiment, read);
@@ -120,6 +120,7 @@ public static class ExperimentSetup
             Mixing = runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, clients, gossip.Phases) : null,
             Kernels = KernelSignature.From(architecture, target),
         };
+        experiment.PlugInRun?.DescribeUnused = names => PlugInChecks.DescribeUnused(setup, names);
         ProbabilityCheck.Check(setup);
         MemoryCheck.Check(setup);
         GraphSetup.CheckNeighbours(setup);

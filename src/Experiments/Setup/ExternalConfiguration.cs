@@ -71,7 +71,7 @@ public static partial class ExternalConfiguration
         Output = new(Folder, Trajectory: false, State: false, Tensorboard: false, Mlflow: false, CheckpointSeconds: 2),
         MaxMemory = null,
         Compression = BookkeepingSetup.ResolveFeedback(setup.Experiment),
-        Corrections = null,
+        Corrections = setup.Experiment.Lists(Corrections.PythonOptions) ? new([Corrections.PythonOptions.Name]) : null,
     };
 
     // They are sent x₀; a word must stand there all the same.

@@ -40,6 +40,7 @@ public sealed record ExternalSetup(
     {
         var experiment = Read(configuration, ClientCatalogue.Create(catalogue ?? Catalogue.BuiltIn, file: null));
         experiment = BackendSetup.ForKernels(experiment, serverKernels);
+        experiment = PlugInChecks.StartRun(experiment, isExternal: true);
         target = DeviceSetup.TargetOf(experiment with { Device = device ?? experiment.Device }, target);
         var input = ExternalSource.ShapeOf(experiment.Data.Options);
         var samples = (TaskSetup.IsTask(experiment), data.Count) switch

@@ -30,7 +30,8 @@ internal sealed class InputGuard(IEnumerable<string> inputs)
 
     /// <summary>Guards the plug-in of a catalogue and the files that it imports.</summary>
     public static InputGuard For(Catalogue catalogue) => new(catalogue.Program is { } program
-        ? [program.Path, .. program.Imports.Select(name => Path.Combine(Path.GetDirectoryName(program.Path)!, name))]
+        ? [program.Path, .. program.Imported?.ByPath.Keys ?? [],
+            .. program.Imports.Select(name => Path.Combine(Path.GetDirectoryName(program.Path)!, name))]
         : []);
 
     /// <summary>Returns a guard for these inputs and further ones.</summary>

@@ -18,6 +18,7 @@ internal static class PlugInSetup
                 : experiment.Bilevel is null ? BufferMode.Frozen
                 : BufferMode.Constant,
             Initialisation = experiment.Model.Init.Word,
+            Run = experiment.PlugInRun ?? new() { SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions) },
             Seed = experiment.Seed,
             Local = experiment.Local,
             TaskMethods = TaskMethods.GetFixed(experiment),
@@ -34,13 +35,18 @@ internal static class PlugInSetup
         Task = model.Task,
     };
 
-    /// <summary>The catalogue for a stored run. If its manifest names no worker version, the plug-in behaves as it did then.</summary>
+    /// <summary>The catalogue for a stored run. The plug-in behaves as in the worker version that its manifest names.</summary>
     /// <exception cref="InputException">The manifest is damaged.</exception>
-    public static Catalogue? CatalogueOf(RunFolder folder, Catalogue? catalogue) =>
-        catalogue?.Program?.Earlier is { } earlier && !RunFolder.Lacks(folder.Manifest)
-            && Manifest.Read(folder.Manifest) is { Program: not null } manifest && !manifest.Packages.ContainsKey(WorkerPackage)
-            ? earlier.Value
-            : catalogue;
+    public static Catalogue? CatalogueOf(RunFolder folder, Catalogue? catalogue)
+    {
+        if (catalogue?.Program?.Earlier is not { } earlier || RunFolder.Lacks(folder.Manifest))
+            return catalogue;
+        if (Manifest.Read(folder.Manifest) is not { Program: not null } manifest)
+            return catalogue;
+        return int.TryParse(manifest.Packages.GetValueOrDefault(WorkerPackage), CultureInfo.InvariantCulture, out var version)
+            ? PlugInChecks.LimitVersion(catalogue, version)
+            : earlier.Value;
+    }
 
     /// <summary>What the user should know about the plug-in in this experiment, one sentence each.</summary>
     public static IEnumerable<string> Notes(RunSetup setup)
@@ -50,7 +56,7 @@ internal static class PlugInSetup
             [("model.kind", experiment.Model.Kind), ("data.source", experiment.Data.Source), ("algorithm.name", experiment.Algorithm.Name)];
         foreach (var (key, name) in named.Intersect(experiment.Catalogue.Program?.Shadowed ?? []))
             yield return $"{key}: this is the built-in {name}, not {name} of {experiment.Catalogue.Program!.Name}; rename yours to use it";
-        foreach (var note in module?.Notes ?? [])
+        foreach (var note in PlugInChecks.ListNotes(experiment).Concat(module?.Notes ?? []))
             yield return note;
         if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
             yield return "model.buffers: has no effect, because training changes no buffer of this module";

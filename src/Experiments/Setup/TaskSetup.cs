@@ -9,6 +9,7 @@ internal static class TaskSetup
     public static TaskContext CreateContext(Experiment experiment) => new(experiment.Model.Options, experiment.Data.ExternalClients)
     {
         Methods = TaskMethods.GetFixed(experiment),
+        SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions),
 
         // Labels are part of the data's hash, so they are read from the samples only where their absence would be an error.
         NeedsLabels = experiment.Data.Partition?.Kind is "dirichlet" or "dirichlet-per-client" or "pathological" or "shards"
@@ -22,7 +23,7 @@ internal static class TaskSetup
         return experiment.Local is not { Groups: null, DropLast: false, Shuffle: true }
             || (experiment.Local.Optimizer is not null && setup.Problem.Parts is { HasPersonal: true })
             || TaskMethods.GetListed(experiment) is not null
-            || experiment.Task is { HasLoss: false }
+            || experiment.Task is { HasLoss: false } or { HasState: true }
             || setup.Data.Train.Task is { IsLater: true }
             || (setup.Architecture.HasOwnTraining && OwnTraining.LaterAlgorithms.Contains(experiment.Algorithm.Name));
     }
@@ -50,7 +51,11 @@ internal static class TaskSetup
     /// <param name="classes">The number of classes that the server knows, or 0.</param>
     public static Dataset OwnSamples(Experiment experiment, int client, int classes)
     {
-        var context = new TaskContext(experiment.Model.Options, 0, client) { Methods = TaskMethods.GetListed(experiment) ?? [] };
+        var context = new TaskContext(experiment.Model.Options, 0, client)
+        {
+            Methods = TaskMethods.GetListed(experiment) ?? [],
+            SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions),
+        };
         var task = new DataTask(default, new(DataFolders.Default)) { Context = context };
         var samples = experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task).Samples;
         return samples.Classes > 0 && samples.Classes < classes ? samples.WithClasses(classes) : samples;

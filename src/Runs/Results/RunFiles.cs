@@ -25,6 +25,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         {
             var code = program.Code ?? new([new(program.Name, File.ReadAllBytes(program.Path))]);
             code.WriteTo(folder.Inputs);
+            program.Imported?.WriteMissing(folder.Inputs);
         }
 
         AtomicFile.Write(folder.Experiment, setup.File.Text);
@@ -54,6 +55,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     internal RunResult Complete(RunSoFar run)
     {
         var records = run.Records;
+        Program?.Imported?.WriteMissing(folder.Inputs);
         ModelFiles.Write(folder, setup, run.Models);
         ParticipationFile.Write(folder.In("participation.npz"), run);
         ClientsCsv.Write(folder.In("clients.csv"), run);
@@ -64,7 +66,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             Resolution = SecureObservations.ResolutionOf(run),
             ClientsPerModel = ModelObservations.CountChoices(run),
         };
-        var manifest = ManifestOf("complete", records, hash) with { Observations = [.. Notes, .. Observation.Collect(observed)] };
+        var manifest = ManifestOf("complete", records, hash) with { Observations = [.. AllNotes, .. Observation.Collect(observed)] };
         var timeline = Timeline.Create(setup, records.Count, run.Participants);
         if (timeline is not null)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
@@ -110,11 +112,14 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <param name="totals">What each client has done; null: nothing is said of the run.</param>
     public void Stopped(string status, IReadOnlyList<RoundRecord> records, ClientTotals? totals = null)
     {
+        Program?.Imported?.WriteMissing(folder.Inputs);
         var observations = totals is null ? [] : Observation.Collect(ObservedRun.From(folder, setup, records, totals));
-        (ManifestOf(status, records, finalHash: null) with { Observations = [.. Notes, .. observations] }).Write(folder.Manifest);
+        (ManifestOf(status, records, finalHash: null) with { Observations = [.. AllNotes, .. observations] }).Write(folder.Manifest);
     }
 
     private ProgramSource? Program => setup.Experiment.Catalogue.Program;
+
+    private IEnumerable<string> AllNotes => Notes.Concat(setup.Experiment.PlugInRun?.Notes ?? []);
 
     private static double Seconds(IReadOnlyList<RoundRecord> records) => records.Sum(r => r.WallSeconds + r.EvaluationSeconds);
 

@@ -42,6 +42,7 @@ internal sealed class KnownRuns
         .Where(run => !Heterogeneity.HasOtherGap(run.Value, setup))
         .OrderBy(run => run.Value.Hashes.Final is null).ThenByDescending(run => run.Key, StringComparer.Ordinal)
         .Select(run => new RunFolder(run.Key))
+        .Where(folder => setup.File.Program is not { Imported: { } imported } program || imported.MatchRecorded(folder.Inputs, program))
         .FirstOrDefault(folder => setup.File.Inputs.All(input => IsIn(folder, input)));
 
     private static bool IsIn(RunFolder folder, ResolvedInput input) =>

@@ -110,6 +110,7 @@ internal sealed class Submissions(
             Algorithm = experiment.Algorithm.Name,
             Program = program?.CodeHash,
             ProgramName = program?.Name,
+            WorkerVersion = program?.WorkerVersion,
             ProgramArchive = archive,
             HasGpuWorkers = loaded.HasGpuWorkers,
             Submitter = files.Submitter,

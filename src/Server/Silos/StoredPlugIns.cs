@@ -33,7 +33,7 @@ internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
         var usesGpus = submission.ProgramName is null ? submission.IsOnGpu : submission.HasGpuWorkers;
         if (usesGpus && !cache.TryClaimGpus(lease))
             throw new OtherProgramException("An experiment with another plug-in is using the GPU.");
-        return lease.OpenCatalogue();
+        return PlugInChecks.LimitVersion(lease.OpenCatalogue(), submission.WorkerVersion);
     }
 
     private bool IsServed(Submission submission) =>

@@ -45,6 +45,10 @@ internal sealed partial record Submission(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ProgramArchive { get; init; }
 
+    /// <summary>The version of the behaviour of that plug-in's Python workers. Null for version 2, and without such workers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? WorkerVersion { get; init; }
+
     /// <summary>Whether the Python workers of that plug-in need GPUs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasGpuWorkers { get; init; }

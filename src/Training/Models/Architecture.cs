@@ -46,6 +46,9 @@ public sealed record Architecture(
     /// <summary>If Python workers on GPUs use host vectors, returns the share of the time in which they wait, once it is known.</summary>
     internal Func<double?>? GpuIdleShare { get; init; }
 
+    /// <summary>For a Python model, compares it on a few samples with a new one that has the given tensors. Otherwise null.</summary>
+    internal Action<Vector, Dataset>? CheckSaved { get; init; }
+
     /// <summary>The <c>model</c> section sent to external clients if they know the model by another name; otherwise null.</summary>
     internal string? ClientSection { get; init; }
 

@@ -88,6 +88,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
     /// <summary>The value of <c>model.init</c>, or null if it names a file.</summary>
     public string? Initialisation { get; init; }
 
+    /// <summary>The rules and findings of the experiment's workers.</summary>
+    public Algorithms.Runtime.PlugInRun Run { get; init; } = new();
+
     /// <summary>The experiment's seed.</summary>
     public ulong Seed { get; init; }
 
