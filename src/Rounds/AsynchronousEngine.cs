@@ -41,10 +41,10 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
         foreach (var update in updates)
             Versions.Release(update.Version);
 
-        outcome = outcome with { Receivers = [.. _received.Keys], BytesDown = [.. _received.Values], Timing = RoundTiming.Of(aggregation) };
+        outcome = outcome.WithSchedule(aggregation, [.. _received.Select(download => (download.Key, download.Value))]);
         _received.Clear();
         IsConsistent = true;
-        return aggregation.Course is { } course ? SecureOutcome.After(outcome, course) : outcome;
+        return outcome;
     }
 
     public override void Save(CheckpointWriter to)

@@ -1,7 +1,7 @@
 namespace Starling.Rounds;
 
 /// <summary>Selects participants by what clients report during training, and records the choice for checkpoints.</summary>
-internal abstract class ClientSelection(RunSetup setup, Workers workers)
+internal abstract class ClientSelection(RunSetup setup, Workers workers) : RoundExtension
 {
     /// <summary>The participants of each round so far.</summary>
     public List<int[]> Rounds { get; } = [];
@@ -19,14 +19,13 @@ internal abstract class ClientSelection(RunSetup setup, Workers workers)
     /// <param name="models">The current models.</param>
     public abstract int[] Select(int round, IModels models);
 
-    /// <summary>Ends a round that has succeeded, and adds the traffic of the selection to it.</summary>
-    /// <param name="modelBytes">The size of the broadcast.</param>
-    public abstract RoundOutcome Complete(RoundOutcome outcome, long modelBytes);
+    public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)
+    {
+        Rounds.Add(outcome.Participants);
+        return outcome;
+    }
 
-    /// <summary>Replays a round that <see cref="Complete"/> returned.</summary>
-    public virtual void Replay(RoundOutcome outcome) => Rounds.Add(outcome.Participants);
-
-    public virtual void Save(BinaryWriter to)
+    public override void Save(BinaryWriter to)
     {
         to.Write(Rounds.Count);
         foreach (var selected in Rounds)
@@ -36,7 +35,7 @@ internal abstract class ClientSelection(RunSetup setup, Workers workers)
         }
     }
 
-    public virtual void Load(BinaryReader from)
+    public override void Load(BinaryReader from)
     {
         Rounds.Clear();
         for (var left = from.ReadInt32(); left > 0; left--)

@@ -35,14 +35,12 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
         {
             Round = round,
             Participants = outcome.Participants.Length,
-            BytesUp = outcome.Sent.Sum() + ((long)RoundOutcome.BytesOfLoss * outcome.Scored.Length)
-                + (outcome.Secure?.Unsummed.Sum(client => client.BytesUp) ?? 0),
+            BytesUp = outcome.TotalUp,
             BytesDown = outcome.Received.Sum(),
             SimulatedSeconds = outcome.Timing?.Seconds,
             StateHash = outcome.StateHash,
-            Extra = ExtraColumns.OfRound(setup, round, outcome, models),
-            Gradients = ExtraColumns.GradientsOf(setup, outcome),
         };
+        record = ExtraColumns.AddValues(record, new(setup, round, outcome, models));
         return IsKept(setup.Experiment, record) ? Evaluated(record, models) : (record, null);
     }
 

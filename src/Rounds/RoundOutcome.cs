@@ -38,7 +38,13 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     /// <summary>The clients that reported their local loss for client selection, <see cref="BytesOfLoss"/> bytes each.</summary>
     public int[] Scored { get; init; } = [];
 
-    /// <summary>With Oort, the utility that each participant reported; otherwise null.</summary>
+    /// <summary>Bytes that each of <see cref="Scored"/> reported.</summary>
+    internal int ReportBytes { get; init; } = BytesOfLoss;
+
+    /// <summary>Length of the dense broadcast in bytes, or null in a replayed round.</summary>
+    internal long? BroadcastBytes { get; init; }
+
+    /// <summary>The reported values that a <see cref="ClientSelection"/> needs to replay the round, or null.</summary>
     internal double[]? Utilities { get; init; }
 
     /// <summary>
@@ -69,8 +75,12 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     /// <summary>The outcome of secure aggregation, or null if the experiment does not use it.</summary>
     internal SecureOutcome? Secure { get; init; }
 
-    /// <summary>The smallest push-sum weight of any node after the round, or null if the algorithm has no such weights.</summary>
-    internal double? MinPushWeight { get; init; }
+    /// <summary>The value of the column <c>bytes_up</c>.</summary>
+    internal long TotalUp => Sent.Sum() + ((long)ReportBytes * Scored.Length) + (Secure?.Unsummed.Sum(client => client.BytesUp) ?? 0);
+
+    internal RoundCost Cost => RoundCost.Read(TotalUp, Received.Sum(), FindValue);
+
+    private (string Column, double? Value)[] Values { get; init; } = [];
 
     /// <summary>The round's simulated timing, or null if time is not simulated.</summary>
     public RoundTiming? Timing { get; init; }
@@ -94,9 +104,23 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
         };
     }
 
-    /// <summary>Returns the outcome with the traffic of the algorithm's own exchange, if it has one. A clock counts this itself.</summary>
-    internal RoundOutcome With(WorkerExchange? exchange) =>
-        exchange is null ? this : this with { Exchanged = (exchange.Sent, exchange.Received) };
+    /// <summary>Returns the outcome with a value for columns of metrics.csv.</summary>
+    internal RoundOutcome WithValue(double value, params RoundColumn[] columns) =>
+        this with { Values = [.. Values, .. columns.Select(column => (column.Name, value))] };
+
+    /// <summary>Returns the value that the timing or <see cref="WithValue"/> gave a column, or null.</summary>
+    internal double? FindValue(string column) =>
+        Timing?.Values.TryGetValue(column, out var value) == true ? value : Array.Find(Values, each => each.Column == column).Value;
+
+    /// <summary>Returns the outcome with the timing and traffic of a schedule, given the downloads since its last aggregation.</summary>
+    internal RoundOutcome WithSchedule(Aggregation aggregation, (int Client, long Bytes)[] downloads)
+    {
+        var outcome = WithDownloads(downloads) with { Timing = RoundTiming.Of(aggregation) };
+        return aggregation.Course is { } course ? SecureOutcome.After(outcome, course) : outcome;
+    }
+
+    internal RoundOutcome WithDownloads((int Client, long Bytes)[] downloads) =>
+        this with { Receivers = Array.ConvertAll(downloads, one => one.Client), BytesDown = Array.ConvertAll(downloads, one => one.Bytes) };
 
     // Each fingerprint follows the ID of its owner.
     private static void Append(IncrementalHash hash, int owner, byte[] digest)

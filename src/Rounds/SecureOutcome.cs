@@ -42,10 +42,8 @@ internal sealed record SecureDropouts(int Count, (int Client, long BytesUp, long
     {
         (int Client, long Bytes)[] received =
             [.. outcome.Receivers.Zip(outcome.BytesDown).Concat(Unsummed.Select(one => (one.Client, one.BytesDown))).Order()];
-        return outcome with
+        return outcome.WithDownloads(received) with
         {
-            Receivers = Array.ConvertAll(received, message => message.Client),
-            BytesDown = Array.ConvertAll(received, message => message.Bytes),
             Secure = outcome.Secure! with { Silent = Count, Unsummed = Array.ConvertAll(Unsummed, one => (one.Client, one.BytesUp)) },
         };
     }

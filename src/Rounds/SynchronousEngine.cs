@@ -7,20 +7,22 @@ namespace Starling.Rounds;
 internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecutor executor) : RoundEngine(setup, workers, executor)
 {
     private readonly IExecutor _executor = executor;
-    private readonly RoundClock? _clock = RoundClock.Create(setup);
-    private readonly GossipPlans? _plans = setup.IsGossip ? new(setup) : null;
-    private readonly PushWeights? _pushWeights = PushWeights.Create(setup);
+    private readonly CommunicationPattern _pattern = CommunicationPattern.Create(setup);
     private readonly ClientSelection? _selection = ClientSelection.Create(setup, workers);
 
-    public override ClientSchedule? Schedule => _clock?.Schedule;
+    public override ClientSchedule? Schedule => _pattern.Clock?.Schedule;
 
     public override IReadOnlyList<int[]>? Selected => _selection?.Rounds;
+
+    // In the order of their checkpoint blocks, so new ones go last.
+    private RoundExtension[] Extensions =>
+        field ??= [.. new RoundExtension?[] { _pattern.Clock, _selection, PushWeights.Create(Setup) }.OfType<RoundExtension>()];
 
     public override async ValueTask<RoundOutcome> RunAsync(int round, CancellationToken cancellation)
     {
         // A round may have no local steps.
         cancellation.ThrowIfCancellationRequested();
-        var plan = _plans?.At(round, AbsentNodes());
+        var plan = (_pattern as GossipPattern)?.PlanRound(round);
         var clients = plan?.Nodes ?? _selection?.Select(round, Models) ?? Setup.Participation.Participants(round);
 
         // Clients that report their loss receive the broadcast even if nobody is then selected.
@@ -31,34 +33,24 @@ internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecut
         var outcome = Server?.Close(round, work.Replies, work.Sum) ?? RoundOutcome.Of(work.Replies);
         _executor.Commit();
 
-        outcome = _selection?.Complete(outcome, modelBytes) ?? outcome;
         outcome = work.Dropouts?.AddTo(outcome) ?? outcome;
         outcome = outcome with { Dropped = work.Dropped, Timing = plan?.EndTime is { } end ? RoundTiming.At(end) : null };
-        outcome = outcome with { MinPushWeight = _pushWeights?.After(round, outcome.Participants) };
-        return _clock?.Timed(outcome) ?? outcome.With(Setup.Exchange);
+        return CompleteRound(round, outcome with { BroadcastBytes = modelBytes });
     }
 
     public override void Save(CheckpointWriter to)
     {
         if (Server is not null)
             to.Write(Server.Encode());
-        if (_clock is not null)
-            to.WriteBlock(_clock.Save);
-        if (_selection is not null)
-            to.WriteBlock(_selection.Save);
-        if (_pushWeights is not null)
-            to.WriteBlock(_pushWeights.Save);
+        foreach (var extension in Extensions)
+            to.WriteBlock(extension.Save);
     }
 
     public override void Load(CheckpointReader from)
     {
         Server?.Load(from.ReadBuffer());
-        if (_clock is not null)
-            from.ReadBlock(_clock.Load);
-        if (_selection is not null)
-            from.ReadBlock(_selection.Load);
-        if (_pushWeights is not null)
-            from.ReadBlock(_pushWeights.Load);
+        foreach (var extension in Extensions)
+            from.ReadBlock(extension.Load);
     }
 
     public override WireBuffer? Encode() => Server?.Encode();
@@ -67,14 +59,9 @@ internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecut
     {
         Server?.Load(state!);
         foreach (var (index, outcome) in rounds.Index())
-        {
-            _pushWeights?.After(index + 1, outcome.Participants);
-            _clock?.Timed(outcome);
-            _selection?.Replay(outcome);
-        }
+            CompleteRound(index + 1, outcome);
     }
 
-    private int[] AbsentNodes() => _clock is NodeClock nodes && Setup.Time!.AvailableNodes is not null
-        ? [.. Enumerable.Range(0, Setup.Clients).Except(nodes.NextParticipants())]
-        : [];
+    private RoundOutcome CompleteRound(int round, RoundOutcome outcome) =>
+        Extensions.Aggregate(_pattern.RouteMessages(round, outcome), (soFar, extension) => extension.CompleteRound(round, soFar));
 }

@@ -26,17 +26,12 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
         return selected;
     }
 
-    public override RoundOutcome Complete(RoundOutcome outcome, long modelBytes)
+    public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)
     {
-        outcome = outcome with { Scored = outcome.Participants, Utilities = _pending };
-        Replay(outcome);
-        return outcome;
-    }
-
-    public override void Replay(RoundOutcome outcome)
-    {
-        base.Replay(outcome);
-        Report(outcome.Participants, outcome.Utilities!);
+        // A replayed round brings its utilities.
+        var utilities = outcome.Utilities ?? _pending;
+        Report(outcome.Participants, utilities);
+        return base.CompleteRound(round, outcome with { Utilities = utilities });
     }
 
     public override void Save(BinaryWriter to)

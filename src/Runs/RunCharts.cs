@@ -10,9 +10,7 @@ internal static class RunCharts
     public static IReadOnlyList<Chart> Create(
         IReadOnlyList<RoundRecord> records, bool isDecentralised, IReadOnlyList<RoundColumn> requested)
     {
-        var (up, down) = (Running(records, r => r.BytesUp), Running(records, r => r.BytesDown));
         var (work, evaluation) = (Running(records, r => r.WallSeconds), Running(records, r => r.EvaluationSeconds));
-        Series[] cloud = records.Any(r => r.CloudBytes > 0) ? [Curve("cloud, up and down", Running(records, r => r.CloudBytes))] : [];
         Chart[] charts =
         [
             new(records.Any(r => r.TestLoss is not null) ? "Loss" : "Training loss", Quantity.Rounds, Quantity.Loss, Known(
@@ -21,13 +19,13 @@ internal static class RunCharts
             new("Test accuracy", Quantity.Rounds, Quantity.Accuracy, Known(
                 Curve("model", records, r => r.TestAccuracy),
                 Curve("mean over nodes", records, r => r.MeanNodeAccuracy))),
-            .. requested.Append(ExtraColumns.Epsilon).Select(column => new Chart(
+            .. requested.Append(TrainingColumns.Epsilon).Select(column => new Chart(
                 TitleOf(column.Name), Quantity.Rounds, column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number),
                 [Curve(column.Name, records, r => (double?)column.Of(r))])),
             new("Elements clipped in secure aggregation", Quantity.Rounds, new("", Unit.Share), [
-                Curve("clipped", records, ExtraOf(ExtraColumns.Cut)),
+                Curve("clipped", records, ExtraOf(SecurePattern.Cut)),
             ]),
-            new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(ExtraColumns.Silent))]),
+            new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(SecurePattern.Silent))]),
             new("Test accuracy over simulated time", new("", Unit.Seconds), Quantity.Accuracy, [
                 Series.Finite("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
             ]),
@@ -37,9 +35,7 @@ internal static class RunCharts
                     Curve("largest", records, r => r.ExtraOf("staleness_max")))
                 : []),
             new("Consensus distance", Quantity.Rounds, Quantity.Loss, [Curve("consensus distance", records, r => r.ConsensusDistance)]),
-            new("Cumulative bytes", Quantity.Rounds, new("", Unit.Bytes), isDecentralised
-                ? [Curve("to neighbours", up)]
-                : [Curve("up", up), Curve("down", down) with { Dashed = true }, .. cloud]),
+            new("Cumulative bytes", Quantity.Rounds, new("", Unit.Bytes), [.. CreateByteCurves(records, isDecentralised)]),
             new("Cumulative wall time", Quantity.Rounds, new("", Unit.Seconds), [Curve("rounds", work), Curve("evaluation", evaluation)]),
         ];
         return [.. charts.Where(chart => !chart.IsEmpty)];
@@ -60,6 +56,11 @@ internal static class RunCharts
 
     /// <summary>A column's name as people read it: "f1_macro" is "F1 macro".</summary>
     internal static string TitleOf(string column) => char.ToUpperInvariant(column[0]) + column[1..].Replace('_', ' ');
+
+    private static IEnumerable<Series> CreateByteCurves(IReadOnlyList<RoundRecord> records, bool isDecentralised) =>
+        from link in records.SelectMany(record => record.Cost.ListLinks(isDecentralised)).Select(link => link.Name).Distinct()
+        let bytes = Running(records, record => Array.Find(record.Cost.ListLinks(isDecentralised), one => one.Name == link).Bytes.Total)
+        select Curve(isDecentralised ? "to neighbours" : link, bytes) with { Dashed = link == "down" };
 
     private static IEnumerable<(double X, double? Y)> Outline(int[] heights)
     {

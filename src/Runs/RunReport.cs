@@ -92,9 +92,10 @@ internal sealed class RunReport(
         yield return (NumberFormat.Number(last?.TrainLoss, 5), "final training loss");
         if (!isStale && time is { } later)
             yield return later;
-        yield return (NumberFormat.Bytes(records.Sum(r => r.BytesUp), 2), views.IsDecentralised ? "sent to neighbours" : "uploaded");
+        var cost = records.Aggregate(RoundCost.Zero, (sum, record) => sum + record.Cost);
+        yield return (NumberFormat.Bytes((long)cost.Up.Total, 2), views.IsDecentralised ? "sent to neighbours" : "uploaded");
         if (!views.IsDecentralised)
-            yield return (NumberFormat.Bytes(records.Sum(r => r.BytesDown), 2), "downloaded");
+            yield return (NumberFormat.Bytes((long)cost.Down.Total, 2), "downloaded");
         if (views.Traffic.Cloud is { } cloud)
             yield return (NumberFormat.Bytes(cloud, 2), "between edge servers and cloud");
         yield return (NumberFormat.Duration(manifest.WallSeconds, 3), "wall time");
@@ -162,8 +163,8 @@ internal static class ParticipationTables
         var (counts, data, member) = (records.Select(r => r.Participants).DefaultIfEmpty().ToArray(), views.Data, views.Member);
         yield return ("participants per round", $"mean {NumberFormat.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");
         yield return ("rounds without participants", $"{records.Count(r => r.Participants == 0)}");
-        if (records.Any(r => r.ExtraOf(ExtraColumns.Silent.Name) is not null))
-            yield return ("client dropouts over all rounds", $"{records.Sum(r => r.ExtraOf(ExtraColumns.Silent.Name))}");
+        if (records.Any(r => r.ExtraOf(SecurePattern.Silent.Name) is not null))
+            yield return ("client dropouts over all rounds", $"{records.Sum(r => r.ExtraOf(SecurePattern.Silent.Name))}");
         yield return ($"{member}s that never participated", $"{data.NeverTookPart} of {views.Clients}");
         if (data.Samples is [var fewest, var median, var most])
             yield return ($"samples per {member}", $"median {median}, from {fewest} to {most}");

@@ -32,6 +32,9 @@ internal sealed class DifficultyParticipation(Population population, Pacing paci
             _among.Named(o.Section("then")!.Text("kind")).Create(o.Section("then")!, population)))
     { Traits = GuidedParticipation.LossTraits, Validate = Validate };
 
+    /// <summary>Whether the number of participants is independent of the losses.</summary>
+    public bool HasKnownCount => then is not BernoulliParticipation;
+
     /// <summary>Those of a round in which all losses are equal: as many as there will be, but not the same ones.</summary>
     public int[] Participants(int round) => Participants(round, new double[population.Clients]);
 

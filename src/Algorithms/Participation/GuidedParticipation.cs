@@ -15,6 +15,9 @@ internal abstract class GuidedParticipation(Population population, int count) : 
     /// <summary>Participants per round K.</summary>
     public int Count => count;
 
+    /// <summary>Bytes that each reporting client sends for the selection in a round.</summary>
+    public virtual int ReportBytes => sizeof(double);
+
     public Population Population => population;
 
     protected static Option CountOption => Option.Count("count", null, "Number of participants per round K.");

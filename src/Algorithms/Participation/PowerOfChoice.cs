@@ -10,6 +10,9 @@ namespace Starling.Algorithms.Participation;
 internal sealed class PowerOfChoice(Population population, int count, int candidates)
     : GuidedParticipation(population, count), ILossParticipation
 {
+    // The selection, the traffic and the clock each ask for the candidates. A reference is replaced atomically.
+    private Tuple<int, int[]>? _lastDraw;
+
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "power-of-choice",
         "Random candidates report their loss at the current model, and those with the largest losses train.",
@@ -23,12 +26,15 @@ internal sealed class PowerOfChoice(Population population, int count, int candid
         Create)
     { Traits = [.. LossTraits, Trait.MessageTimes.Imposed.Or("use another participation kind")], Validate = Validate };
 
-    public int[] Candidates(int round) =>
-    [
-        .. Draw(
-            Population.Key.AtRound(round).Stream(Purpose.Candidates), Enumerable.Range(0, Population.Clients),
-            client => Population.Samples(client), candidates).Order(),
-    ];
+    public int[] Candidates(int round)
+    {
+        if (_lastDraw is var (lastRound, known) && lastRound == round)
+            return known;
+        var random = Population.Key.AtRound(round).Stream(Purpose.Candidates);
+        int[] drawn = [.. Draw(random, Enumerable.Range(0, Population.Clients), client => Population.Samples(client), candidates).Order()];
+        _lastDraw = new(round, drawn);
+        return drawn;
+    }
 
     int[]? ILossParticipation.Candidates(int round) => Candidates(round);
 

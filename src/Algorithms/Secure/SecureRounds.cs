@@ -20,9 +20,10 @@ internal sealed record SecureRounds(IParticipation Drawn, RandomKey Key, long In
 
     /// <summary>The whole sum of simulated clients that are all there, and all in time.</summary>
     /// <param name="round">Round, 1-based.</param>
-    public SecureSimulation CourseOf(int round)
+    /// <param name="clients">The clients that run the protocol, or null for all that are asked.</param>
+    public SecureSimulation CourseOf(int round, int[]? clients = null)
     {
-        var course = Begin(round, Asked(round));
+        var course = Begin(round, clients ?? Asked(round));
         while (course.Next is { } exchange)
             course.Pass(client => DropsOut(round, exchange, client));
         return course;

@@ -14,12 +14,10 @@ internal sealed class RunProgress(PlanView plan)
 
     public int Round { get; private set; } = plan.DoneRounds;
 
-    public long BytesUp { get; private set; }
-
-    public long BytesDown { get; private set; }
+    public RoundCost Cost { get; private set; } = RoundCost.Zero;
 
     /// <summary>Bytes of all messages.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes => (long)Cost.SumBytes(plan.IsDecentralised);
 
     public double? TrainLoss { get; private set; }
 
@@ -58,9 +56,7 @@ internal sealed class RunProgress(PlanView plan)
     public void Add(RoundRecord round)
     {
         Round = round.Round;
-        BytesUp += round.BytesUp;
-        BytesDown += round.BytesDown;
-        Bytes += round.BytesOfAll(plan.IsDecentralised);
+        Cost += round.Cost;
         if (round.TestAccuracy is { } accuracy)
             _accuracies.Add(accuracy);
         if (round.TrainLoss is { } loss)

@@ -8,12 +8,10 @@ internal static class Summary
 
     public static void Write(Terminal terminal, RunEnd end, RunProgress progress)
     {
-        var isDecentralised = progress.Plan.IsDecentralised;
-        var cloud = progress.Bytes - progress.BytesUp - progress.BytesDown;
-        string[] links = isDecentralised ? ["sent"] : cloud > 0 ? ["up", "down", "cloud"] : ["up", "down"];
-        long[] bytes = isDecentralised ? [progress.Bytes] : [progress.BytesUp, progress.BytesDown, cloud];
+        var links = progress.Cost.ListLinks(progress.Plan.IsDecentralised);
+        var ofLinks = links.Select(link => link.Name);
         var ofClients = progress.ClientAccuracies.Select(one => one.Measure.Title);
-        Tables.Write(terminal, ["rounds", "accuracy", "best", .. ofClients, "train loss", "test loss", .. links, "time"], [(string[])
+        Tables.Write(terminal, ["rounds", "accuracy", "best", .. ofClients, "train loss", "test loss", .. ofLinks, "time"], [(string[])
         [
             $"{progress.Round}",
             NumberFormat.Percent(progress.Accuracy),
@@ -21,7 +19,7 @@ internal static class Summary
             .. progress.ClientAccuracies.Select(one => NumberFormat.Percent(one.Value)),
             NumberFormat.Number(progress.TrainLoss),
             NumberFormat.Number(progress.TestLoss),
-            .. bytes.Take(links.Length).Select(count => NumberFormat.Bytes(count)),
+            .. links.Select(link => NumberFormat.Bytes((long)link.Bytes.Total)),
             NumberFormat.Duration(end.WallSeconds),
         ]]);
         var observations = end.Observations;

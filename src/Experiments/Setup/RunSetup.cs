@@ -70,8 +70,8 @@ public sealed record RunSetup
     /// <summary>The mixing matrices of a decentralised algorithm, or null if there is a server.</summary>
     public required MixingSchedule? Mixing { get; init; }
 
-    /// <summary>The bytes that a cloud round sends in each direction between the edge servers and the cloud; 0 without them.</summary>
-    internal long CloudBytes => (Problem.Hierarchy?.EdgeServers ?? 0) * Problem.ModelBytes;
+    /// <summary>Whether the participants depend on what clients report during training.</summary>
+    internal bool SelectsByReports => Participation is ILossParticipation or GuidedParticipation && Time is not { TakesAll: false };
 
     /// <summary>The messages between workers if the algorithm defines them itself; otherwise null.</summary>
     internal WorkerExchange? Exchange => Problem.Exchange;
@@ -168,6 +168,19 @@ public sealed record RunSetup
         Time is null or { TakesAll: true, AvailableNodes: null } && Participation.Probability(client) is var share && !double.IsNaN(share)
             ? share
             : null;
+
+    /// <summary>Returns the clients that are selected for a round, given the end of the previous round in nanoseconds.</summary>
+    internal int[] SelectClients(int round, long start) =>
+        Time?.AvailableNodes?.At(round, start).Participants ?? Participation.Participants(round);
+
+    /// <summary>Returns what the experiment assigns to each client, as columns of clients.csv.</summary>
+    internal IEnumerable<(string Name, Func<int, double> ValueOf)> ListClientProperties()
+    {
+        if (Problem.SubModels is { } subModels)
+            yield return ("width", client => subModels[client].Width);
+        if (Data.Groups is { } groups)
+            yield return ("group", client => groups.GroupOf(client));
+    }
 
     /// <summary>Binds a thread's objective to the training samples of a simulated client.</summary>
     /// <param name="objective">The thread's objective.</param>

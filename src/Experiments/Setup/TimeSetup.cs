@@ -79,7 +79,7 @@ public sealed class TimeSetup
         _ when AllReduce is not null => new AllReduceSchedule(Times!, AllReduce, _sites),
         _ when _problem?.Hierarchy is { } hierarchy => new HierarchySchedule(_task, hierarchy, _sites, _problem.ModelBytes),
         GuidedParticipation guided => new ReportingSchedule(
-            _kind.Create(_options, _task with { Participation = new Recorded(selected) }), Times!, guided as PowerOfChoice),
+            _kind.Create(_options, _task with { Participation = new Recorded(selected) }), Times!, guided),
         _ => _kind.Create(_options, _task),
     };
 
@@ -137,7 +137,7 @@ public sealed class TimeSetup
                 + $"list {problem.Clients / exchange.NodeSize} sites with clients: {exchange.NodeSize}, or change algorithm.node_size.");
         }
 
-        return new(experiment.Algorithm.Name, exchange.Steps.Count, (step, worker, _) => exchange.Steps[step](worker));
+        return AllReduce.From(experiment.Algorithm.Name, exchange.Steps);
     }
 
     private static bool IsGossip(Experiment experiment) => AlgorithmSetup.EntryOf(experiment).Kind == AlgorithmKind.Gossip;

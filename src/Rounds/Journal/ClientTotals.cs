@@ -23,27 +23,23 @@ public sealed class ClientTotals : ICheckpointTable
     {
         for (var i = 0; i < outcome.Participants.Length; i++)
         {
-            ref var total = ref CollectionsMarshal.GetValueRefOrAddDefault(_totals, outcome.Participants[i], out _);
-            total = (total.Rounds + 1, total.Up + outcome.Sent[i], total.Down);
-            _changed.Add(outcome.Participants[i]);
+            ref var total = ref Change(outcome.Participants[i]);
+            total.Rounds++;
+            total.Up += outcome.Sent[i];
         }
 
         foreach (var client in outcome.Scored)
-        {
-            ref var total = ref CollectionsMarshal.GetValueRefOrAddDefault(_totals, client, out _);
-            total.Up += RoundOutcome.BytesOfLoss;
-            _changed.Add(client);
-        }
-
-        // They are among the receivers.
+            Change(client).Up += outcome.ReportBytes;
         foreach (var (client, bytes) in outcome.Secure?.Unsummed ?? [])
-            CollectionsMarshal.GetValueRefOrAddDefault(_totals, client, out _).Up += bytes;
+            Change(client).Up += bytes;
         for (var i = 0; i < outcome.Receivers.Length; i++)
-        {
-            ref var total = ref CollectionsMarshal.GetValueRefOrAddDefault(_totals, outcome.Receivers[i], out _);
-            total.Down += outcome.Received[i];
-            _changed.Add(outcome.Receivers[i]);
-        }
+            Change(outcome.Receivers[i]).Down += outcome.Received[i];
+    }
+
+    private ref (int Rounds, long Up, long Down) Change(int client)
+    {
+        _changed.Add(client);
+        return ref CollectionsMarshal.GetValueRefOrAddDefault(_totals, client, out _);
     }
 
     void ICheckpointTable.Write(CheckpointWriter to, bool all)

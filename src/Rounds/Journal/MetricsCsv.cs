@@ -19,8 +19,8 @@ public sealed class MetricsCsv : IDisposable
     public MetricsCsv(string path, IReadOnlyList<RoundRecord> rows, params IReadOnlyList<string> extra)
     {
         // What other versions have beside it stands before the gradients.
-        string[] last = extra.Contains(ExtraColumns.Gradients.Name) || rows.Any(row => row.Gradients is not null)
-            ? [ExtraColumns.Gradients.Name]
+        string[] last = extra.Contains(GradientColumns.Used.Name) || rows.Any(row => row.Gradients is not null)
+            ? [GradientColumns.Used.Name]
             : [];
         _extra = [.. extra.Concat(rows.SelectMany(row => row.Extra?.Keys ?? [])).Except(last), .. last];
         using (var kept = new AtomicFile(path))
@@ -161,7 +161,7 @@ public sealed class MetricsCsv : IDisposable
             names.Index().DistinctBy(name => name.Item).ToDictionary(name => name.Item, name => name.Index);
 
         private readonly string[] _extra =
-            [.. names.Except(RoundRecord.Columns.Select(column => column.Name)).Where(name => name != ExtraColumns.Gradients.Name)];
+            [.. names.Except(RoundRecord.Columns.Select(column => column.Name)).Where(name => name != GradientColumns.Used.Name)];
 
         public RoundRecord Read(string place, string line)
         {
@@ -172,7 +172,7 @@ public sealed class MetricsCsv : IDisposable
                     throw new FormatException();
                 var record = RoundRecord.Of(
                     column => _cells.TryGetValue(column.Name, out var cell) && cells[cell] != "" ? cells[cell] : null);
-                var gradients = _cells.TryGetValue(ExtraColumns.Gradients.Name, out var cell) && cells[cell] != ""
+                var gradients = _cells.TryGetValue(GradientColumns.Used.Name, out var cell) && cells[cell] != ""
                     ? long.Parse(cells[cell], CultureInfo.InvariantCulture)
                     : (long?)null;
                 return record with { Extra = _extra.Length == 0 ? null : Extra(cells), Gradients = gradients };

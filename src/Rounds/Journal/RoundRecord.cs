@@ -86,14 +86,13 @@ public record RoundRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Gradients { get; init; }
 
-    /// <summary>Bytes between the edge servers and the cloud, in both directions; 0 without edge servers.</summary>
-    internal long CloudBytes => (long)((ExtraOf(ExtraColumns.CloudBytesUp.Name) + ExtraOf(ExtraColumns.CloudBytesDown.Name)) ?? 0);
+    internal RoundCost Cost => RoundCost.Read(BytesUp, BytesDown, ExtraOf);
 
     /// <summary>
-    /// Total encoded bytes of all messages, including those of edge servers. A message from a node to its neighbour counts once.
+    /// Total encoded bytes of all messages, including discarded uploads and those of edge servers. A message between nodes counts once.
     /// </summary>
     /// <param name="isDecentralised">Whether there is no server.</param>
-    public long BytesOfAll(bool isDecentralised) => isDecentralised ? BytesUp : BytesUp + BytesDown + CloudBytes;
+    public long BytesOfAll(bool isDecentralised) => (long)Cost.SumBytes(isDecentralised);
 
     /// <summary>Returns a copy without the evaluation results.</summary>
     public RoundRecord WithoutEvaluation() =>
@@ -123,7 +122,7 @@ public record RoundRecord
 
     /// <summary>The value of a column that only some runs have, or null.</summary>
     /// <param name="column">Its name in metrics.csv.</param>
-    internal double? ExtraOf(string column) => column == ExtraColumns.Gradients.Name ? Gradients
+    internal double? ExtraOf(string column) => column == GradientColumns.Used.Name ? Gradients
         : Extra?.TryGetValue(column, out var value) == true ? value
         : null;
 }
@@ -142,6 +141,12 @@ public sealed record RoundColumn(string Property, Unit Unit, string Summary, boo
 
     /// <summary>int, long, double, decimal or string.</summary>
     public Type Type => _property is { PropertyType: var type } ? Nullable.GetUnderlyingType(type) ?? type : typeof(double);
+
+    /// <summary>For one of <see cref="ExtraColumns.OfEveryRound"/>, returns whether a run has the column.</summary>
+    internal Func<RunSetup, bool> IsIn { get; init; } = _ => true;
+
+    /// <summary>Computes the value after a round. If it is null, the value comes from <see cref="RoundOutcome.FindValue"/>.</summary>
+    internal Func<FinishedRound, double?>? Measure { get; init; }
 
     /// <summary>The value in a record, or null.</summary>
     public object? Of(RoundRecord record) => _property is not null ? _property.GetValue(record) : record.ExtraOf(Name);

@@ -16,6 +16,12 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     /// <summary>Returns a client's messages if their lengths depend on its sub-model and not on the round; otherwise null.</summary>
     public Func<int, Messages>? OfClient { get; private init; }
 
+    /// <summary>Whether all participants of a round have the same lengths, whatever they have seen.</summary>
+    public bool IsAlikeForAll => OfClient is null && Rounds.All(round => round.IsAlikeForAll);
+
+    /// <summary>Whether a round without a recorded update leaves the length of the next broadcast unchanged.</summary>
+    public bool IgnoresEmptyRounds { get; init; }
+
     // A third round is the first that a client can come back to, having missed one.
     private const int Settled = 3;
 
@@ -30,6 +36,15 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
         return dry.IsGossip ? Gossip(dry.Gossip, setup) : Federated(dry.Federated, setup);
     }
 
+    /// <summary>Returns the lengths in a round, 1-based.</summary>
+    public DryRound At(int round)
+    {
+        var index = Math.Min(round, Rounds.Count) - 1;
+        while (Rounds[index].Round > round)
+            index--;
+        return Rounds[index];
+    }
+
     private static DryRun Federated(FederatedRuntime runtime, RunSetup setup)
     {
         var (client, server, before) = (new DryClient(runtime, setup), runtime.InitServer(), (object?)null);
@@ -41,7 +56,7 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
             var (broadcast, sent) = runtime.Broadcast(server, round, _alone);
             var messages = client.Take(broadcast, upload => server = runtime.Finish(sent, Sum(runtime, round, upload), round, _alone));
             broadcast.Recycle();
-            return messages with { AfterNobody = afterNobody is { } down ? messages.InStep with { Down = down } : null };
+            return messages with { DownAfterEmptyRound = afterNobody };
         }).ToArray();
         var run = new DryRun(rounds, runtime.Server.Size(server), client.Row is { } row ? runtime.Rows.Size(row) : 0)
         {
@@ -77,7 +92,7 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
         return length;
     }
 
-    private static int? CycleOf(Experiment experiment) => AlgorithmSetup.EntryOf(experiment).CycleOf?.Invoke(experiment.Algorithm.Options);
+    public static int? CycleOf(Experiment experiment) => AlgorithmSetup.EntryOf(experiment).CycleOf?.Invoke(experiment.Algorithm.Options);
 
     // As many times as an aggregator needs updates.
     private static object Sum(FederatedRuntime runtime, int round, WireBuffer upload)
@@ -153,7 +168,7 @@ internal sealed class DryClient(FederatedRuntime runtime, RunSetup setup)
     {
         var round = broadcast.Round;
         var reply = Local(Row, broadcast);
-        var inStep = LengthsOf(reply);
+        var inStep = LengthsOf(reply, broadcast);
         finish(reply.Message);
         reply.Message.Recycle();
         if (Row is not null)
@@ -177,7 +192,7 @@ internal sealed class DryClient(FederatedRuntime runtime, RunSetup setup)
     private Messages Lengths(object? row, Broadcast broadcast)
     {
         var reply = Local(row, broadcast);
-        var lengths = LengthsOf(reply);
+        var lengths = LengthsOf(reply, broadcast);
         reply.Message.Recycle();
         runtime.Rows.Recycle(reply.Row!, by: row);
         return lengths;
@@ -185,7 +200,10 @@ internal sealed class DryClient(FederatedRuntime runtime, RunSetup setup)
 
     private LocalReply Local(object? row, Broadcast broadcast) => runtime.Local(row, broadcast, 0, _f, CancellationToken.None);
 
-    private static Messages LengthsOf(LocalReply reply) => new(reply.Message.Length, reply.BytesDown);
+    // A client that is polled for its loss receives the dense model.
+    private Messages LengthsOf(LocalReply reply, Broadcast broadcast) => new(
+        reply.Message.Length,
+        setup is { Participation: ILossParticipation, SelectsByReports: true } ? broadcast.Dense.Length : reply.BytesDown);
 }
 
 /// <summary>A problem without data: loss 1 and a gradient of ones everywhere.</summary>
@@ -227,14 +245,11 @@ public readonly record struct Messages(long Up, long Down);
 internal sealed record DryRound(int Round, Messages First, Messages InStep, Messages Returning)
 {
     /// <summary>Decentralised: length of the message to each neighbour in each phase, in bytes.</summary>
-    public IReadOnlyList<int> Phases { get; init; } = [];
+    public int[] Phases { get; init; } = [];
 
-    /// <summary>Of all participants, where nobody took part in the round before and that makes a difference; null: it makes none.</summary>
-    public Messages? AfterNobody { get; init; }
+    /// <summary>Length of the broadcast if the previous round had no participants, or null if that makes no difference.</summary>
+    public int? DownAfterEmptyRound { get; init; }
 
     /// <summary>Whether it makes no difference what a participant has seen.</summary>
     public bool IsAlikeForAll => First == InStep && InStep == Returning;
-
-    /// <summary>Of a client that has missed no round.</summary>
-    public Messages Faithful => Round == 1 ? First : InStep;
 }

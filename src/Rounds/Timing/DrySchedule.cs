@@ -4,31 +4,17 @@ namespace Starling.Rounds.Timing;
 /// An experiment's schedule without any training: clients "send" messages of the lengths that <see cref="DryRun"/> found. Where lengths do
 /// not depend on values, the events are those of the run.
 /// </summary>
-internal sealed class DrySchedule : IScheduledWork
+/// <param name="schedule">Another schedule for the same clients in its initial state, or null for the experiment's.</param>
+internal sealed class DrySchedule(RunSetup setup, DryRun lengths, ISchedule? schedule = null) : IScheduledWork
 {
-    private readonly DryRun _lengths;
-    private readonly ISchedule _schedule;
-
-    // The last round whose update of a client was added up, and the last that had any.
-    private readonly int[] _lastRounds;
-    private readonly int[] _counts;
-
-    // What each client was sent last, and will send.
-    private readonly Messages[] _messages;
-    private int _lastRound;
-    private int _place;
-
-    private long _sent;
+    private readonly ISchedule _schedule = schedule ?? setup.Time!.NewSchedule();
+    private readonly DryMessages _messages = new(lengths, setup.Clients);
+    private readonly int[] _counts = new int[setup.Clients];
+    private readonly long[] _uploads = new long[setup.Clients];
+    private List<(int Client, long Bytes)>? _downloads;
 
     // How many clients work with each version.
     private readonly Dictionary<int, int> _users = [];
-
-    /// <param name="schedule">Another schedule for the same clients, at its beginning; null: the experiment's.</param>
-    public DrySchedule(RunSetup setup, DryRun lengths, ISchedule? schedule = null)
-    {
-        (_lengths, _schedule) = (lengths, schedule ?? setup.Time!.NewSchedule());
-        (_lastRounds, _counts, _messages) = (new int[setup.Clients], new int[setup.Clients], new Messages[setup.Clients]);
-    }
 
     /// <summary>Most versions of the model with which clients worked at a time.</summary>
     public int MostVersions { get; private set; }
@@ -36,35 +22,35 @@ internal sealed class DrySchedule : IScheduledWork
     /// <summary>
     /// Whether the share of the aggregations that a client is in follows from its speed alone, and not from the number of rounds.
     /// </summary>
-    public double[]? RegularShares => _lengths.Rounds.All(round => round.IsAlikeForAll && round.First == _lengths.Rounds[0].First)
-        ? _schedule.Shares(_lengths.Rounds[0].First.Down, _lengths.Rounds[0].First.Up)
+    public double[]? RegularShares => lengths.Rounds.All(round => round.IsAlikeForAll && round.First == lengths.Rounds[0].First)
+        ? _schedule.Shares(lengths.Rounds[0].First.Down, lengths.Rounds[0].First.Up)
         : null;
 
-    /// <summary>How often each client's update was added up so far, shape (N).</summary>
-    public IReadOnlyList<int> Counts => _counts;
+    /// <summary>Returns the share of the aggregations so far that each client is in, shape (N).</summary>
+    public double[] ComputeShares(int rounds) => RegularShares ?? Array.ConvertAll(_counts, count => (double)count / rounds);
 
     /// <summary>The share of the aggregations that each client is in: π_i of an asynchronous schedule.</summary>
     public static double[] Shares(RunSetup setup)
     {
-        var (dry, end) = (new DrySchedule(setup, DryRun.Measure(setup)), setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds);
+        // The shares weight the updates, so stored results depend on these lengths.
+        var dry = new DrySchedule(setup, DryRun.Measure(setup) with { IgnoresEmptyRounds = true });
+        var end = setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds;
         if (dry.RegularShares is { } regular)
             return regular;
         var rounds = 0;
-        while (rounds < setup.Experiment.Rounds && !(dry._schedule.Now >= end))
-        {
+        for (; rounds < setup.Experiment.Rounds && !(dry._schedule.Now >= end); rounds++)
             dry.Next();
-            rounds++;
-        }
-
-        return [.. dry.Counts.Select(count => (double)count / rounds)];
+        return dry.ComputeShares(rounds);
     }
 
-    /// <summary>Bytes to all clients since the last call.</summary>
-    public long TakeSent()
+    /// <summary>Returns the next aggregation with its traffic.</summary>
+    public RoundOutcome PredictRound()
     {
-        var sent = _sent;
-        _sent = 0;
-        return sent;
+        _downloads = [];
+        var aggregation = Next();
+        var clients = Array.ConvertAll(aggregation.Updates, update => update.Client);
+        var uploads = Array.ConvertAll(aggregation.Updates, update => update.BytesUp);
+        return new RoundOutcome(clients, uploads, [], "").WithSchedule(aggregation, [.. _downloads]);
     }
 
     /// <summary>The next aggregation.</summary>
@@ -73,41 +59,31 @@ internal sealed class DrySchedule : IScheduledWork
         var aggregation = _schedule.Next(this)!;
         foreach (var update in aggregation.Updates)
         {
-            _lastRounds[update.Client] = update.Version + 1;
+            _messages.RecordUpdate(update.Client, update.Version + 1, aggregation.Version + 1);
             _counts[update.Client]++;
         }
 
         foreach (var (version, count) in aggregation.Updates.CountBy(update => update.Version))
             Release(version, count);
 
-        _lastRound = aggregation.Updates.Length > 0 ? aggregation.Version + 1 : _lastRound;
         return aggregation;
     }
 
     void IScheduledWork.Open(int version, int[] clients)
     {
-        while (_place + 1 < _lengths.Rounds.Count && _lengths.Rounds[_place + 1].Round <= version + 1)
-            _place++;
         _users[version] = _users.GetValueOrDefault(version) + clients.Length;
         MostVersions = Math.Max(MostVersions, _users.Count);
     }
 
     long IScheduledWork.Send(int client, int version)
     {
-        _messages[client] = MessagesOf(client);
-        _sent += _messages[client].Down;
-        return _messages[client].Down;
+        var messages = _messages.FindLengths(client, version + 1);
+        _uploads[client] = messages.Up;
+        _downloads?.Add((client, messages.Down));
+        return messages.Down;
     }
 
-    void IScheduledWork.Restore(int client, int version)
-    {
-    }
-
-    void IScheduledWork.Begin(int client, int version, long end)
-    {
-    }
-
-    long? IScheduledWork.Length(int client, int version) => _messages[client].Up;
+    long? IScheduledWork.Length(int client, int version) => _uploads[client];
 
     void IScheduledWork.Abandon(int client, int version) => Release(version, 1);
 
@@ -115,11 +91,5 @@ internal sealed class DrySchedule : IScheduledWork
     {
         if ((_users[version] -= count) == 0)
             _users.Remove(version);
-    }
-
-    private Messages MessagesOf(int client)
-    {
-        var (round, last) = (_lengths.Rounds[_place], _lastRounds[client]);
-        return _lengths.OfClient?.Invoke(client) ?? (last == 0 ? round.First : last == _lastRound ? round.InStep : round.Returning);
     }
 }

@@ -5,29 +5,10 @@ namespace Starling.Rounds.Timing;
 /// <summary>
 /// The clock of rounds that wait for all their participants: it is told what was sent once a round is over, and says when that was.
 /// </summary>
-internal abstract class RoundClock
+internal abstract class RoundClock : RoundExtension
 {
-    private protected RoundClock()
-    {
-    }
-
     /// <summary>What clients did so far; null without a server.</summary>
     public virtual ClientSchedule? Schedule => null;
-
-    /// <summary>Creates an experiment's clock. Returns null if time is not simulated, or if a schedule drives the rounds.</summary>
-    public static RoundClock? Create(RunSetup setup) => setup is not { Time: { TakesAll: true } time, NewExchanges: null } ? null
-        : setup.IsGossip ? new NodeClock(setup, time)
-        : new ServerClock(setup, time);
-
-    /// <summary>The next round with its timing.</summary>
-    /// <param name="outcome">What the round did.</param>
-    public abstract RoundOutcome Timed(RoundOutcome outcome);
-
-    /// <summary>Writes everything that the rest follows from.</summary>
-    public abstract void Save(BinaryWriter to);
-
-    /// <summary>Reads what <see cref="Save"/> wrote.</summary>
-    public abstract void Load(BinaryReader from);
 
     private protected static int PlaceOf(int client, int[] participants) =>
         client < participants.Length && participants[client] == client ? client : Array.BinarySearch(participants, client);
@@ -47,12 +28,12 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
 
     public override void Load(BinaryReader from) => Events.Load(from, this);
 
-    public override RoundOutcome Timed(RoundOutcome outcome)
+    public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)
     {
         _outcome = outcome;
         var aggregation = Events.Next(this)!;
         return aggregation.Updates.Length == outcome.Participants.Length
-            ? outcome with { Timing = RoundTiming.Of(aggregation), Exchanged = aggregation.Exchanged }
+            ? outcome with { Timing = RoundTiming.Of(aggregation) }
             : throw new UnreachableException("The schedule and the round have different participants.");
     }
 
@@ -62,20 +43,8 @@ internal sealed class ServerClock(RunSetup setup, TimeSetup time) : RoundClock, 
     long IScheduledWork.Send(int client, int version) =>
         _outcome!.BytesDown[PlaceOf(client, _outcome.Receivers)] - (_course is null ? 0 : SecureOutcome.DownOf(client, _course));
 
-    void IScheduledWork.Restore(int client, int version)
-    {
-    }
-
-    void IScheduledWork.Begin(int client, int version, long end)
-    {
-    }
-
     long? IScheduledWork.Length(int client, int version) =>
         _course is null ? _outcome!.BytesUp[PlaceOf(client, _outcome.Participants)] : SecureSimulation.KeyBytes;
-
-    void IScheduledWork.Abandon(int client, int version)
-    {
-    }
 }
 
 /// <summary>Rounds without a server: every node has an instant of its own.</summary>
@@ -85,30 +54,25 @@ internal sealed class NodeClock(RunSetup setup, TimeSetup time) : RoundClock
 
     /// <summary>Returns the participants of the next round, in ascending order. The clock does not change.</summary>
     /// <exception cref="StarlingException">No node will be available again.</exception>
-    public int[] NextParticipants() => NextStart()?.Participants ?? setup.Participation.Participants(_clock.Rounds + 1);
+    public int[] NextParticipants() => setup.SelectClients(_clock.Rounds + 1, _clock.Now);
 
-    /// <summary>The timing of the next round.</summary>
-    /// <param name="present">The nodes that are there, ascending.</param>
-    /// <param name="length">Bytes of the message of a node, by its place among them, to each of its neighbours in a phase.</param>
-    public RoundTiming After(int[] present, Func<int, int, long> length)
+    public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)
     {
-        var (round, start) = (_clock.Rounds + 1, NextStart());
+        var present = outcome.Participants;
+        var start = NextStart();
         if (start?.Time > _clock.Now)
             _clock.Wait(Enumerable.Range(0, setup.Clients), start.Time);
         _clock.Pass(present, [.. Enumerable.Range(0, setup.Gossip.Phases).Select(phase => new TimedExchange(
             node => setup.Mixing!.At(round, phase).Row(node).Select(edge => edge.From).Where(from => PlaceOf(from, present) >= 0),
-            node => length(PlaceOf(node, present), phase)))]);
+            node => outcome.Lengths![PlaceOf(node, present)][phase]))]);
         var timing = RoundTiming.Of(_clock);
         _clock.Wait(start?.Offline ?? [], _clock.Now);
-        return timing;
+        return outcome with { Timing = timing };
     }
 
     public override void Save(BinaryWriter to) => _clock.Save(to);
 
     public override void Load(BinaryReader from) => _clock.Load(from);
-
-    public override RoundOutcome Timed(RoundOutcome outcome) =>
-        outcome with { Timing = After(outcome.Participants, (place, phase) => outcome.Lengths![place][phase]) };
 
     private RoundStart? NextStart() => time.AvailableNodes?.At(_clock.Rounds + 1, _clock.Now);
 }

@@ -28,6 +28,9 @@ public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, 
     /// </summary>
     public IReadOnlyList<int> Staleness { get; private init; } = [];
 
+    /// <inheritdoc cref="Aggregation.Discarded"/>
+    internal (int Client, double Progress)[] Discarded { get; private init; } = [];
+
     /// <summary>Exact time since the start, in seconds.</summary>
     public decimal? Seconds => Nanoseconds / PerSecond;
 
@@ -47,7 +50,7 @@ public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, 
         Add(values, "wasted_down", isTimed ? aggregation.WastedDown : null);
         Add(values, "wasted_up", isTimed ? aggregation.WastedUp : null);
 
-        return new(aggregation.Time, values) { Updates = aggregation.Updates, Staleness = staleness };
+        return new(aggregation.Time, values) { Updates = aggregation.Updates, Staleness = staleness, Discarded = aggregation.Discarded };
     }
 
     /// <summary>Ends the current round of a decentralised run and returns its timing.</summary>

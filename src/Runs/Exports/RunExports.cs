@@ -62,6 +62,6 @@ internal sealed class RunExports : IDisposable
            where value is not null
            select (column.Name, Convert.ToDouble(value, CultureInfo.InvariantCulture)),
         .. record.Extra?.Select(pair => (pair.Key, pair.Value)) ?? [],
-        .. record.Gradients is { } gradients ? [(ExtraColumns.Gradients.Name, gradients)] : ((string, double)[])[],
+        .. record.Gradients is { } gradients ? [(GradientColumns.Used.Name, gradients)] : ((string, double)[])[],
     ];
 }

@@ -19,7 +19,7 @@ internal static class CostObservations
         if (last.Length == 0 || idle < Most || run.Experiment.UsesCollectives || run.Mixing is not null
             || run.Experiment.Schedule is { Kind: not "rounds" })
             return null;
-        if (run.Records.Count(r => r.ExtraOf(ExtraColumns.Silent.Name) > 0) is > 0 and var silent)
+        if (run.Records.Count(r => r.ExtraOf(SecurePattern.Silent.Name) > 0) is > 0 and var silent)
         {
             return $"Participating clients are idle for {Percent(idle)} of the simulated time: rounds wait for stragglers, and {silent} of "
                 + $"{run.Records.Count} waited for clients that dropped out. Lower secure_aggregation.phase_seconds to time out sooner.";
@@ -59,7 +59,7 @@ internal static class CostObservations
     public static Observation OneDirectionCompressed { get; } = new("one_direction_compressed", run =>
     {
         var (isUp, isDown) = (IsCompressed(run.Experiment.Compression.Up), IsCompressed(run.Experiment.Compression.Down));
-        var (up, down) = (run.Records.Sum(r => (double)r.BytesUp), run.Records.Sum(r => (double)r.BytesDown));
+        var (up, down) = (run.Records.Sum(r => r.Cost.Up.Total), run.Records.Sum(r => r.Cost.Down.Total));
         if (run.Mixing is not null || isUp == isDown || (isUp ? down : up) < Dominant * (up + down))
             return null;
         return isUp

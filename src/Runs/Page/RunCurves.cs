@@ -46,7 +46,7 @@ internal sealed record RunCurves(
     public static RunCurves Read(string path, bool isDecentralised)
     {
         string[] measured = [.. _members, .. MetricCurve.Among(MetricsCsv.ReadNames(path))];
-        string[] names = ["round", .. ExtraColumns.AllBytes, "wall_seconds", "evaluation_seconds", "simulated_seconds", .. measured];
+        string[] names = ["round", .. RoundCost.Columns, "wall_seconds", "evaluation_seconds", "simulated_seconds", .. measured];
         var columns = names.Zip(MetricsCsv.ReadNumbers(path, names)).ToDictionary();
         return !columns["round"].Contains(null)
             ? OfColumns(measured, name => columns[name], isDecentralised)
@@ -159,32 +159,18 @@ internal sealed record RunCurves(
         // Every run has this column, but only nodes fill it.
         if (!isDecentralised)
             measured = [.. measured.Where(name => name != Measure.NodeAccuracy.Column)];
-
-        // As RoundRecord.BytesOfAll has it.
-        var bytes = isDecentralised ? Sums(column("bytes_up")) : Sums([.. ExtraColumns.AllBytes.Select(column)]);
+        double?[] bytes = [.. RoundCost.Accumulate(column).Select(cost => cost.SumBytes(isDecentralised))];
 
         // Microseconds: more digits would only take longer to send.
-        var wallSeconds = Sums(column("wall_seconds"), column("evaluation_seconds"));
+        var elapsed = 0.0;
+        var wallSeconds = column("wall_seconds").Zip(column("evaluation_seconds"), (work, test) => elapsed += (work ?? 0) + (test ?? 0));
         return Make(
-            column("round"), bytes, Array.ConvertAll(wallSeconds, sum => (double?)Math.Round(sum!.Value, 6)), column("simulated_seconds"),
+            column("round"), bytes, [.. wallSeconds.Select(sum => Math.Round(sum, 6))], column("simulated_seconds"),
             [.. measured.Select(name => new MetricCurve(name, MetricCurve.IsShareOf(name), Finite(column(name))))]);
 
         // What is infinite or no number has no place in a chart.
         static double?[] Finite(double?[] values) =>
             Array.ConvertAll(values, value => value is { } known && double.IsFinite(known) ? value : null);
-    }
-
-    private static double?[] Sums(params double?[][] columns)
-    {
-        var (sum, sums) = (0.0, new double?[columns[0].Length]);
-        for (var i = 0; i < sums.Length; i++)
-        {
-            foreach (var column in columns)
-                sum += column[i] ?? 0;
-            sums[i] = sum;
-        }
-
-        return sums;
     }
 
     // Of each measured curve all values, or those that are kept of it.
@@ -211,7 +197,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
 {
     private static readonly HashSet<string> _shares =
     [
-        .. RequestedMetrics.Shares, ExtraColumns.Cut.Name,
+        .. RequestedMetrics.Shares, SecurePattern.Cut.Name,
         .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
     ];
 
@@ -219,8 +205,8 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
     private static readonly HashSet<string> _others =
     [
         .. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Select(column => column.Name)
-            .Except([ExtraColumns.Epsilon.Name, "staleness_mean", ExtraColumns.Cut.Name, ExtraColumns.Silent.Name])
-            .Except([ExtraColumns.MinPushWeight.Name, Measure.NodeAccuracy.Column]),
+            .Except([TrainingColumns.Epsilon.Name, "staleness_mean", SecurePattern.Cut.Name, SecurePattern.Silent.Name])
+            .Except([PushWeights.Smallest.Name, Measure.NodeAccuracy.Column]),
     ];
 
     /// <summary>The names that have a curve.</summary>

@@ -5,6 +5,8 @@ namespace Starling.Runs.Planning;
 /// <summary>A plan as rows of name and text.</summary>
 internal static class PlanRows
 {
+    public static PlanFormat Format { get; } = new(Bytes, share => Percent(share));
+
     /// <summary>What computes a model, in the words of the documentation. Stored files keep the value <c>closed form</c>.</summary>
     public static string BackendOf(string path) => path == "closed form" ? "native kernels" : path;
 
@@ -14,7 +16,7 @@ internal static class PlanRows
         var dim = setup.Architecture.Parameters.Dim;
         yield return ("experiment", $"{experiment.Name}: {experiment.Algorithm.Name}, {experiment.Rounds} rounds");
         var external = setup.HasExternalClients ? $" ({experiment.Data.ExternalClients} external)" : "";
-        var inRound = $"{Number(plan.Participants)} per round"
+        var inRound = $"{Number(plan.Prediction.MeanParticipants)} per round"
             + (setup.NewExchanges is not null ? " on average"
                 : AlgorithmSetup.EntryOf(experiment).HasUnevenWork ? ""
                 : $", each with {Steps(plan.LocalSteps)}");
@@ -33,8 +35,6 @@ internal static class PlanRows
 
         if (setup.Problem.Parts?.Layout.Buffers is { Averaged.Dim: var averaged, Personal.Dim: var personal } buffers)
             yield return ("buffers", $"{averaged:N0} averaged, {personal:N0} personal, {buffers.Dim - averaged - personal:N0} frozen");
-        foreach (var ((width, sub, cost), _, clients) in setup.Problem.SubModels?.InUse ?? [])
-            yield return ($"width {width}", $"{clients} of the clients, {sub.Dim:N0} parameters, {Percent(cost)} of the work");
         foreach (var traffic in plan.Traffic)
             yield return (traffic.FromRound == 1 ? "bytes" : $"from round {traffic.FromRound}", Bytes(traffic, setup, plan));
         if (plan.Late is { } late)
@@ -46,8 +46,9 @@ internal static class PlanRows
         if (setup.Secure is not null)
             yield return ("secure aggregation", SecurePlan.Row(setup));
         yield return ("total", InAll(experiment, plan));
-        if (setup.Problem.Hierarchy is { } tiers)
-            yield return ("cloud", Cloud(tiers.EdgeServers, tiers.CloudEvery, plan.CloudBytes!.Value));
+        var pattern = CommunicationPattern.Create(setup);
+        foreach (var row in pattern.DescribeCost(plan.Prediction.Total, Format))
+            yield return row;
         var states = $"{NumberFormat.Bytes(memory.ServerState)} of server state, {Clients(memory)}";
         yield return ("memory", $"{NumberFormat.Bytes(memory.Data)} of data, {states}");
         var resources = ResourcePlan.Estimate(setup, plan);
@@ -55,9 +56,7 @@ internal static class PlanRows
         yield return ("disk", Disk(plan.Disk));
         yield return ("server", resources.DescribeWrites(setup, plan.Disk));
         yield return ("kernels", $"{setup.Kernels}");
-        if (plan.Time is null && setup.Participation is GuidedParticipation)
-            yield return TimeRows.Selection(setup);
-        foreach (var row in plan.Time is { } time ? TimeRows.Create(time, setup) : [])
+        foreach (var row in plan.Time is { } time ? TimeRows.Create(time, setup) : pattern.DescribeRounds(null, Format))
             yield return row;
         foreach (var row in setup.Privacy is { } account ? PrivacyRows.Create(setup, account, samples.Smallest) : [])
             yield return row;
@@ -88,12 +87,7 @@ internal static class PlanRows
 
     private static string Bytes(TrafficPlan traffic, RunSetup setup, RunPlan plan)
     {
-        var everyRound =
-            plan.Late is null && setup.Time is not { TakesAll: false } && setup.NewExchanges is null && setup.Secure is not { DropOut: > 0 }
-            && setup.Time?.AvailableNodes is null && setup.Mixing?.Period.DistinctBy(w => w.Messages).Skip(1).Any() != true
-            && setup.Problem.SubModels is null && setup.Experiment.Participation.Kind is "full" or "uniform" or "walk"
-                ? "per round"
-                : "per round on average";
+        var everyRound = plan.Prediction.VariesByRound ? "per round on average" : "per round";
         var betweenNodes = setup.Exchange is { } exchange ? $", {NumberFormat.Bytes(exchange.BetweenNodes)} of it between nodes" : "";
         if (setup.Experiment.UsesCollectives)
         {
@@ -103,7 +97,7 @@ internal static class PlanRows
 
         return plan.Topology is null
             ? $"{Bytes(new Messages(traffic.MessageUp, traffic.MessageDown))} per participant and round"
-                + (setup.Problem.SubModels is null ? "" : " on average")
+                + (plan.Prediction.VariesByClient ? " on average" : "")
                 + (plan.Late is null ? "" : " if it misses no round") + $", {Bytes(traffic.RoundUp + traffic.RoundDown)} {everyRound}"
             : $"{NumberFormat.Bytes(traffic.MessageUp)} to "
                 + $"{(setup.NewExchanges is null ? "each neighbour per round" : "the other node per exchange")}, "
@@ -117,12 +111,11 @@ internal static class PlanRows
     // Participation is known beforehand; the replies of external clients and an early stop are not.
     private static string InAll(Experiment experiment, RunPlan plan)
     {
-        var sent = !experiment.IsDecentralised ? Bytes(new Messages(plan.TotalUp, plan.TotalDown)) : NumberFormat.Bytes(plan.TotalUp);
+        var total = plan.Prediction.Total;
+        var sent = experiment.IsDecentralised ? Bytes(total.Up.Total) : $"{Bytes(total.Up.Total)} up and {Bytes(total.Down.Total)} down";
         var bytes = $"{sent} over all rounds";
-        if (experiment is { Data.ExternalClients: > 0, Schedule.Kind: not "rounds" })
-            return $"about {bytes}; the number of updates is not known in advance";
-        if (experiment.Participation.Options["then"] is OptionValues then && then.Text("kind") == "bernoulli")
-            return $"about {bytes}; the number of participants depends on which clients are admitted";
+        if (plan.Prediction.Uncertainty is { } reason)
+            return $"about {bytes}; {reason}";
         if (plan.Time?.Rounds < experiment.Rounds)
         {
             return $"at most {bytes}; the limit of {experiment.Evaluation.StopAtSeconds} of simulated time ends the run in round "
@@ -140,10 +133,6 @@ internal static class PlanRows
             _ => bytes,
         };
     }
-
-    private static string Cloud(int edgeServers, int every, long bytes) =>
-        $"{edgeServers} edge servers, aggregated every {(every == 1 ? "round" : $"{every} rounds")}, add "
-        + $"{Bytes(new Messages(bytes, bytes))} over all rounds";
 
     private static string Steps(StepPlan? steps) =>
         steps is null ? "a number of local steps that depends on its samples"

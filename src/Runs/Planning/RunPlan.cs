@@ -9,7 +9,7 @@ namespace Starling.Reports.Planning;
 /// </param>
 /// <param name="Late">Message sizes of clients that join late or return, or null if there are none or the sizes are the same.</param>
 /// <param name="TotalUp">
-/// Bytes sent by all participants in all rounds. It is exact unless external clients miss rounds or the run stops early.
+/// Sum of <c>bytes_up</c>. It is exact unless external clients miss rounds, the run stops early, or clients are selected by their losses.
 /// </param>
 /// <param name="TotalDown">Bytes received by all participants in all rounds. It is exact under the same conditions.</param>
 /// <param name="Memory">Memory needed for data and states.</param>
@@ -33,6 +33,9 @@ public sealed record RunPlan(
     /// <summary>Bytes from the edge servers to the cloud in all rounds, and equally many back. Null without edge servers.</summary>
     public long? CloudBytes { get; init; }
 
+    /// <summary>The predicted costs. Null only in a plan that a program built itself.</summary>
+    internal Traffic Prediction { get; private init; } = null!;
+
     /// <summary>
     /// Plans a run without training or writing files. To measure traffic, it encodes the messages of a few clients with constant gradients,
     /// and counts these sizes for the participants of every round.
@@ -42,37 +45,31 @@ public sealed record RunPlan(
     public static RunPlan Of(RunSetup setup)
     {
         var dry = DryRun.Measure(setup);
-        var traffic = new Traffic(setup, dry);
         var time = setup.Time is null or { IsReal: true } ? null : TimePlan.Of(setup);
+        var traffic = new Traffic(setup, dry, time?.Rounds ?? setup.Experiment.Rounds);
         return new(
-            setup.Time is { TakesAll: false } && time is not null ? (double)time.Updates / time.Rounds
-                : setup.Time?.AvailableNodes is null ? ExpectedParticipants(setup)
-                : DryNodes.Participants(setup, dry).Take(time!.Rounds).Average(nodes => nodes.Length),
+            SumProbabilities(setup) ?? traffic.MeanParticipants,
             StepPlan.FromSetup(setup),
             SamplePlan.FromSetup(setup),
             traffic.Plans,
             traffic.Late,
-            traffic.Total.Up,
-            traffic.Total.Down,
+            (long)traffic.Total.Up.Used,
+            (long)traffic.Total.Down.Total,
             MemoryPlan.Estimate(setup, dry),
             setup.Mixing is { } mixing ? TopologyReport.Of(mixing) : null,
             time)
         {
             Disk = DiskPlan.Estimate(setup, dry),
-            CloudBytes = setup.Experiment.Rounds / setup.Problem.Hierarchy?.CloudEvery * setup.CloudBytes,
+            CloudBytes = (long?)traffic.Total.Cloud?.Total / 2,
+            Prediction = traffic,
         };
     }
 
-    // A trace tells, and so do secure sums and the schedule of nodes that do not wait; everything else declares a probability for every
-    // client, and N times S/N is S again after rounding.
-    private static double ExpectedParticipants(RunSetup setup) => setup switch
-    {
-        { IsGossip: true, NewExchanges: null } => setup.Clients,
-        { Participation: GuidedParticipation guided } => guided.Count,
-        { IsGossip: true } or { Experiment.Participation.Kind: "trace" } or { Secure: not null } =>
-            Enumerable.Range(1, setup.Experiment.Rounds).Average(t => setup.Participation.Participants(t).Length),
-        _ => Math.Round(Enumerable.Range(0, setup.Clients).Sum(setup.Participation.Probability), 6),
-    };
+    // If a server samples clients at random, Participants is the expectation over all seeds.
+    private static double? SumProbabilities(RunSetup setup) =>
+        setup is { IsGossip: false, Secure: null, Experiment.Participation.Kind: not "trace" } && setup.DeclaredShare(0) is not null
+            ? Math.Round(Enumerable.Range(0, setup.Clients).Sum(setup.Participation.Probability), 6)
+            : null;
 }
 
 /// <summary>Sample counts of the dataset.</summary>

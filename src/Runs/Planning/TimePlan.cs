@@ -39,79 +39,40 @@ public sealed record TimePlan(
     /// <exception cref="StarlingException">The schedule cannot continue.</exception>
     public static TimePlan Of(RunSetup setup, Action<RoundTiming>? each = null, CancellationToken cancellation = default)
     {
-        var (sums, end) = (new Sums(), setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds);
-        var schedule = setup.IsGossip ? null : new DrySchedule(setup, DryRun.Measure(setup));
-        var rounds = 0;
-        var nodes = setup.NewExchanges is { } create ? Exchanges(create()) : setup.IsGossip ? Nodes(setup) : null;
-        for (; rounds < setup.Experiment.Rounds && !(sums.Now >= end); rounds++)
+        var end = setup.Experiment.Evaluation.StopAtSeconds?.Nanoseconds / 1_000_000_000m;
+        var messages = new DryMessages(DryRun.Measure(setup), setup.Clients);
+        var schedule = setup.IsGossip ? null : new DrySchedule(setup, messages.Lengths);
+        var nodes = setup.IsGossip ? new GossipPattern(setup) : null;
+        var staleness = new List<long>();
+        var idleShares = new List<double?>();
+        var plan = new TimePlan(0, null, 0, staleness, null, 0, 0, 0, null) { AssumesUniformSelection = setup.SelectsByReports };
+        while (plan.Rounds < setup.Experiment.Rounds && !(plan.Seconds >= end))
         {
             cancellation.ThrowIfCancellationRequested();
-            var timing = schedule is null ? nodes!() : RoundTiming.Of(schedule.Next());
-            sums.Add(timing);
+            var timing = nodes?.PredictTiming(plan.Rounds + 1, messages) ?? RoundTiming.Of(schedule!.Next());
+            plan = plan.AddRound(timing);
+            if (timing.Values.TryGetValue("idle_share", out var idle))
+                idleShares.Add(idle);
+            foreach (var age in timing.Staleness)
+            {
+                while (staleness.Count <= age)
+                    staleness.Add(0);
+                staleness[age]++;
+            }
+
             each?.Invoke(timing);
         }
 
-        return new(
-            rounds,
-            sums.Now / 1_000_000_000m,
-            sums.Updates,
-            sums.Staleness,
-            sums.IdleRounds == 0 ? null : sums.Idle / sums.IdleRounds,
-            sums.Lost,
-            sums.Late,
-            schedule?.MostVersions ?? 0,
-            schedule is null || setup.Time!.IsInRounds
-                ? null
-                : schedule.RegularShares ?? [.. schedule.Counts.Select(count => (double)count / rounds)])
-        {
-            AssumesUniformSelection = setup.Participation is GuidedParticipation,
-        };
+        var shares = setup.Time is { IsInRounds: false } ? schedule?.ComputeShares(plan.Rounds) : null;
+        return plan with { IdleShare = idleShares.Average(), Versions = schedule?.MostVersions ?? 0, Shares = shares };
     }
 
-    private static Func<RoundTiming> Exchanges(ExchangeSchedule schedule)
+    private TimePlan AddRound(RoundTiming timing) => this with
     {
-        var round = 0;
-        return () => RoundTiming.At(schedule.EventsOf(++round)[^1].Time);
-    }
-
-    private static Func<RoundTiming> Nodes(RunSetup setup)
-    {
-        var nodes = new DryNodes(setup, DryRun.Measure(setup));
-        return () => nodes.Next().Timing;
-    }
-
-    private sealed class Sums
-    {
-        private readonly List<long> _staleness = [];
-
-        public long? Now { get; private set; }
-
-        public long Updates { get; private set; }
-
-        public long Lost { get; private set; }
-
-        public long Late { get; private set; }
-
-        public double Idle { get; private set; }
-
-        public int IdleRounds { get; private set; }
-
-        public IReadOnlyList<long> Staleness => _staleness;
-
-        public void Add(RoundTiming timing)
-        {
-            Now = timing.Nanoseconds;
-            Updates += timing.Updates.Count;
-            Lost += (long)timing.Values.GetValueOrDefault("lost");
-            Late += (long)timing.Values.GetValueOrDefault("late");
-            if (timing.Values.TryGetValue("idle_share", out var idle))
-                (Idle, IdleRounds) = (Idle + idle, IdleRounds + 1);
-            foreach (var staleness in timing.Staleness)
-            {
-                while (_staleness.Count <= staleness)
-                    _staleness.Add(0);
-                _staleness[staleness]++;
-            }
-        }
-    }
+        Rounds = Rounds + 1,
+        Seconds = timing.Seconds,
+        Updates = Updates + timing.Updates.Count,
+        Lost = Lost + (long)timing.Values.GetValueOrDefault("lost"),
+        Late = Late + (long)timing.Values.GetValueOrDefault("late"),
+    };
 }

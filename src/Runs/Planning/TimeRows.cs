@@ -11,9 +11,7 @@ internal static class TimeRows
     {
         if (plan.Seconds is { } seconds)
             yield return ("simulated", $"{Duration((double)seconds)} in total{Idle(plan)}");
-        if (plan.AssumesUniformSelection)
-            yield return Selection(setup);
-        foreach (var row in setup.Time?.AllReduce is { } pattern ? Exchange(pattern, plan, setup) : [])
+        foreach (var row in CommunicationPattern.Create(setup).DescribeRounds(plan.IdleShare, PlanRows.Format))
             yield return row;
         if (setup.Experiment.IsDecentralised)
             yield break;
@@ -28,26 +26,6 @@ internal static class TimeRows
 
         if (plan.Versions > 1)
             yield return ("versions", $"clients use up to {plan.Versions} model versions at a time");
-    }
-
-    /// <summary>The row that says that the participants of a run with guided selection are not known in advance.</summary>
-    public static (string Name, string Text) Selection(RunSetup setup) => (
-        "selection", $"{setup.Experiment.Participation.Kind} selects clients by their losses, so this estimate assumes uniform selection");
-
-    private static IEnumerable<(string Name, string Text)> Exchange(AllReduce pattern, TimePlan plan, RunSetup setup)
-    {
-        var clients = setup.Clients;
-        var bytes = pattern.BytesOfAll(DryRun.Measure(setup).Rounds[0].First.Up, clients) / clients;
-        var computing = plan.IdleShare is { } idle ? $"; clients compute {Percent(1 - idle)} of the time" : "";
-        yield return (
-            "all-reduce", $"{pattern.Word}, {pattern.Steps} steps and {Bytes(bytes)} per client and round{computing}");
-        var turns = AlgorithmSetup.EntryOf(setup.Experiment).CycleOf?.Invoke(setup.Experiment.Algorithm.Options) ?? 1;
-        var plain = 8L * (setup.Problem.Layout.Dim / turns) * (clients - 1) / clients;
-        if (setup.Experiment.Compression.Up.Kind != "none" && bytes >= plain)
-        {
-            yield return ("note", $"compression.up: it saves nothing with {clients} clients, who forward each other's updates; "
-                + $"without it, each sends {Bytes(plain)}");
-        }
     }
 
     private static string Idle(TimePlan plan) =>

@@ -37,10 +37,8 @@ internal static class ClientsCsv
     {
         if (LearnedWeights.Read(run.Setup.Architecture.Layout, run.Models.Model) is { } weights)
             yield return ("learned_weight", client => weights[client].ToString("R", CultureInfo.InvariantCulture));
-        if (run.Setup.Problem.SubModels is { } subModels)
-            yield return ("width", client => subModels[client].Width.ToString("R", CultureInfo.InvariantCulture));
-        if (run.Setup.Data.Groups is { } groups)
-            yield return ("group", client => $"{groups.GroupOf(client)}");
+        foreach (var (name, valueOf) in run.Setup.ListClientProperties())
+            yield return (name, client => valueOf(client).ToString("R", CultureInfo.InvariantCulture));
     }
 
     private static IEnumerable<string> ClassCounts(int client, RunSetup setup) => setup.IsExternal(client)

@@ -113,10 +113,8 @@ internal sealed class RunLedger : IRoundLedger, IDisposable
 
     private Func<int, int[]> FindParticipants()
     {
-        if (_setup.Time?.AvailableNodes is { } nodes)
-            return round => nodes.At(round, round == 1 ? 0 : _records[round - 2].SimulatedNanoseconds!.Value).Participants;
         if (_setup.Time is not { TakesAll: false } || _files.OfType<EventsFile>().FirstOrDefault() is not { } events)
-            return _setup.Participation.Participants;
+            return round => _setup.SelectClients(round, _records.ElementAtOrDefault(round - 2)?.SimulatedNanoseconds ?? 0);
         var participants = events.Participants(_records.Count);
         return round => participants[round - 1];
     }

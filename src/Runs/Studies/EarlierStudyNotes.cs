@@ -45,6 +45,8 @@ internal static class EarlierStudyNotes
             return $"the loss exploded in {now.Diverged - then.Diverged} of its runs";
         if (now.Mean != then.Mean && now.Mean is { } mean)
             return $"the rounds that all arms evaluated give {new StudyNumbers(today).Text(mean)}";
+        if (now.Bytes != then.Bytes || now.Gradients != then.Gradients)
+            return "its costs leave out the work that was discarded";
         return now.Verdict != then.Verdict && now.Wording != "" ? $"its verdict is {now.Wording}" : null;
     }
 

@@ -128,6 +128,8 @@ internal sealed record StudyFile
     public IStudyTable Compare(string folder, ComparisonOptions options)
     {
         var arms = ReadArms(folder);
+        if (options.Format <= LastUncorrectedFormat)
+            arms = [.. arms.Select(arm => arm with { Runs = [.. arm.Runs.Select(run => run.WithoutDiscardedWork())] })];
         return Varied is null
             ? new StudyTable(new(arms, WithMeasure(options)), [.. Search.Choices(arms), .. Search.Caveats(arms)])
             : new SweepTable(new(arms, WithMeasure(options)));

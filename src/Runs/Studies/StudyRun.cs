@@ -13,7 +13,7 @@ internal sealed class StudyRun
     public const double Late = 0.25;
 
     private static readonly string[] _columns =
-        ["round", .. ExtraColumns.AllBytes, "gradients", "simulated_seconds", .. Measure.All.Select(measure => measure.Column)];
+        ["round", .. RoundCost.Columns, "simulated_seconds", .. Measure.All.Select(measure => measure.Column)];
 
     private readonly Dictionary<string, double?[]> _values;
     private readonly Dictionary<Budget, double?[]> _spent;
@@ -23,13 +23,13 @@ internal sealed class StudyRun
         (Folder, Manifest, ExperimentText, _values) = (folder, manifest, experiment, values);
         Keys = Configuration.Of(experiment).DistinctBy(key => key.Name).ToDictionary();
 
-        // What a node sends is what its neighbour receives, and counts once.
-        string[] others = Configuration.IsDecentralised(experiment) ? [] : [.. ExtraColumns.AllBytes.Skip(1)];
+        var isDecentralised = Configuration.IsDecentralised(experiment);
+        var costs = RoundCost.Accumulate(ValuesOf).ToArray();
         _spent = new()
         {
             [Budget.Rounds] = values["round"],
-            [Budget.Bytes] = Sums([.. values["bytes_up"].Select((up, i) => up + others.Sum(name => values[name][i] ?? 0))]),
-            [Budget.Gradients] = Sums(values["gradients"]),
+            [Budget.Bytes] = [.. costs.Select(cost => cost.SumBytes(isDecentralised))],
+            [Budget.Gradients] = [.. costs.Select(cost => cost.Gradients?.Total)],
             [Budget.Seconds] = values["simulated_seconds"],
         };
     }
@@ -152,6 +152,10 @@ internal sealed class StudyRun
     /// <summary>Whether something was evaluated, and says how good this run is.</summary>
     public bool Has(Measure measure) => measure.Judges(Keys.GetValueOrDefault("data.source")) && IsEvaluated(measure.Column);
 
+    /// <summary>Returns the run with the budgets of study formats 1 to 3, in which discarded uploads and gradients were free.</summary>
+    public StudyRun WithoutDiscardedWork() =>
+        new(Folder, Manifest, ExperimentText, _values.ExceptBy(RoundCost.DiscardedColumns, column => column.Key).ToDictionary());
+
     /// <summary>What the whole run took; null where nobody knows.</summary>
     public double? Total(Budget budget) => _spent[budget].LastOrDefault();
 
@@ -184,11 +188,4 @@ internal sealed class StudyRun
 
     private bool Exploded(string column) =>
         Explosion.Between(Array.Find(_values[column], loss => loss is not null), Array.FindLast(_values[column], loss => loss is not null));
-
-    // Once a round is unknown, so is every sum behind it.
-    private static double?[] Sums(double?[] values)
-    {
-        double? sum = 0;
-        return Array.ConvertAll(values, value => sum += value);
-    }
 }

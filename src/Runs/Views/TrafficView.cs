@@ -19,22 +19,22 @@ public sealed record TrafficView(
 
     internal static TrafficView FromRecords(RunSetup setup, IReadOnlyList<RoundRecord> records)
     {
-        var (up, down) = (records.Sum(record => record.BytesUp), records.Sum(record => record.BytesDown));
+        var cost = records.Aggregate(RoundCost.Zero, (sum, record) => sum + record.Cost);
+        var up = (long)cost.Up.Used;
+        var down = (long)cost.Down.Total;
         var updates = records.Sum(record => (long)record.Participants);
 
         // Who is chosen by its loss sends that, too.
-        var fields = setup.Participation is ILossParticipation or GuidedParticipation ? ([], []) : setup.Runtime.MessageFields;
+        var fields = setup.SelectsByReports ? ([], []) : setup.Runtime.MessageFields;
 
         // Participants alone send and receive where all are waited for; nodes send as many messages as they have neighbours.
         long? messages = setup is { IsGossip: false, HasExternalClients: false, Time: null or { TakesAll: true } } ? updates : null;
         return new(
-            up, down, Extra("wasted_up"), Extra("wasted_down"), updates, SentField.FromMessage(fields.Up, up, messages),
+            up, down, (long)cost.Up.Discarded, (long)cost.Down.Discarded, updates, SentField.FromMessage(fields.Up, up, messages),
             SentField.FromMessage(fields.Down, down, messages))
         {
-            Cloud = setup.Problem.Hierarchy is null ? null : records.Sum(record => record.CloudBytes),
+            Cloud = (long?)cost.Cloud?.Total,
         };
-
-        long Extra(string column) => records.Sum(record => (long)(record.Extra?.GetValueOrDefault(column) ?? 0));
     }
 }
 

@@ -15,7 +15,7 @@ public static class RoundMessage
         if (record.Extra is { } extra)
             message.Extra.Add(extra.ToDictionary());
         if (record.Gradients is { } gradients)
-            message.Extra[ExtraColumns.Gradients.Name] = gradients;
+            message.Extra[GradientColumns.Used.Name] = gradients;
         foreach (var column in RoundRecord.Columns)
         {
             if (column.Of(record) is not { } value)
@@ -39,7 +39,7 @@ public static class RoundMessage
             { HasPresence: true } field when !field.Accessor.HasValue(message) => null,
             { } field => field.Accessor.GetValue(message),
         });
-        var gradients = extra.Remove(ExtraColumns.Gradients.Name, out var count) ? (long?)count : null;
+        var gradients = extra.Remove(GradientColumns.Used.Name, out var count) ? (long?)count : null;
         return record with { Extra = extra.Count == 0 ? null : extra, Gradients = gradients };
     }
 

@@ -43,7 +43,7 @@ internal sealed record ClientResult(
         {
             Reports = update.Reply.Reports?.Select(report => new NamedReport(report.Key, [.. report.Value.Numbers], report.Value.IsRow))
                 .ToArray(),
-            ErrorNorm = update.Reply.Reports?.GetValueOrDefault(ExtraColumns.ErrorNorm.Name)?.Numbers[0],
+            ErrorNorm = update.Reply.Reports?.GetValueOrDefault(TrainingColumns.ErrorNorm.Name)?.Numbers[0],
         };
     }
 
@@ -52,7 +52,7 @@ internal sealed record ClientResult(
 
     public RoundReply ToReply() => new(Client, BytesUp, BytesDown, Digest, Lengths)
     {
-        Reports = (Reports ?? (ErrorNorm is { } norm ? [new(ExtraColumns.ErrorNorm.Name, [norm], false)] : null))
+        Reports = (Reports ?? (ErrorNorm is { } norm ? [new(TrainingColumns.ErrorNorm.Name, [norm], false)] : null))
             ?.ToDictionary(report => report.Name, report => new ClientReport([.. report.Numbers], report.IsRow)),
         HasOtherKernels = IsForeign,
     };

@@ -1,3 +1,5 @@
+using Starling.Rounds.Communication;
+
 namespace Starling.Server.Rounds;
 
 /// <summary>Makes the files of an experiment's run directory, and stores what is wanted of them.</summary>
@@ -81,14 +83,13 @@ internal static class RunPublisher
         var isMixed = run.Commits is [.., { MixedKernels: true }] || store.HasOtherKernels(run.Experiment.Id);
         var setup = run.Experiment.Setup with { MixedKernels = isMixed };
         var (totals, timings) = (new ClientTotals(), new List<RoundTiming>());
-        var clock = RoundClock.Create(setup);
+        var pattern = CommunicationPattern.Create(setup);
         foreach (var (index, commit) in run.Commits.Index())
         {
-            var outcome = commit.ToOutcome();
-            outcome = clock?.Timed(outcome) ?? outcome.With(setup.Exchange);
+            var outcome = pattern.RouteMessages(index + 1, commit.ToOutcome());
             totals.Add(outcome);
-            if (clock is not null)
-                timings.Add(outcome.Timing!);
+            if (pattern.Clock is { } clock)
+                timings.Add(clock.CompleteRound(index + 1, outcome).Timing!);
             else if (commit.Updates is { } updates)
                 timings.Add(RoundTiming.Of(new Aggregation(index, updates) { Time = commit.Record.SimulatedNanoseconds }));
         }

@@ -35,7 +35,7 @@ internal sealed record Commit(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int[]? Scored { get; init; }
 
-    /// <summary>With Oort, the utility that each participant reported; otherwise null.</summary>
+    /// <inheritdoc cref="RoundOutcome.Utilities"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double[]? Utilities { get; init; }
 

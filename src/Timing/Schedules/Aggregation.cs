@@ -36,8 +36,8 @@ public sealed record Aggregation(int Version, Arrival[] Updates)
     /// <summary>Bytes of updates that were sent but discarded, or null if unknown.</summary>
     public long? WastedUp { get; init; }
 
-    /// <summary>Bytes that each client sent to others and received from them, where there is no server; else null.</summary>
-    internal (long[] Sent, long[] Received)? Exchanged { get; init; }
+    /// <summary>The dispatches that were discarded, each with the fraction of its computation time that had passed.</summary>
+    internal (int Client, double Progress)[] Discarded { get; init; } = [];
 
     /// <summary>How its secure sum went; null where updates were sent as they are.</summary>
     internal SecureSimulation? Course { get; init; }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Starling.Algorithms.Contracts;
 
 namespace Starling.Timing.Schedules;
 
@@ -37,13 +38,25 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
         _ => isCompressed ? Gathering(clients) : Ring(clients),
     };
 
+    /// <summary>Returns the pattern of an algorithm's own steps, whose lengths are fixed.</summary>
+    public static AllReduce From(string name, IReadOnlyList<ExchangeStep> steps) => new(name, steps.Count, (step, i, _) => steps[step](i));
+
     /// <summary>Bytes that all clients send together in a round.</summary>
     /// <param name="length">Length of each client's vector in bytes.</param>
     /// <param name="clients">Number of clients N.</param>
-    public long BytesOfAll(long length, int clients)
+    public long BytesOfAll(long length, int clients) => CountBytes([.. Enumerable.Repeat(length, clients)]).Sent.Sum();
+
+    /// <summary>Returns the bytes that each client sends and receives in a round, given the length of each client's vector.</summary>
+    public (long[] Sent, long[] Received) CountBytes(long[] lengths)
     {
-        long[] lengths = [.. Enumerable.Repeat(length, clients)];
-        return Enumerable.Range(0, Steps).Sum(step => Enumerable.Range(0, clients).Sum(client => Message(step, client, lengths).Bytes));
+        var sent = new long[lengths.Length];
+        var received = new long[lengths.Length];
+        VisitMessages(lengths, (from, to, bytes) =>
+        {
+            sent[from] += bytes;
+            received[to] += bytes;
+        });
+        return (sent, received);
     }
 
     /// <summary>The times of clients, if there is a link for every message.</summary>
@@ -52,18 +65,25 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     {
         if (times.Network?.Edges is not { } edges)
             return times;
-        var lengths = new long[times.Clients];
+        VisitMessages(new long[times.Clients], (from, to, _) =>
+        {
+            if (from != to && !edges.Has(from, to))
+                throw new InputException($"network.path: there is no line for {from} → {to}, which the {Word} pattern needs; add one.");
+        });
+        return times;
+    }
+
+    private void VisitMessages(long[] lengths, Action<int, int, long> visit)
+    {
         for (var step = 0; step < Steps; step++)
         {
-            for (var client = 0; client < times.Clients; client++)
+            var isFromRoot = Root is not null && step == 1;
+            for (var client = 0; client < lengths.Length; client++)
             {
-                var (from, to) = Root is { } root && step == 1 ? (root, client) : (client, Message(step, client, lengths).To);
-                if (from != to && !edges.Has(from, to))
-                    throw new InputException($"network.path: there is no line for {from} → {to}, which the {Word} pattern needs; add one.");
+                var (other, bytes) = Message(step, client, lengths);
+                visit(isFromRoot ? other : client, isFromRoot ? client : other, bytes);
             }
         }
-
-        return times;
     }
 
     private static AllReduce Star(int n, int root) => root < n

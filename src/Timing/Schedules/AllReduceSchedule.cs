@@ -81,11 +81,10 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
         var (before, begun) = (_now.Max(), (long[])_now.Clone());
         var work = Array.ConvertAll(clients, client => times.OfWork(client, _version));
         var ready = Array.ConvertAll(clients, client => checked(begun[client] + times.OfEarlyWork(client, _version)));
-        var (sent, received) = (new long[clients.Length], new long[clients.Length]);
 
         // In a ring, a client uses the same link in every step.
         var links = new (int? To, (long? Rate, long Latency) Edge)[pattern.Root is null ? clients.Length : 0];
-        ready = pattern.Root is { } root ? Through(root, ready, lengths[root], sent, received)
+        ready = pattern.Root is { } root ? Through(root, ready, lengths[root])
             : _lines is null ? StepByStep(ready, Send)
             : OverLines(ready, Send);
         foreach (var client in clients)
@@ -111,14 +110,11 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
             WastedDown = 0,
             WastedUp = 0,
             IdleShare = whole > 0 ? 1 - ((double)work.Aggregate((Int128)0, (sum, time) => sum + time) / (double)whole) : null,
-            Exchanged = (sent, received),
         };
 
         Sent Send(int step, int from)
         {
             var (to, bytes) = pattern.Message(step, from, lengths);
-            sent[from] += bytes;
-            received[to] += bytes;
             if (links[from].To != to)
                 links[from] = (to, times.OfEdge(from, to, _version));
             var (rate, latency) = links[from].Edge;
@@ -127,11 +123,8 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
     }
 
     // When each client has the sum that the root has formed.
-    private long[] Through(int root, long[] ready, long length, long[] sent, long[] received)
+    private long[] Through(int root, long[] ready, long length)
     {
-        Array.Fill(sent, length);
-        sent[root] *= sent.Length - 1;
-        sent.CopyTo(received, 0);
         var summed = OverLinkOf(root, ready, length, client => times.OfEdge(client, root, _version)).Max();
         return OverLinkOf(root, Array.ConvertAll(ready, _ => summed), length, client => times.OfEdge(root, client, _version));
     }

@@ -17,6 +17,7 @@ internal sealed class DispatchLog(int clients)
 
     // Since the last aggregation.
     private readonly HashSet<int> _leftClients = [];
+    private readonly List<(int Client, double Progress)> _discarded = [];
     private Int128 _busy;
     private long _wastedDown, _wastedUp;
     private int _lost;
@@ -60,6 +61,9 @@ internal sealed class DispatchLog(int clients)
     {
         _wastedDown += dispatch.BytesDown;
         _wastedUp += dispatch.Stage == DispatchStage.Sending && dispatch.SendStart <= now ? dispatch.BytesUp : 0;
+        double duration = dispatch.Trained - dispatch.Received;
+        if (dispatch.Stage != DispatchStage.Receiving && dispatch.Received <= now)
+            _discarded.Add((client, now >= dispatch.Trained ? 1 : (now - dispatch.Received) / duration));
         if (Math.Max(start, dispatch.Dispatched) < now)
             _leftClients.Add(client);
         if (!isLost)
@@ -94,10 +98,12 @@ internal sealed class DispatchLog(int clients)
             Lost = _lost,
             WastedDown = _wastedDown,
             WastedUp = _wastedUp,
+            Discarded = [.. _discarded],
             IdleShare = whole > 0 ? 1 - ((double)_busy / (double)whole) : null,
         };
         (_busy, _wastedDown, _wastedUp, _lost) = (0, 0, 0, 0);
         _leftClients.Clear();
+        _discarded.Clear();
         return aggregation;
     }
 

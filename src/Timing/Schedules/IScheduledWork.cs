@@ -16,7 +16,7 @@ public interface IScheduledWork
     long Send(int client, int version);
 
     /// <summary>Called on resume for a client that had received this version before the run stopped.</summary>
-    void Restore(int client, int version);
+    void Restore(int client, int version) { }
 
     /// <summary>Starts the client's local training. Not called if the result would never be used.</summary>
     /// <param name="client">Client, 0-based.</param>
@@ -24,13 +24,13 @@ public interface IScheduledWork
     /// <param name="end">
     /// The simulated time at which the work ends, in nanoseconds. <see cref="Length"/> is called sooner for work that ends earlier.
     /// </param>
-    void Begin(int client, int version, long end);
+    void Begin(int client, int version, long end) { }
 
     /// <summary>Returns the encoded size of the update, or null if it is not known yet. The schedule waits until it is.</summary>
     long? Length(int client, int version);
 
     /// <summary>Called when a client's update will not be aggregated, whether or not the client has started training.</summary>
-    void Abandon(int client, int version);
+    void Abandon(int client, int version) { }
 
     /// <summary>
     /// Nanoseconds since the start if clients run in real time; <see cref="TakeResults"/> then reports when updates arrived. Null if time

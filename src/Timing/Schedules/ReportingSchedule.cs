@@ -8,26 +8,22 @@ namespace Starling.Timing.Schedules;
 /// </summary>
 /// <param name="rounds">Rounds that wait for all participants. Their clock stands still during polling.</param>
 /// <param name="times">The clients' computation and transfer times.</param>
-/// <param name="polling">The selection that polls its candidates, or null if participants report with their updates.</param>
-internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, PowerOfChoice? polling) : ISchedule
+/// <param name="selection">The selection, which polls its candidates if it is an <see cref="ILossParticipation"/>.</param>
+internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, GuidedParticipation selection) : ISchedule
 {
-    /// <summary>The size of a report in bytes.</summary>
-    public const int ReportBytes = sizeof(double);
-
-    private readonly ClientTime[] _polls = new ClientTime[polling is null ? 0 : times.Clients];
+    private readonly ClientTime[] _polls = new ClientTime[selection is ILossParticipation ? times.Clients : 0];
     private long _polled;
     private int _version;
 
     public long? Now => rounds.Now + _polled;
 
-    public IReadOnlyList<ClientTime>? Totals =>
-        polling is null ? rounds.Totals : [.. rounds.Totals!.Zip(_polls, Add)];
+    public IReadOnlyList<ClientTime>? Totals => selection is ILossParticipation ? [.. rounds.Totals!.Zip(_polls, Add)] : rounds.Totals;
 
     public Aggregation? Next(IScheduledWork work)
     {
         try
         {
-            return polling is null ? rounds.Next(new Reported(work, isPolled: false)) : AfterPolling(polling, work);
+            return selection is ILossParticipation polling ? AfterPolling(polling, work) : rounds.Next(new Reported(work, selection));
         }
         catch (OverflowException e)
         {
@@ -53,20 +49,21 @@ internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, Pow
     private static ClientTime Add(ClientTime total, ClientTime poll) =>
         total with { Down = total.Down + poll.Down, Work = total.Work + poll.Work, Up = total.Up + poll.Up };
 
-    private Aggregation AfterPolling(PowerOfChoice selection, IScheduledWork work)
+    private Aggregation AfterPolling(ILossParticipation polling, IScheduledWork work)
     {
-        var (start, candidates) = (Now!.Value, selection.Candidates(_version + 1));
+        var start = Now!.Value;
+        var candidates = polling.Candidates(_version + 1) ?? [.. Enumerable.Range(0, times.Clients)];
         var (slowest, busy) = (0L, 0.0);
         foreach (var client in candidates)
         {
-            var (down, up) = times.OfMessages(client, work.Send(client, _version), ReportBytes);
+            var (down, up) = times.OfMessages(client, work.Send(client, _version), selection.ReportBytes);
             var losses = times.OfLosses(client, selection.Population.Samples(client));
             _polls[client] = Add(_polls[client], new(down, losses, up, Late: 0, Lost: 0));
             (slowest, busy) = (Math.Max(slowest, down + losses + up), busy + down + losses + up);
         }
 
         (_polled, _version) = (_polled + slowest, _version + 1);
-        var training = rounds.Next(new Reported(work, isPolled: true))!;
+        var training = rounds.Next(new Reported(work, selection))!;
         busy += training.Updates.Sum(update => (double)(update.Arrived - update.Dispatched));
         return training with
         {
@@ -82,17 +79,18 @@ internal sealed class ReportingSchedule(ISchedule rounds, ClientTimes times, Pow
         };
     }
 
-    private sealed class Reported(IScheduledWork work, bool isPolled) : IScheduledWork
+    private sealed class Reported(IScheduledWork work, GuidedParticipation selection) : IScheduledWork
     {
         public void Open(int version, int[] clients) => work.Open(version, clients);
 
-        public long Send(int client, int version) => isPolled ? 0 : work.Send(client, version);
+        public long Send(int client, int version) => selection is ILossParticipation ? 0 : work.Send(client, version);
 
         public void Restore(int client, int version) => work.Restore(client, version);
 
         public void Begin(int client, int version, long end) => work.Begin(client, version, end);
 
-        public long? Length(int client, int version) => work.Length(client, version) + (isPolled ? 0 : ReportBytes);
+        public long? Length(int client, int version) =>
+            work.Length(client, version) + (selection is ILossParticipation ? 0 : selection.ReportBytes);
 
         public void Abandon(int client, int version) => work.Abandon(client, version);
     }

@@ -92,12 +92,12 @@ public sealed partial class DataFormatsPageTests : IDisposable
 
         Assert.Contains(Rows(RoundRecord.Columns), Sections["metrics.csv"]);
         Assert.Contains(Rows(requested), Sections["metrics.csv"]);
-        Assert.Contains(Rows([ExtraColumns.Epsilon, ExtraColumns.Attackers, ExtraColumns.Alpha, ExtraColumns.ErrorNorm, ExtraColumns.MinPushWeight, ExtraColumns.BytesBetweenNodes]), Sections["metrics.csv"]);
-        Assert.Contains(Rows([ExtraColumns.Cut, ExtraColumns.Silent]), Sections["metrics.csv"]);
-        Assert.Contains(Rows([ExtraColumns.CloudBytesUp, ExtraColumns.CloudBytesDown]), Sections["metrics.csv"]);
+        Assert.Contains(Rows([.. TrainingColumns.All, PushWeights.Smallest, CollectivePattern.BytesBetweenNodes]), Sections["metrics.csv"]);
+        Assert.Contains(Rows([SecurePattern.Cut, SecurePattern.Silent]), Sections["metrics.csv"]);
+        Assert.Contains(Rows(HierarchyPattern.Columns), Sections["metrics.csv"]);
         Assert.Contains(Rows(RoundTiming.Columns), Sections["metrics.csv"]);
-        Assert.Contains(Rows([ExtraColumns.Gradients]), Sections["metrics.csv"]);
-        Assert.Equal(RoundRecord.Columns.Count + requested.Count + 11 + RoundTiming.Columns.Count, Names("metrics.csv").Count());
+        Assert.Contains(Rows([GradientColumns.Discarded, GradientColumns.Used]), Sections["metrics.csv"]);
+        Assert.Equal(RoundRecord.Columns.Count + requested.Count + 12 + RoundTiming.Columns.Count, Names("metrics.csv").Count());
 
         static string Rows(IEnumerable<RoundColumn> columns) => string.Concat(columns.Select(column =>
         {

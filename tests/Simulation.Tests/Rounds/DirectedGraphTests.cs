@@ -44,7 +44,7 @@ public sealed class DirectedGraphTests : IDisposable
             var outcome = engine.Run(round, CancellationToken.None);
             float[] weights = [.. Enumerable.Range(0, Digits.Clients).Select(node => ((NodeRow<PushState>)nodes.StateOf(node)!).State.W)];
             Assert.Equal(Digits.Clients, weights.Sum(), tolerance: 1e-4);
-            Assert.Equal(weights.Min(), outcome.MinPushWeight);
+            Assert.Equal(weights.Min(), outcome.FindValue("min_push_weight"));
             return weights.Min();
         }).ToArray();
 

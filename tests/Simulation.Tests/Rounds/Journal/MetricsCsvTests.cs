@@ -39,7 +39,7 @@ public sealed class MetricsCsvTests : IDisposable
 
     [Fact]
     public void EveryProperty_IsAColumn() => Assert.Equal(
-        RoundRecord.Columns.Append(ExtraColumns.Gradients).Select(column => column.Property).Order(),
+        RoundRecord.Columns.Append(GradientColumns.Used).Select(column => column.Property).Order(),
         typeof(RoundRecord).GetProperties(BindingFlags.Public | BindingFlags.Instance).Select(p => p.Name).Except(["Extra", nameof(RoundRecord.SimulatedNanoseconds)]).Order());
 
     [Fact]

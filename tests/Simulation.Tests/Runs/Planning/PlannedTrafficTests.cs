@@ -109,16 +109,6 @@ public sealed class PlannedTrafficTests
             "topology={ kind: erdos-renyi, p: 0.6, redraw_every: 2 }",
         ]));
 
-    [Fact]
-    public void Attendance_OfAMillionClients_KeepsOnlyWhomItHasSeen()
-    {
-        var attendance = new Attendance(1_000_000);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var round = 1; round <= 100; round++)
-            Assert.Equal(new(10, 0, 0), attendance.Next(round, [.. Enumerable.Range(round * 10, 10)]));
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000_000);
-    }
-
     private static IEnumerable<string[]> Variants(AlgorithmEntry entry) => (entry.Compression, entry.Kind) switch
     {
         (CompressionUse.Own, _) => _up.Select(up => new[] { $"compression.up={up}" }),

@@ -1,0 +1,39 @@
+namespace Starling.Rounds.Communication;
+
+/// <summary>Clients aggregate among themselves, by <c>network.all_reduce</c> or by the algorithm's own exchange.</summary>
+internal sealed class CollectivePattern(RunSetup setup) : ServerPattern(setup)
+{
+    private readonly AllReduce _steps = setup.Time?.AllReduce ?? AllReduce.From(setup.Experiment.Algorithm.Name, setup.Exchange!.Steps);
+    private RoundOutcome? _previous;
+
+    public static RoundColumn BytesBetweenNodes { get; } = new(
+        "BytesBetweenNodes", Unit.Bytes, "The part of bytes_up that leaves a node, summed over all nodes")
+    {
+        IsIn = run => run.Exchange is not null,
+        Measure = round => round.Setup.Exchange?.BetweenNodes,
+    };
+
+    public override RoundOutcome RouteMessages(int round, RoundOutcome outcome)
+    {
+        // Counting takes O(N²) time, so it is repeated only if the lengths change.
+        if (_previous?.BytesUp.SequenceEqual(outcome.BytesUp) != true)
+            _previous = outcome with { Exchanged = _steps.CountBytes(outcome.BytesUp) };
+        return outcome with { Exchanged = _previous.Exchanged };
+    }
+
+    public override IEnumerable<(string Name, string Text)> DescribeRounds(double? idleShare, PlanFormat format)
+    {
+        if (Setup.Time?.AllReduce is not { } steps)
+            yield break;
+        var clients = Setup.Clients;
+        var bytes = steps.BytesOfAll(DryRun.Measure(Setup).Rounds[0].First.Up, clients) / clients;
+        var computing = idleShare is { } idle ? $"; clients compute {format.Percent(1 - idle)} of the time" : "";
+        yield return ("all-reduce", $"{steps.Word}, {steps.Steps} steps and {format.Bytes(bytes)} per client and round{computing}");
+        var plain = 8L * (Setup.Problem.Layout.Dim / (DryRun.CycleOf(Setup.Experiment) ?? 1)) * (clients - 1) / clients;
+        if (Setup.Experiment.Compression.Up.Kind != "none" && bytes >= plain)
+        {
+            yield return ("note", $"compression.up: it saves nothing with {clients} clients, who forward each other's updates; "
+                + $"without it, each sends {format.Bytes(plain)}");
+        }
+    }
+}
