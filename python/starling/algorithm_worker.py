@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import closing
 from typing import Any, Dict, List
 
 from torch import Tensor
@@ -36,16 +37,19 @@ class AlgorithmWorker:
         self._down, self._own, self._kept, self._up = vectors(type(self._algorithm))
         self.watch = VariableWatch(self._algorithm)
 
-    def client(self, call: Dict[str, Any]) -> None:
+    def client(self, call: Dict[str, Any]) -> int:
+        """Train one client, and return the number of per-sample gradients that this process computed."""
         seeds.seed_all(call["seed"], torch_only=self._is_earlier)
         taken = self._take(self._down + self._own)
         own = dict(zip(self._own, taken[len(self._down):]))
         with self._worker.lent(call["are_frozen"]):
             f = Objective(self._worker, self.requests.send, call)
-            result = self._algorithm.client(f, *taken[:len(self._down)], **own)
+            with closing(f.count):
+                result = self._algorithm.client(f, *taken[:len(self._down)], **own)
             self._give(result, "client", self._up + self._own)
         self.requests.end_call()
         f.check_packed(f"{type(self._algorithm).__name__}.client", self._up[0], result[self._up[0]])
+        return f.count.total
 
     def server(self, seed: int, *call: Any) -> None:
         if not self._is_earlier:

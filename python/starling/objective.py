@@ -9,6 +9,7 @@ from torch import Tensor, nn
 
 from . import notes, seeds
 from .algorithm import Batch, Local
+from .gradient_count import GradientCount
 from .task import Step
 from .task_data import references
 from .task_network import TaskNetwork, targets_of
@@ -22,6 +23,7 @@ class Objective(Local):
 
     def __init__(self, worker: Worker, request: Callable[[Tensor, List[Any]], Tensor], call: Dict[str, Any]) -> None:
         self._request = request
+        self.count = GradientCount()
         self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
         self.steps, self._sizes, self._rows, self._worker = 0, call["sizes"], call["rows"], worker
         # Only the first gradient of the call and of each step moves the buffers.
@@ -36,6 +38,7 @@ class Objective(Local):
         for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
             for batch in batches:
                 self.steps += 1
+                self.count.add_step(self._sizes[batch.number])
                 self._moves_buffers = True
                 yield self._with_samples(batch)
 
@@ -66,6 +69,11 @@ class Objective(Local):
         moves, self._moves_buffers = self._moves_buffers, False
         if batch.inputs is None:
             return self._request(y, ["gradient", batch.number, moves])
+        is_whole = batch.labels is None or batch.number in self._references
+        with self.count.request(self._sizes[batch.number] if is_whole else len(batch.inputs)):
+            return self._compute_gradient(y, batch, moves)
+
+    def _compute_gradient(self, y: Tensor, batch: Batch, moves: bool) -> Tensor:
         network = self._worker.own
         network.memory.load(y)
         before = None if moves else network.buffers.read()
@@ -85,6 +93,7 @@ class Objective(Local):
     def model(self, x: Tensor) -> nn.Module:
         self._model_calls += 1
         self._worker.own.memory.load(x, lend=True)
+        self.count.watch(self._worker.own.module)
         return self._worker.own.buffers.train()
 
     def vector(self) -> Tensor:

@@ -41,7 +41,7 @@ internal sealed class PythonAlgorithm<TDown, TUp>(
             var buffers = work.Model is null ? [] : ctx.Buffers?.Values ?? [];
             process.Write<float>(process.Buffers, buffers);
             Packet? packed = null;
-            process.Train(() => process.Ask(Serve, "client", work.Call(ctx)), ctx.Cancellation);
+            process.Train(() => GradientCounter.Add(process.Ask(Serve, "client", work.Call(ctx)).GetInt64()), ctx.Cancellation);
             if (ctx.Buffers is { AreFrozen: false })
                 process.Read(process.Buffers, buffers);
             Vector[] given = [.. Enumerable.Range(process.Vectors - results, results).Select(i => process.Read(i, taken[0]))];

@@ -12,9 +12,10 @@ internal static class ClientStep
         RunSetup setup, int client, object? state, Broadcast broadcast, ClientObjective objective, CancellationToken cancellation)
     {
         var f = setup.At(broadcast.Round).ObjectiveOf(objective, client);
+        var before = GradientCounter.Total;
         var local = setup.Federated.Local(state, broadcast, client, f, cancellation);
         var reply = new RoundReply(client, local.Message.Length, local.BytesDown, local.Digest) { Reports = local.Reports };
-        return new(reply, setup.Data.Partition.Count(client), local.Message, local.Row);
+        return new(reply with { Gradients = GradientCounter.Total - before }, setup.Data.Partition.Count(client), local.Message, local.Row);
     }
 
     /// <summary>Runs a node's work before mixing.</summary>

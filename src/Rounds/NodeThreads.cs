@@ -29,7 +29,9 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
         {
             var progress = _nodes[node];
             using var state = progress.State.Borrow();
+            var before = GradientCounter.Total;
             var sent = ClientStep.Send(Setup, wave, node, state.Value, objective, cancellation);
+            progress.Gradients += GradientCounter.Total - before;
             progress.State.Replace(state, sent.Row);
             progress.Lengths?[number] = sent.Message.Length;
             progress.Message = Cache.PutMessage(sent.Message);
@@ -49,7 +51,9 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
         using var state = progress.State.Borrow();
         var messages = edges.Select(edge => Cache.Borrow(_nodes[edge.From].Message!)!).ToArray();
         var inbox = edges.Select((edge, i) => new Inbound<WireBuffer>(edge.From, edge.Weight, messages[i].Message)).ToArray();
+        var before = GradientCounter.Total;
         var mixed = ClientStep.Mix(Setup, wave, node, state.Value, inbox, objective, cancellation);
+        progress.Gradients += GradientCounter.Total - before;
         progress.Digest = mixed.Digest;
         progress.State.Replace(state, mixed.Row);
         foreach (var (from, _, message) in inbox)
@@ -73,7 +77,7 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
             progress.Digest = Setup.Runtime.Rows.Digest(state.Value);
         }
 
-        return new(node, progress.BytesUp, progress.BytesDown, progress.Digest, progress.Lengths);
+        return new(node, progress.BytesUp, progress.BytesDown, progress.Digest, progress.Lengths) { Gradients = progress.Gradients };
     }
 
     // What a node has done so far in the round. Only BytesUp is written by the threads of other nodes.
@@ -82,6 +86,8 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
         public long BytesUp;
 
         public long BytesDown { get; set; }
+
+        public long Gradients { get; set; }
 
         public NodeProgress State => state;
 

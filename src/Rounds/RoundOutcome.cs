@@ -13,6 +13,9 @@ public readonly record struct RoundReply(int Client, long BytesUp, long BytesDow
     /// <summary>The values that its local training reported, by name, or null if there are none.</summary>
     internal IReadOnlyDictionary<string, ClientReport>? Reports { get; init; }
 
+    /// <summary>The per-sample gradients that it computed, or 0 if none were observed.</summary>
+    internal long Gradients { get; init; }
+
     /// <summary>Whether it is an external client whose kernel signature differs from the server's.</summary>
     internal bool HasOtherKernels { get; init; }
 }
@@ -66,6 +69,9 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     /// <summary>Each participant's values for state.npz, or null if no participant reports any.</summary>
     public IReadOnlyDictionary<string, ClientReport>?[]? Reports { get; init; }
 
+    /// <summary>The <see cref="RoundReply.Gradients"/> of each participant.</summary>
+    internal long[] Gradients { get; private init; } = [];
+
     /// <summary>The selected clients that did not reply, in ascending order.</summary>
     internal IReadOnlyList<DroppedClient> Dropped { get; init; } = [];
 
@@ -101,6 +107,7 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
             Lengths = replies is [{ Lengths: not null }, ..] ? Array.ConvertAll(replies, reply => reply.Lengths!) : null,
             Reports = Array.Exists(replies, reply => reply.Reports is not null) ? Array.ConvertAll(replies, reply => reply.Reports) : null,
             HasOtherKernels = Array.Exists(replies, reply => reply.HasOtherKernels),
+            Gradients = Array.ConvertAll(replies, reply => reply.Gradients),
         };
     }
 

@@ -126,9 +126,9 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         var recorded = MetricsCsv.Read(folder.Metrics);
         var setup = Load(ExperimentOf(folder, catalogue), target);
         var loop = new RoundLoop(setup);
-        var ledger = new VerificationLedger(recorded);
+        var ledger = new VerificationLedger(setup, recorded);
         loop.Run(ledger, _ => { }, cancellation);
-        return ledger.Compare(setup, manifest, ModelFiles.Hash(loop.Rounds.Models));
+        return ledger.Compare(manifest, ModelFiles.Hash(loop.Rounds.Models));
     }
 
     /// <summary>Repeats a run that is recorded as diverged. It agrees if it diverges after the same rounds.</summary>
@@ -137,16 +137,16 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         var folder = new RunFolder(Path.GetFullPath(directory));
         RunProgram.Require(folder, "verify", catalogue);
         var (manifest, setup) = (Manifest.Read(folder.Manifest), Load(ExperimentOf(folder, catalogue)));
-        var ledger = new VerificationLedger(MetricsCsv.Read(folder.Metrics));
+        var ledger = new VerificationLedger(setup, MetricsCsv.Read(folder.Metrics));
         try
         {
             new RoundLoop(setup).Run(ledger, _ => { }, cancellation);
-            return ledger.Compare(setup, manifest, finalHash: "") with { Agrees = false, FirstDifference = null };
+            return ledger.Compare(manifest, finalHash: "") with { Agrees = false, FirstDifference = null };
         }
         catch (DivergedException)
         {
             // Other kernels round differently, and a diverging run amplifies that beyond any tolerance.
-            var result = ledger.Compare(setup, manifest, finalHash: "");
+            var result = ledger.Compare(manifest, finalHash: "");
             return result with { Agrees = !result.SameKernels || result.FirstDifference is null };
         }
     }
@@ -180,8 +180,8 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
                     + $"start a new run with `starling run {folder.Experiment} --set rounds={setup.Experiment.Rounds}`.");
         }
 
-        if (isLonger && KeyOfAllRounds(setup.Experiment) is { } key)
-            throw AnotherRun(folder, key, setup.Experiment.Rounds);
+        if (isLonger && ExperimentFacts.Collect(setup.Experiment).KeyDependingOnRounds is { } key)
+            throw AnotherRun(folder, $"{key}: its effect", setup.Experiment.Rounds);
 
         if (isLonger && loop.IsOver(ledger))
             throw NothingLeft(folder, setup.Experiment, ledger.Records[^1].Round);
@@ -219,17 +219,6 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             observer.RoundFinished(record);
         }
     }
-
-    /// <summary>The setting that depends on the total number of rounds and so prevents extending the run, or null.</summary>
-    internal static string? KeyOfAllRounds(Experiment experiment) => experiment switch
-    {
-        { Local.Curriculum: not null } => "local.curriculum.pacing: the selection of samples",
-        { Participation.Kind: "difficulty" } => "participation.pacing: the selection of clients",
-        _ when new[] { experiment.Algorithm.Options["schedule"] as OptionValues, experiment.Local.Schedule }
-            .Any(schedule => schedule?.Any(key => key is { Name: "total", Value: null }) == true) =>
-            "schedule.total: the learning rate",
-        _ => null,
-    };
 
     private static InputException AnotherRun(RunFolder folder, string key, int rounds, string sets = "") => new(
         $"{key} depends on the total number of rounds, so the run cannot be extended; start a new run with `starling run "

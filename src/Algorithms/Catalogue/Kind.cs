@@ -25,6 +25,15 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary>Why an experiment cannot select this kind, with the remedy. The default, null, means that it can.</summary>
     internal string? Fault { get; init; }
 
+    /// <summary>The lowest submission version whose servers can run it, or 0 if all can.</summary>
+    internal int SubmissionVersion { get; init; }
+
+    /// <summary>The factor by which it multiplies the gradients of a local step.</summary>
+    internal int GradientFactor { get; init; } = 1;
+
+    /// <summary>Whether the options that only such kinds have belong to a method, although their section defines the problem.</summary>
+    internal bool IsMethod { get; init; }
+
     internal bool RulesOut(Trait trait) => Claims.Any(claim => claim.Trait == trait && claim.Kind == ClaimKind.RulesOut);
 
     /// <summary>Returns values for all options, using defaults for those that are not given.</summary>

@@ -185,6 +185,18 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// <summary>Like <see cref="Catalogue.Kind.Validate"/>. It runs whenever <see cref="Traits"/> apply.</summary>
     internal Action<Validation>? Validate { get; init; }
 
+    /// <summary>Like <see cref="Catalogue.Kind.SubmissionVersion"/>, for a value other than the default.</summary>
+    internal int SubmissionVersion { get; init; }
+
+    /// <summary>Like <see cref="Catalogue.Kind.GradientFactor"/>, for a value other than the default.</summary>
+    internal int GradientFactor { get; init; } = 1;
+
+    /// <summary>Whether the key defines the problem and not the method. If null, its section decides.</summary>
+    internal bool? DefinesProblem { get; init; }
+
+    /// <summary>Returns whether the effect of a value depends on <c>rounds</c>, so that a run cannot be extended.</summary>
+    internal Func<object?, bool>? DependsOnRounds { get; init; }
+
     /// <summary>Creates an option for a number greater than 0. It is required if the default is null.</summary>
     public static Option Positive(string name, double? value, string summary) =>
         Number(name, value, summary) with { Min = 0, MinExclusive = true };

@@ -19,6 +19,7 @@ internal sealed class Ifca(int clusters, Weighting weighting)
         HasWholeModel = true,
         Traits = [.. SeveralModels.Traits, Trait.LossValues.Needed],
         Validate = SeveralModels.Validate,
+        SubmissionVersion = 5,
         Implementation = typeof(Ifca),
         PaperTitles = ["An efficient framework for clustered federated learning"],
         Description = "The iterative federated clustering algorithm trains k models for clients whose data falls into unknown groups. "

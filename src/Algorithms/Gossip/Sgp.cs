@@ -15,6 +15,7 @@ internal sealed class Sgp(int gossipSteps) : IGossipAlgorithm<PushState, PushSta
         (o, s) => GossipRuntime.Of(new Sgp(o.Integer("gossip_steps")), s))
     {
         IsPushSum = true,
+        SubmissionVersion = 6,
         Implementation = typeof(Sgp),
         PaperTitles = ["Stochastic gradient push for distributed deep learning"],
         Description = "Stochastic gradient push (SGP) trains on directed graphs, where plain averaging favours the nodes that send to "

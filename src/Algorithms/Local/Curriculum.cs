@@ -114,6 +114,7 @@ internal sealed class Pacing(OptionValues section, int rounds)
     /// <summary>Option <c>pacing</c>.</summary>
     public static Option Key { get; } = new("pacing", OptionKind.Section, "The pacing function, which sets how fast the subset grows.")
     {
+        DependsOnRounds = _ => true,
         DefaultText = "{ kind: linear, a: 0.8, b: 0.2 }",
         Section = new(
         [

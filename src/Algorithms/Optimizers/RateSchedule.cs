@@ -100,9 +100,10 @@ internal sealed record RateSchedule(Func<int, double> Rate)
 
     private static Option Minimum => Option.NonNegative("minimum", 0, "Minimum learning rate η_m.");
 
-    private static Option Total => Option.Count(
+    internal static Option Total => Option.Count(
         "total", null, "Length T of the schedule, in rounds. The learning rate is constant afterwards.") with
     {
+        DependsOnRounds = total => total is null,
         Required = false,
         DefaultText = "all",
     };
@@ -186,7 +187,7 @@ internal static class OneCycle
             },
             Option.Decay("base_momentum", 0.85, "Momentum at the peak learning rate."),
             Option.Decay("max_momentum", 0.95, "Momentum at the start and end of the cycle."),
-            Option.Count("total", null, "Length T of the cycle, in rounds.") with { Required = false, DefaultText = "all" },
+            RateSchedule.Total with { Summary = "Length T of the cycle, in rounds." },
         ],
         Create);
 

@@ -13,6 +13,7 @@ internal static class Sharpness
         "sam", OptionKind.Section,
         "Sharpness-aware minimisation (SAM, ASAM): gradients are evaluated at a point perturbed in the ascent direction.")
     {
+        GradientFactor = 2,
         Nullable = true,
         Section = new(
         [
@@ -25,6 +26,7 @@ internal static class Sharpness
     public static Option Extragradient { get; } = new(
         "extragradient", OptionKind.Section, "Extragradient: each step uses the gradient at the point reached by a trial step.")
     {
+        GradientFactor = 2,
         Nullable = true,
         IsLater = true,
         Section = new([Option.Positive("rate", null, "Step size γ of the trial step. The learning rate schedule does not affect it.")]),

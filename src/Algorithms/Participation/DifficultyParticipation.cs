@@ -30,7 +30,7 @@ internal sealed class DifficultyParticipation(Population population, Pacing paci
         (o, population) => new DifficultyParticipation(
             population, new(o.Section("pacing")!, population.Rounds), o.Text("order") == "hard_first",
             _among.Named(o.Section("then")!.Text("kind")).Create(o.Section("then")!, population)))
-    { Traits = GuidedParticipation.LossTraits, Validate = Validate };
+    { Traits = GuidedParticipation.LossTraits, Validate = Validate, IsMethod = true };
 
     /// <summary>Whether the number of participants is independent of the losses.</summary>
     public bool HasKnownCount => then is not BernoulliParticipation;

@@ -24,7 +24,12 @@ internal sealed class PowerOfChoice(Population population, int count, int candid
             },
         ],
         Create)
-    { Traits = [.. LossTraits, Trait.MessageTimes.Imposed.Or("use another participation kind")], Validate = Validate };
+    {
+        Traits = [.. LossTraits, Trait.MessageTimes.Imposed.Or("use another participation kind")],
+        Validate = Validate,
+        SubmissionVersion = 5,
+        IsMethod = true,
+    };
 
     public int[] Candidates(int round)
     {

@@ -48,6 +48,7 @@ internal sealed class WalkParticipation : IParticipation
     {
         Traits = [Trait.Server.Needed, Trait.GraphUse.Provided, Trait.SeveralParticipants.RuledOut("has one client per round")],
         Validate = Validate,
+        IsMethod = true,
     };
 
     public int[] Participants(int round)

@@ -9,12 +9,12 @@ internal static class PrivacyOptions
         Option.NonNegative(
             "noise_multiplier", null, "Noise multiplier σ: the standard deviation of the noise divided by the clipping norm.") with
         {
-            Required = false, DefaultText = "this or `target_epsilon`", Example = "0.1",
+            Required = false, DefinesProblem = true, DefaultText = "this or `target_epsilon`", Example = "0.1",
         },
         Option.Positive(
             "target_epsilon", null, "Privacy budget ε for the whole run. Starling finds the smallest noise multiplier that meets it.") with
         {
-            Required = false, DefaultText = "this or `noise_multiplier`",
+            Required = false, DefinesProblem = true, DefaultText = "this or `noise_multiplier`",
         },
         Option.Positive(
             "delta", null,

@@ -27,10 +27,10 @@ internal static class ExperimentSchema
         {
             Default = "runs",
         },
-        Option.Flag("trajectory", false, "Save the parameters after every round in trajectory.npz."),
+        Option.Flag("trajectory", false, "Save the parameters after every round in trajectory.npz.") with { SubmissionVersion = 3 },
         Option.Flag("state", false, "Save the algorithm's state other than the parameters after every round in state.npz.") with
         {
-            IsLater = true,
+            IsLater = true, SubmissionVersion = 3,
         },
         Option.Flag("tensorboard", false, "Also write the metrics as a TensorBoard event file.") with { IsLater = true },
         Option.Flag("mlflow", false, "Also write the run to the MLflow file store mlruns in the output directory.") with
@@ -51,8 +51,11 @@ internal static class ExperimentSchema
             PatternText = "lower-case letters, digits, hyphens and single dots",
             DefaultText = "the file name",
         },
-        new("seed", OptionKind.Seed, "The random seed, from which all random choices are derived.") { Default = 0UL },
-        new("rounds", OptionKind.Integer, "Number of communication rounds.") { Required = true, Min = 1 },
+        new("seed", OptionKind.Seed, "The random seed, from which all random choices are derived.")
+        {
+            Default = 0UL, DefinesProblem = true,
+        },
+        new("rounds", OptionKind.Integer, "Number of communication rounds.") { Required = true, Min = 1, DefinesProblem = true },
         new("device", OptionKind.Text, "The device for training: the CPU or a CUDA GPU. A Python model can use several GPUs.")
         {
             Pattern = "^(auto|cpu|cuda|cuda:[0-9]{1,3}(,cuda:[0-9]{1,3})*)$",
@@ -66,7 +69,8 @@ internal static class ExperimentSchema
         {
             Min = 1, Max = 4096, NullWord = "auto",
         },
-        Required("data", "The dataset and its IID or non-IID partition.", DataSchema.Keys(catalogue), DataSchema.Validate),
+        Required("data", "The dataset and its IID or non-IID partition.", DataSchema.Keys(catalogue), DataSchema.Validate)
+            with { DefinesProblem = true },
         Required("model", "The model and its loss.", ModelSchema.Keys(catalogue), ModelSchema.Validate),
         Optional(
             "bilevel", "Bilevel optimisation, such as learning hyperparameters during training.", BilevelSchema.Keys,
@@ -83,35 +87,41 @@ internal static class ExperimentSchema
         new("participation", OptionKind.Section, "Client sampling: which clients participate in a round.")
         {
             Section = Kinds(catalogue.Participation) with { DefaultKind = "full" }, Validate = UpdateSchema.CheckParticipation,
+            DefinesProblem = true,
         },
         Optional(
             "aggregation", "A Byzantine-robust rule that replaces the mean of the updates.", UpdateSchema.Aggregation(catalogue),
             UpdateSchema.CheckAggregation),
-        Optional("attack", "Byzantine clients and their attack.", UpdateSchema.Attack(catalogue), UpdateSchema.CheckAttack),
+        Optional("attack", "Byzantine clients and their attack.", UpdateSchema.Attack(catalogue), UpdateSchema.CheckAttack)
+            with { DefinesProblem = true },
         Optional(
             "secure_aggregation", "Secure aggregation: the server learns only the sum of a round's updates.", SecureSchema.Keys,
-            SecureSchema.Validate),
+            SecureSchema.Validate) with { SubmissionVersion = 2 },
         new("federation", OptionKind.Section, "Deadlines and limits for external clients.") { Section = Federation },
         new("topology", OptionKind.Section, "The communication graph, for decentralised algorithms and random walks.")
         {
-            Section = Topology(catalogue), Nullable = true, Validate = UpdateSchema.CheckTopology,
+            Section = Topology(catalogue), Nullable = true, Validate = UpdateSchema.CheckTopology, DefinesProblem = true,
         },
         Optional(
             "hierarchy", "Client-edge-cloud aggregation: edge servers between the clients and the cloud.", HierarchySchema.Keys,
-            HierarchySchema.Validate),
+            HierarchySchema.Validate) with { SubmissionVersion = 6 },
         Optional(
             "devices", "Computation speed of the clients (stragglers), in simulated time.",
-            Kinds(catalogue.Devices, "kind", TimeSchema.DeviceKeys), TimeSchema.CheckDevices),
+            Kinds(catalogue.Devices, "kind", TimeSchema.DeviceKeys), TimeSchema.CheckDevices) with { DefinesProblem = true },
         Optional(
             "network", "Bandwidth and latency, in simulated time.", Kinds(catalogue.Networks, "kind", TimeSchema.NetworkKeys),
-            TimeSchema.CheckNetwork),
+            TimeSchema.CheckNetwork) with { DefinesProblem = true },
         Optional(
             "availability", "When clients are online, in simulated time.",
-            Kinds(catalogue.Availabilities, "kind", TimeSchema.OnLeave) with { DefaultKind = "always" }, TimeSchema.CheckAvailability),
+            Kinds(catalogue.Availabilities, "kind", TimeSchema.OnLeave) with { DefaultKind = "always" }, TimeSchema.CheckAvailability)
+            with { DefinesProblem = true },
         Optional(
             "schedule", "When updates are aggregated: in rounds, or asynchronously (FedBuff).", TimeSchema.Schedule(catalogue),
             TimeSchema.CheckSchedule),
-        new("evaluation", OptionKind.Section, "Which metrics are computed, and how often.") { Section = EvaluationSchema.Keys(catalogue) },
+        new("evaluation", OptionKind.Section, "Which metrics are computed, and how often.")
+        {
+            Section = EvaluationSchema.Keys(catalogue), DefinesProblem = true,
+        },
         new("output", OptionKind.Section, "Output files and checkpoints.") { Section = Output },
         new("max_memory", OptionKind.Size, "Memory limit for client states and gossip messages. What does not fit goes to a file.")
         {
@@ -119,7 +129,7 @@ internal static class ExperimentSchema
         },
         new("corrections", OptionKind.Words, "Set by Starling in a resolved file: the corrected rules that affect the run.")
         {
-            DefaultText = "none", IsLater = true,
+            DefaultText = "none", IsLater = true, SubmissionVersion = 10,
         },
     ]);
 

@@ -7,7 +7,7 @@ internal static class HierarchySchema
     [
         Option.Count("edge_servers", null, "Number E of edge servers, or the number of clients of each, in client order.") with
         {
-            Required = false, TakesList = true, DefaultText = "the sizes of `network.sites`",
+            Required = false, TakesList = true, DefinesProblem = true, DefaultText = "the sizes of `network.sites`",
         },
         Option.Count("cloud_every", null, "Number κ of rounds between cloud aggregations."),
     ]);

@@ -64,6 +64,11 @@ internal static class Corrections
         "plug-in: the __init__ of the task or algorithm sees the defaults of its options, and not the experiment's values",
         setup => PlugInChecks.ChangesOptionsOfInit(setup.Experiment));
 
+    public static Correction CountedGradients { get; } = new(
+        "counted-gradients",
+        "devices: simulated time relies on the plug-in's declared passes without checking them, so it is wrong if they are",
+        setup => setup.Time?.Times is { Devices.AreDurations: false } && new LocalWork(setup.Experiment).IsCounted);
+
     /// <summary>In the order in which resolved files list them, so add new ones at the end.</summary>
     public static IReadOnlyList<Correction> All { get; } =
     [
@@ -78,5 +83,6 @@ internal static class Corrections
         GraphHeader,
         TaskEvaluation,
         PythonOptions,
+        CountedGradients,
     ];
 }

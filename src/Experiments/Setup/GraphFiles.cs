@@ -5,7 +5,7 @@ internal static class GraphFiles
 {
     private static readonly Option _directed = Option.Flag("directed", false, "Whether an edge `a,b` means only that a sends to b.") with
     {
-        IsLater = true,
+        IsLater = true, SubmissionVersion = 6,
         Traits = [Trait.UndirectedGraph.RuledOut("makes them one-way")],
     };
 
@@ -21,7 +21,8 @@ internal static class GraphFiles
         "sequence",
         "A cycle of graphs read from an edge list, one for each gossip step.",
         [Option.File("path", "The edge list file, with lines `graph,a,b`.", FileFormat.GraphSequence), _directed],
-        (o, nodes) => Naming(o.Text("path"), path => GraphSequence.FromEdges(nodes, ReadSequence(path, nodes), o["directed"] is true)));
+        (o, nodes) => Naming(o.Text("path"), path => GraphSequence.FromEdges(nodes, ReadSequence(path, nodes), o["directed"] is true)))
+    { SubmissionVersion = 6 };
 
     public static Kind<MixingSchedule, Nodes> Matrix { get; } = new(
         "matrix",

@@ -169,36 +169,6 @@ public sealed class TimeSetup
         };
     }
 
-    /// <summary>Gradients of one sample that a client computes in a round.</summary>
-    /// <param name="experiment">The experiment.</param>
-    /// <param name="samples">Training samples of the client.</param>
-    internal static long GradientsOf(Experiment experiment, int samples) => GradientsOf(experiment, [samples]);
-
-    /// <summary>Gradients of one sample that several clients compute in a round.</summary>
-    /// <param name="experiment">The experiment.</param>
-    /// <param name="samples">Training samples of each client.</param>
-    internal static long GradientsOf(Experiment experiment, ReadOnlySpan<int> samples)
-    {
-        var (entry, options, sum) = (AlgorithmSetup.EntryOf(experiment), experiment.Algorithm.Options, 0L);
-        var more = entry.MoreStepsOption is { } name ? options.Integer(name) : 0;
-        var (batches, passes) = entry.TakesBatchPerPass ? (entry.PassesOf(options), 1) : (1, entry.PassesOf(options));
-        foreach (var count in samples)
-            sum += experiment.Local.SamplesFor(count, more + ((batches - 1) * experiment.Local.StepsFor(count)));
-        var looksTwice = (experiment.Local.Optimizer?["sam"] ?? experiment.Local.Optimizer?["extragradient"]) is not null
-            || SpiderEstimate.PeriodOf(experiment.Local.Privacy) is not null;
-        var eachTime = experiment.Bilevel is not { Direction.Kind: var direction } ? 1 : direction == "penalty" ? 3 : 4;
-        var moves = experiment.Local.Adversarial?.Integer("steps") ?? 0;
-        sum *= passes * (looksTwice ? 2L : 1) * eachTime;
-        if (PartsSetup.PersonalSteps(experiment) is > 0 and var steps)
-        {
-            var alone = experiment.Local with { Steps = steps };
-            foreach (var count in samples)
-                sum += alone.SamplesFor(count);
-        }
-
-        return sum * (1 + moves);
-    }
-
     private static ClientTimes TimesOf(
         Experiment experiment, DevicesSection section, Population clients, Func<int, int> samples, SubModels? subModels)
     {
@@ -221,7 +191,7 @@ public sealed class TimeSetup
         };
 
         long[] GradientsOfAll(Experiment with) =>
-            [.. Enumerable.Range(0, clients.Clients).Select(client => GradientsOf(with, samples(client)))];
+            [.. Enumerable.Range(0, clients.Clients).Select(samples).Select(new LocalWork(with).PredictGradients)];
     }
 
     private sealed class Recorded(Func<int, int[]> selected) : IParticipation

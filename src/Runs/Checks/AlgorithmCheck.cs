@@ -52,17 +52,16 @@ internal sealed class AlgorithmCheck(Experiment experiment)
         { AsksForLosses: true } => ("Clients compute only losses, as the algorithm's entry declares.", done.Gradients == 0 ? null
             : $"clients computed {done.Gradients} per-sample gradients; remove AsksForLosses from the algorithm's entry."),
         _ when done.Gradients == 0 && done.CallsOf(Interrupted) > 0 =>
-            ("Clients compute only losses, which simulated time does not count.", null),
+            ("Clients compute only losses or gradients that cannot be observed, which simulated time does not count.", null),
         { HasUnevenWork: true } or { IsAsynchronous: true } =>
             ("Client work is not determined by samples and steps, as the algorithm's entry declares.", null),
         _ when experiment.Bilevel is not null =>
             ("Bilevel steps also compute gradients on upper-level samples, which simulated time only approximates.", null),
         { NeedsLayer: not null } => ("Clients also evaluate layers of other models, which simulated time only approximates.", null),
-        _ when done.CallsOf(Interrupted) == 0 => ("Clients run in a separate process, where gradients are not counted.", null),
+        _ when done.CallsOf(Interrupted) == 0 => ("Clients compute no gradient that Starling can observe, so none is counted.", null),
         _ => ("Clients compute as many gradients as the algorithm's entry declares, so simulated time is correct.",
             done.Gradients == done.ExpectedGradients ? null
-            : $"clients computed {done.Gradients} per-sample gradients, but {done.ExpectedGradients} were expected; "
-                + "set Passes in the algorithm's entry to the number of gradients per sample and local step."),
+            : new LocalWork(experiment).DescribeMismatch(done.Gradients, done.ExpectedGradients)),
     };
 
     private static string? Difference(string[] expected, CheckedRounds rounds, string cause, int from = 1)

@@ -52,7 +52,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
         new(setup.Experiment, setup.Clients, records, totals)
         {
             GpuIdleShare = setup.Architecture.GpuIdleShare?.Invoke(),
-            CanResume = File.Exists(folder.Checkpoint) && Simulator.KeyOfAllRounds(setup.Experiment) is null
+            CanResume = File.Exists(folder.Checkpoint) && ExperimentFacts.Collect(setup.Experiment).KeyDependingOnRounds is null
                 && setup is { TargetEpsilon: null } and not { NeedsProbabilities: true, Time.IsInRounds: false },
             Privacy = setup.Privacy,
             TestSamples = setup.Data.Test?.Count ?? 0,

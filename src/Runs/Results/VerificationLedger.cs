@@ -2,19 +2,24 @@ namespace Starling.Runs.Results;
 
 /// <summary>The rounds of a run that is run again, beside what was recorded.</summary>
 /// <param name="recorded">The rows of metrics.csv.</param>
-internal sealed class VerificationLedger(IReadOnlyList<RoundRecord> recorded) : IRoundLedger
+internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundRecord> recorded) : IRoundLedger
 {
     // Other kernels round differently; what they may differ by on a stable run, relative to the recorded value.
     private const double LossTolerance = 1e-3;
 
     private readonly List<RoundRecord> _records = [];
+    private readonly List<long> _declaredGradients = [];
 
     public IReadOnlyList<RoundRecord> Records => _records;
+
+    // Earlier versions recorded the declared gradients of a plug-in, not the counted ones.
+    public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last) =>
+        _declaredGradients.Add(GradientColumns.CountDeclared(setup, outcome));
 
     public void Record(RoundRecord record) => _records.Add(record);
 
     /// <summary>Compares bit by bit where the kernels are the same, else the training loss within a tolerance.</summary>
-    public VerificationResult Compare(RunSetup setup, Manifest manifest, string finalHash)
+    public VerificationResult Compare(Manifest manifest, string finalHash)
     {
         var sameKernels = setup.Kernels == manifest.KernelSignature && !manifest.MixedKernels;
         var differing = Enumerable.Range(0, Math.Max(_records.Count, recorded.Count))
@@ -31,9 +36,9 @@ internal sealed class VerificationLedger(IReadOnlyList<RoundRecord> recorded) : 
     private static bool IsNegativeIdleShare(KeyValuePair<string, double> cell) => cell is { Key: "idle_share", Value: < 0 };
 
     // Wall time is never the same again; earlier versions had fewer columns.
-    private static bool Agree(RoundRecord now, RoundRecord then, bool sameKernels) => sameKernels
+    private bool Agree(RoundRecord now, RoundRecord then, bool sameKernels) => sameKernels
         ? RoundRecord.Columns.All(column => column.Of(then) is not { } value || IsWallTime(column) || value.Equals(column.Of(now)))
-            && (then.Gradients is null || then.Gradients == now.Gradients)
+            && (then.Gradients is null || then.Gradients == now.Gradients || then.Gradients == _declaredGradients[now.Round - 1])
             && then.Extra?.All(value => IsNegativeIdleShare(value) || now.ExtraOf(value.Key).Equals(value.Value)) != false
         : now.TrainLoss is not { } a || then.TrainLoss is not { } b || Math.Abs(a - b) <= LossTolerance * Math.Abs(b);
 }

@@ -27,29 +27,11 @@ internal static class Comparability
         "data.external_clients", "data.sha256",
     ];
 
-    private static readonly string[] _problemKeys =
-    [
-        "seed", "rounds", "data", "model.loss", "participation", "topology", "devices", "network", "availability", "attack", "evaluation",
-        "hierarchy.edge_servers",
-    ];
-
-    // Preprocessing, and the options of walk, difficulty, power-of-choice and oort other than count, belong to a method.
-    private static readonly string[] _methodKeys =
-    [
-        "data.normalise", "data.augment", "participation.repulsion", "participation.decay", "participation.target", "participation.start",
-        "participation.order", "participation.pacing", "participation.then", "participation.candidates", "participation.penalty",
-        "participation.percentile", "participation.pacer_rounds",
-    ];
-
-    /// <summary>Whether a key defines the problem and not the method, so that tuning it selects the easiest problem.</summary>
-    public static bool DefinesProblem(string key) =>
-        key.Split('.')[^1] is "noise_multiplier" or "target_epsilon"
-        || (_problemKeys.Any(section => Configuration.IsIn(key, section)) && !_methodKeys.Any(section => Configuration.IsIn(key, section)));
-
     /// <summary>The keys that define the problem, differ between experiments, and were tuned by themselves or with their section.</summary>
     public static IEnumerable<string> TunedProblemKeys(
         IEnumerable<string> tuned, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) => Configuration.Differing(experiments)
-        .Where(key => DefinesProblem(key) && !Configuration.IsIdle(key) && tuned.Any(section => Configuration.IsIn(key, section)));
+        .Where(ExperimentFacts.DefinesProblem)
+        .Where(key => !Configuration.IsIdle(key) && tuned.Any(section => Configuration.IsIn(key, section)));
 
     /// <summary>The key that gives a measure different units in two experiments, or null.</summary>
     public static string? OtherUnit(Measure measure, IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>

@@ -57,7 +57,7 @@ internal static class Search
     {
         string[] tuned = [.. arm.Candidates[0].Values.Keys];
         var inside = Comparability.TunedProblemKeys(
-            tuned.Where(key => !Comparability.DefinesProblem(key)), [.. arm.Distinct.Select(one => KeysOf(one.Experiment))]);
+            tuned.Where(key => !ExperimentFacts.DefinesProblem(key)), [.. arm.Distinct.Select(one => KeysOf(one.Experiment))]);
         var isUntrained = arm.Distinct.Any(one => one.Experiment is { Evaluation.Personalised: false, Model.Parts: { } parts }
             && parts["personal"] is not null);
         return tuned.Concat(inside).Select(key => WarningOf(key, arm.Candidates.Select(one => one.Values)))
@@ -72,7 +72,7 @@ internal static class Search
         var values = string.Join(',', tried.Select(one => one.GetValueOrDefault(key)).OfType<string>().Distinct().DefaultIfEmpty("A,B"));
         var option = values.AsSpan().ContainsAny(" {[") ? $"'{key}={values}'" : $"{key}={values}";
         return key == "seed" ? "seed is not a hyperparameter, and a lucky seed is no result. Use --seeds to run several."
-            : Comparability.DefinesProblem(key)
+            : ExperimentFacts.DefinesProblem(key)
                 ? $"{key} changes the problem, so tuning would select the easiest one. Use --vary {option} instead."
             : null;
     }

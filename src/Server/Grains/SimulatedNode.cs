@@ -10,6 +10,7 @@ internal sealed class SimulatedNode(
     private readonly int _samples = experiment.Setup.Data.Partition.Count(order.Who.Client);
     private readonly NodeProgress _progress = new(experiment.Cache, () => experiment.States.Borrow(order.Who, holders)!);
     private byte[] _digest = [];
+    private long _gradients;
 
     public Task<NeighbourMessage?> Send(Wave wave, int number) => RunStep<NeighbourMessage?>(_samples, (state, objective) =>
     {
@@ -48,6 +49,7 @@ internal sealed class SimulatedNode(
         return new ClientResult(order.At, _node, _samples, model, 0, 0, digest, null)
         {
             Holder = order.Who.IsDeferred ? holders.Here : null,
+            Gradients = _gradients,
         };
     });
 
@@ -60,7 +62,10 @@ internal sealed class SimulatedNode(
             throw new OperationCanceledException("A newer request has replaced this one.");
         experiment.States.BeginRound(order.At.Round);
         using var state = _progress.Borrow();
-        return step(state, objective);
+        var before = GradientCounter.Total;
+        var result = step(state, objective);
+        _gradients += GradientCounter.Total - before;
+        return result;
     });
 }
 

@@ -36,6 +36,10 @@ internal sealed record ClientResult(
     [Id(14)]
     public string? Holder { get; init; }
 
+    /// <inheritdoc cref="RoundReply.Gradients"/>
+    [Id(15)]
+    public long Gradients { get; init; }
+
     public static ClientResult From(RoundAddress at, ClientUpdate update)
     {
         var (client, up, down, digest, _) = update.Reply;
@@ -44,6 +48,7 @@ internal sealed record ClientResult(
             Reports = update.Reply.Reports?.Select(report => new NamedReport(report.Key, [.. report.Value.Numbers], report.Value.IsRow))
                 .ToArray(),
             ErrorNorm = update.Reply.Reports?.GetValueOrDefault(TrainingColumns.ErrorNorm.Name)?.Numbers[0],
+            Gradients = update.Reply.Gradients,
         };
     }
 
@@ -55,6 +60,7 @@ internal sealed record ClientResult(
         Reports = (Reports ?? (ErrorNorm is { } norm ? [new(TrainingColumns.ErrorNorm.Name, [norm], false)] : null))
             ?.ToDictionary(report => report.Name, report => new ClientReport([.. report.Numbers], report.IsRow)),
         HasOtherKernels = IsForeign,
+        Gradients = Gradients,
     };
 }
 

@@ -1,7 +1,4 @@
 using System.Text.RegularExpressions;
-using Starling.Algorithms.Distributed;
-using Starling.Algorithms.Federated;
-using Starling.Algorithms.Privacy;
 
 namespace Starling.Server.Storage;
 
@@ -91,31 +88,20 @@ internal sealed partial record Submission(
     {
         var experiment = setup.Experiment;
         var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
-        var readsClientStates =
-            experiment.Evaluation.Personalised && (algorithm.HasPersonalModels || setup is { HasPersonalPart: true, IsGossip: false });
-        var hasNewGraph = experiment.Topology is { Kind: "sequence" } || experiment.Topology?.Options["directed"] is true
-            || (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false });
-        var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
-        var hasBackend = model == ResNetModel.Kind && experiment.Model.Options[ResNetModel.CpuBackend.Name] is not null;
-        if (TaskSetup.NeedsRecentSilos(setup) || experiment.Corrections is not null || experiment.Model.Init.Word == ResNetModel.TorchvisionInit)
-            return 10;
-        if (model == ResNetModel.WithBatchNorm || hasBackend)
-            return 8;
-        if (algorithm == Zero.Entry || algorithm == OptEx.Entry || SpiderEstimate.PeriodOf(experiment.Local.Privacy) is not null
-            || (algorithm == FedVarp.Entry && experiment.Algorithm.Options.Number("alpha") < 1)
-            || (experiment.Model.Kind == "mlp" && experiment.Model.Options["targets"] is "l2" or "l1"))
-            return 7;
-        if (experiment.Hierarchy is not null || algorithm.IsPushSum || hasNewGraph
-            || (setup.IsGossip && experiment.Availability is not null))
-            return 6;
-        if (algorithm.RulesOut(Trait.CommonModel) || setup.Participation is GuidedParticipation || experiment.Data.Groups is not null)
-            return 5;
-        if (experiment.Model.Buffers is not null || setup.Architecture.HasBatchNorm)
-            return 4;
-        return readsClientStates || algorithm.IsAsynchronous || setup.Participation is ILossParticipation
-            || experiment.Output.Trajectory || experiment.Output.State ? 3
-            : experiment.SecureAggregation is not null ? 2
-            : null;
+
+        // These versions depend on a value, on a combination or on what was loaded, so no kind or option can declare them.
+        (bool Applies, int Version)[] versions =
+        [
+            (experiment.Evaluation.Personalised && (algorithm.HasPersonalModels || setup is { HasPersonalPart: true, IsGossip: false }), 3),
+            (algorithm.IsAsynchronous || setup.SelectsByReports, 3),
+            (setup.Architecture.HasBatchNorm, 4),
+            (setup.IsGossip && experiment.Availability is not null, 6),
+            (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false }, 6),
+            (TaskSetup.NeedsRecentSilos(setup), 10),
+            (experiment.Model.Init.Word == ResNetModel.TorchvisionInit, 10),
+        ];
+        var version = Math.Max(ExperimentFacts.Collect(experiment).SubmissionVersion, versions.Max(one => one.Applies ? one.Version : 1));
+        return version > 1 ? version : null;
     }
 
     /// <summary>Returns <see cref="ExternalClients"/>, from the experiment file if an earlier version did not store it.</summary>

@@ -18,6 +18,7 @@ internal sealed class Augmentation
     public static Option Key { get; } = new(
         "augment", OptionKind.Section, "Data augmentation: training images are randomly flipped and shifted, independently in every step.")
     {
+        DefinesProblem = false,
         Traits = [Trait.ContinuousFeatures.Needed],
         Nullable = true,
         IsLater = true,

@@ -16,6 +16,7 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
         "Standardises features: subtracts the mean and divides by the standard deviation. "
         + "With true, both are computed from the training samples.")
     {
+        DefinesProblem = false,
         Validate = Validate,
         Nullable = true,
         IsLater = true,

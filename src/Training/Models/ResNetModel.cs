@@ -30,6 +30,7 @@ internal static class ResNetModel
             Required = false,
             DefaultText = Native,
             IsLater = true,
+            SubmissionVersion = 8,
         };
 
     /// <summary>With GroupNorm, whose result for a sample does not depend on the rest of its batch.</summary>
@@ -44,6 +45,7 @@ internal static class ResNetModel
         "resnet18", "ResNet-18 for small images, with BatchNorm.", [_stem],
         (o, task) => Create("resnet18", o, task, hasBatchNorm: true, usesTorch: task.Target.UsesAutograd))
     {
+        SubmissionVersion = 8,
         NeedsImages = true,
         Validate = v => v.Forbid("the BatchNorm layers of resnet18 do not support bilevel problems; use resnet18-gn", "bilevel"),
     };

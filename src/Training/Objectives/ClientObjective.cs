@@ -66,20 +66,20 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     /// <inheritdoc/>
     public void Gradient(Vector x, Batch batch, Vector into)
     {
-        var samples = SamplesOf(batch, out var rows);
+        var samples = CountAndSelect(batch, passes: 1, out var rows);
         Gradient(x, new MeanLoss(network, samples, rows), into);
     }
 
     void IObjective.Gradient(Vector x, Batch batch, Perturbation how, RandomStream random, Vector into)
     {
-        var samples = SamplesOf(batch, out var rows);
+        var samples = CountAndSelect(batch, passes: 1 + how.Steps, out var rows);
         new MeanLoss(network, samples, rows).Gradient(x, into, how, random);
         _regulariser?.AddGradient(x, into);
     }
 
     void ILayers.Gradient(Vector x, Batch batch, LayerTerm term, Vector into)
     {
-        var samples = SamplesOf(batch, out var rows);
+        var samples = CountAndSelect(batch, passes: 1, out var rows);
         new MeanLoss(network, samples, rows).Gradient(x, into, term: term);
         _regulariser?.AddGradient(x, into);
     }
@@ -95,7 +95,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     {
         if (batch.Count <= network.Capacity && _regulariser is null && _levels is null)
         {
-            network.Load(SamplesOf(batch, out var rows), rows);
+            network.Load(CountAndSelect(batch, passes: 1, out var rows), rows);
             network.Descend(y, step);
             return;
         }
@@ -109,7 +109,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     /// <inheritdoc/>
     public int ClippedSum(Vector x, Batch batch, double c, Vector into)
     {
-        var samples = SamplesOf(batch, out var rows);
+        var samples = CountAndSelect(batch, passes: 1, out var rows);
         var longer = 0;
         into.Storage.Fill(0);
         for (var start = 0; start < rows.Length; start += network.Capacity)
@@ -127,7 +127,7 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
     {
         if (_levels is not null)
             return Upper.Value(x);
-        var samples = SamplesOf(batch, out var rows);
+        var samples = CountAndSelect(batch, passes: 0, out var rows);
         return new MeanLoss(network, samples, rows).Value(x) + (_regulariser?.Value(x) ?? 0);
     }
 
@@ -202,6 +202,12 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         }
 
         return longer;
+    }
+
+    private Dataset CountAndSelect(Batch batch, int passes, out ReadOnlySpan<int> rows)
+    {
+        GradientCounter.Add((long)passes * batch.Count);
+        return SamplesOf(batch, out rows);
     }
 
     // The data set in which the batch's samples are, and at which rows. Augmented, they are a data set of their own.

@@ -43,13 +43,14 @@ internal static class UpperLevels
     [
         new(
             "implicit",
-            "Implicit differentiation with an adjoint vector and Hessian-vector products. It costs four gradients per step.", []),
+            "Implicit differentiation with an adjoint vector and Hessian-vector products. It costs four gradients per step.", [])
+        { GradientFactor = 4 },
         new(
             "penalty",
             "A penalty method with a second model that does not use the upper-level loss. It costs three gradients per step.",
             [Option.Positive(
                 "penalty", 10,
                 "Penalty weight λ. The upper level converges to within about 1/λ of the optimum, and more slowly for larger λ.")])
-        { Traits = [Trait.Adjoint.RuledOut("has none").At("bilevel.direction").WithRemedy("use implicit")] },
+        { Traits = [Trait.Adjoint.RuledOut("has none").At("bilevel.direction").WithRemedy("use implicit")], GradientFactor = 3 },
     ];
 }

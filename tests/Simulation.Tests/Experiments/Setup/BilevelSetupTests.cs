@@ -73,9 +73,9 @@ public sealed class BilevelSetupTests : IDisposable
     public void SimulatedTime_CountsTheGradientsOfAStep()
     {
         const string penalty = "bilevel={ upper: { kind: ridge }, direction: { kind: penalty } }";
-        var plain = TimeSetup.GradientsOf(Digits.Of("fedavg"), 40);
+        var plain = new LocalWork(Digits.Of("fedavg")).PredictGradients(40);
 
-        Assert.Equal([4 * plain, 3 * plain], [TimeSetup.GradientsOf(Digits.Of("fedavg", Ridge), 40), TimeSetup.GradientsOf(Digits.Of("fedavg", penalty), 40)]);
+        Assert.Equal([4 * plain, 3 * plain], [new LocalWork(Digits.Of("fedavg", Ridge)).PredictGradients(40), new LocalWork(Digits.Of("fedavg", penalty)).PredictGradients(40)]);
     }
 
     private static RunSetup Load(string data, params string[] sets) => ExperimentSetup.Load(Sample.Load([

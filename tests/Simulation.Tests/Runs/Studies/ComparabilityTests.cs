@@ -160,7 +160,7 @@ public sealed class ComparabilityTests : IDisposable
     [InlineData(true, "seed", "rounds", "data.partition.alpha", "model.loss", "participation.count", "topology", "local.privacy.target_epsilon")]
     [InlineData(false, "local.learning_rate", "data.normalise", "data.augment.crop", "model.hidden", "participation.repulsion", "database")]
     public void KeysThatDefineTheProblem_AreKnown(bool expected, params string[] keys) =>
-        Assert.All(keys, key => Assert.Equal(expected, Comparability.DefinesProblem(key)));
+        Assert.All(keys, key => Assert.Equal(expected, ExperimentFacts.DefinesProblem(key)));
 
     private StudyTable AssertIncomparable(string reason, params Arm[] arms)
     {
