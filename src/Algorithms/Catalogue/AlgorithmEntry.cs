@@ -106,6 +106,9 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether a round only sums one vector per client, like an all-reduce.</summary>
     public bool AddsOneVector { get; init; }
 
+    /// <summary>How its rounds use all-reduce, or null if <see cref="AddsOneVector"/> alone decides.</summary>
+    internal AllReduceUse? AllReduce { get; init; }
+
     /// <summary>The length of the array of vectors in a contribution if it is constant; otherwise null.</summary>
     internal int? SummedVectors { get; init; }
 

@@ -25,7 +25,7 @@ internal static class AlgorithmTraits
             (!entry.TakesPrivacy, Trait.PrivateGradients.RuledOut("uses it in other ways, which are not protected")),
             (!entry.TakesAggregation, Trait.PlainAveraging.RuledOut("does more than that")),
             (!entry.TakesHierarchy, Trait.ModelOnlyServer.RuledOut(isGossip ? "is decentralised" : "does more than that")),
-            (!entry.AddsOneVector, Trait.SingleVector.RuledOut("does more than that")),
+            (entry is { AddsOneVector: false, AllReduce: null }, Trait.SingleVector.RuledOut("does more than that")),
             (IsPersonalised(entry) && !entry.NeedsLevels, Trait.SingleModel.RuledOut("personalises it").WithRemedy("use multiblock")),
         ];
         return claims.Where(each => each.Applies).Select(each => each.Claim);

@@ -27,6 +27,7 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
         (o, s) => FederatedRuntime.Of(new EControl(o.NumberOrNull("eta"), o.Choice<EstimateStart>("start"), s.Up.Compressor), s))
     {
         BookkeepingOf = _ => Bookkeeping.TracksMean,
+        AllReduce = new(o => o.Choice<EstimateStart>("start") is EstimateStart.Gradient ? 1 : 0),
         Implementation = typeof(EControl),
         PaperTitles = ["EControl: fast distributed optimization with compression and error control"],
         Description = "EControl combines error feedback with a gradient estimate, so that training converges under strong compression and "

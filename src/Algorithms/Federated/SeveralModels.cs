@@ -5,7 +5,7 @@ internal static class SeveralModels
 {
     /// <summary>The restrictions as a sentence for an algorithm's page.</summary>
     public const string Rejected =
-        "Clients train different models, so `aggregation`, `attack`, `secure_aggregation`, `local.privacy`, `local.curriculum`, "
+        "Clients train different models, so `aggregation`, attacks on updates, `secure_aggregation`, `local.privacy`, `local.curriculum`, "
         + "`model.parts`, `bilevel`, client selection by loss and external clients are rejected.";
 
     public static Option Weighting =>

@@ -18,7 +18,7 @@ public enum GossipOrder
 /// <param name="rho">Radius ρ of the SAM perturbation, at least 0. With 0, this is DFedAvg.</param>
 /// <param name="gossipSteps">Number of gossip steps Q per round, at least 1. With more than 1, this is DFedSAM-MGS.</param>
 /// <param name="order">Whether nodes train before or after the gossip steps.</param>
-internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : IGossipAlgorithm<NodeState, NodeMessage>
+internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : IGossipAlgorithm<NodeState, NodeMessage>, IOrderedGossip
 {
     public static AlgorithmEntry Entry { get; } = new(
         "dfedsam", "DFedSAM, DFedSAM-MGS", "Shi et al., ICML 2023", AlgorithmKind.Gossip, CompressionUse.None,
@@ -33,6 +33,11 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
         (o, s) => GossipRuntime.Of(new DFedSam(o.Number("rho"), o.Integer("gossip_steps"), o.Choice<GossipOrder>("order")), s))
     {
         Passes = 2,
+        TakesOptimizer = true,
+        TakesAggregation = true,
+        Validate = v => v.Forbid(
+            "dfedsam already takes a second gradient in each step; remove this key, or use dfedavg",
+            "local.optimizer.sam", "local.optimizer.extragradient"),
         Implementation = typeof(DFedSam),
         PaperTitles = ["Improving the model consistency of decentralized federated learning"],
         Description = "DFedSAM is decentralised FedAvg with sharpness-aware minimisation (SAM): each local step computes the gradient g, "
@@ -47,12 +52,17 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
         [
             "The perturbation is ρ g/(‖g‖ + 1e-12), with the norm taken over all parameters. Both gradients use the same batch.",
             "With `gossip_steps` greater than 1, this is DFedSAM-MGS. Communication grows in proportion to the number of gossip steps.",
+            "`local.optimizer` takes its step with the second gradient. A robust `aggregation` rule replaces the weighted mean in every "
+                + "gossip step. With `order: combine_then_adapt`, an attacker falsifies its model after training, and sends it in the "
+                + "next round.",
         ],
     };
 
     private readonly Sam _sam = new(rho, guard: 1e-12);
 
     public int Phases => gossipSteps;
+
+    public GossipOrder Order => order;
 
     public NodeState Init(Problem problem, int node) => new(problem.X0);
 
@@ -73,6 +83,7 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
         var sgd = ctx.Solver();
         foreach (var batch in ctx.Batches(f))
         {
+            sgd.BeginStep();
             sgd.Step(y, _sam.Gradient(f, y, batch));                    // y ← y − η g_i(y + ρ g/‖g‖)
         }
 

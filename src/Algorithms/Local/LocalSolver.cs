@@ -39,8 +39,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
             return;
         }
 
-        if (options is not { Optimizer: null, Rates: null })
-            Begin();
+        BeginStep();
         if (options.Privacy is not null)
         {
             _private ??= new PrivateGradient(options, Context!);
@@ -138,8 +137,7 @@ public sealed class LocalSolver(LocalOptions options, double rate)
         for (var k = 0; k < rates.Length; k++)
         {
             Context!.Steps = k + 1;
-            if (options.Rates is not null)
-                Begin();
+            BeginStep();
             rates[k] = Rate;
         }
 
@@ -147,9 +145,11 @@ public sealed class LocalSolver(LocalOptions options, double rate)
         f.Fit(y, fit);
     }
 
-    // The rate of this step, which state.npz shows.
-    private void Begin()
+    /// <summary>Sets the scheduled rate of the next step, and reports it for state.npz.</summary>
+    internal void BeginStep()
     {
+        if (options is { Optimizer: null, Rates: null })
+            return;
         if (options.CountsSteps)
             Rate = RateFactor * options.Rates!.Rate(options.TimeOf(Context!.Round, Context.Steps));
         Context?.ReportStep("local_rate", Rate);

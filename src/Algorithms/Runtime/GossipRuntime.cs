@@ -23,11 +23,15 @@ public abstract class GossipRuntime : AlgorithmRuntime
     public static GossipRuntime Of<TNode, TMessage>(
         IGossipAlgorithm<TNode, TMessage> algorithm, RuntimeSettings settings, ICompressor? compressor = null)
         where TNode : class
-        where TMessage : class => settings is { Aggregation: null, Attack: null }
-        ? Create(algorithm, settings, compressor)
-        : Create(
-            new RobustMixing((IGossipAlgorithm<NodeState, NodeMessage>)algorithm, settings.Aggregation, settings.Attack), settings,
-            compressor);
+        where TMessage : class
+    {
+        // Flipped labels change only the data, so they also work with other states and messages.
+        var changesMessages = settings is not { Aggregation: null, Attack: null or { Rule.Alone: null } };
+        if (!changesMessages && (settings.Attack is null || algorithm is not IGossipAlgorithm<NodeState, NodeMessage>))
+            return Create(algorithm, settings, compressor);
+        var robust = new RobustMixing((IGossipAlgorithm<NodeState, NodeMessage>)algorithm, settings.Aggregation, settings.Attack);
+        return Create(robust, settings, compressor);
+    }
 
     /// <summary>Number of phases per round, at least 1. Each phase is one exchange followed by one mixing step.</summary>
     public abstract int Phases { get; }

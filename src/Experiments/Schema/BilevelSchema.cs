@@ -24,8 +24,7 @@ internal static class BilevelSchema
     {
         v.Declare(
             Trait.SingleModel.Imposed, Trait.ReplaceableLoss.Imposed, Trait.LossValues.RuledOut("provides only update directions"),
-            Trait.Regularisation.RuledOut("has its own regularisation terms"),
-            Trait.FlippableLabels.RuledOut("would use the flipped labels on both levels").Or("put the wrong labels into the dataset"));
+            Trait.Regularisation.RuledOut("has its own regularisation terms"));
         v.Forbid("needs per-sample gradients, which a bilevel step does not compute; remove it", "local.privacy", "local.adversarial");
         v.Forbid("bilevel supports only simulated clients; use 0", "data.external_clients");
         // Some optimisers have weight decay by default.

@@ -65,7 +65,8 @@ internal static class UpdateSchema
 
     public static void CheckAttack(Validation v)
     {
-        v.Declare(Trait.PlainAveraging.Needed);
+        if (v.Get<string>("attack.kind") is { } kind and not "label_flip")
+            v.Declare(Trait.PlainAveraging.Needed.By(kind).WithRemedy("use label_flip"));
         var (named, count) = (v.Get<ValueList<int>>("attack.clients"), v.Get<long?>("attack.count"));
         if (v.SimulatedClients is { } clients && AttackSection.FaultOf(named, count, clients) is var (key, problem))
             v.Reject(key, problem);

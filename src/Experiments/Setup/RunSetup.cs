@@ -189,10 +189,10 @@ public sealed record RunSetup
     public ClientObjective ObjectiveOf(ClientObjective objective, int client)
     {
         objective = Data.Groups is null ? objective : objective.On(Data.Train);
-        return Architecture.Levels is not null
-            ? objective.Of(Data.Partition.Samples(client), client, Data.Upper!)
-            : objective.Of(
-                Data.Partition.Samples(client), reversed: Attack is { Rule.FlipsLabels: true } attack && attack.Clients.Contains(client));
+        var samples = Data.Partition.Samples(client);
+        if (Architecture.Levels is not null)
+            objective.Of(samples, client, Data.Upper!);
+        return objective.Of(samples, reversed: Attack is { Rule.FlipsLabels: true } attack && attack.Clients.Contains(client));
     }
 
     /// <summary>Returns the setup with the data of a round. It is this one unless the round precedes a concept drift.</summary>

@@ -23,7 +23,7 @@ public sealed class TimeSetup
         _worksLast = experiment.Algorithm.Options["order"] is "combine_then_adapt";
         _sites = experiment.Network?.Sites is { } sites ? Site.Read(sites, task.Clients.Clients) : null;
         AllReduce = experiment.Network?.AllReduce is { } word
-            ? AllReduce.From(word, task.Clients.Clients, _sites, experiment.Compression.Up.Kind != "none", experiment.Network.Root)
+            ? CreateAllReduce(experiment, word)
             : PatternOf(experiment, problem, _sites);
         IsInRounds = _kind.Name == "rounds";
         IsReal = IsRealOf(experiment);
@@ -123,6 +123,22 @@ public sealed class TimeSetup
             throw new InputException(
                 "devices: a duration in this experiment or one of its files exceeds the limit of 292 years; use shorter durations.");
         }
+    }
+
+    private AllReduce CreateAllReduce(Experiment experiment, string word)
+    {
+        var options = experiment.Algorithm.Options;
+        var use = AlgorithmSetup.EntryOf(experiment).AllReduce;
+        var dense = AllReduce.From(word, _task.Clients.Clients, _sites, isCompressed: false, experiment.Network!.Root);
+        AllReduce compressed;
+        if (use?.CreateSteps?.Invoke(options, _problem!) is { } steps)
+            compressed = AllReduce.From("all-to-all and all-gather", steps);
+        else if (experiment.Compression.Up.Kind != "none")
+            compressed = AllReduce.From(word, _task.Clients.Clients, _sites, isCompressed: true);
+        else
+            return dense;
+        var denseRounds = use?.CountDenseRounds(options) ?? 0;
+        return denseRounds == 0 ? compressed : dense with { Successor = (denseRounds, compressed) };
     }
 
     // The steps of an algorithm that brings its own exchange, or null.

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Starling.Algorithms.Gossip;
 
 namespace Starling.Server.Storage;
 
@@ -98,6 +99,11 @@ internal sealed partial record Submission(
             (setup.IsGossip && experiment.Availability is not null, 6),
             (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false }, 6),
             (TaskSetup.NeedsRecentSilos(setup), 10),
+            (algorithm.AllReduce is not null && experiment.UsesCollectives, 10),
+            (setup.Attack is not null && (!algorithm.TakesAggregation || experiment.Bilevel is not null), 10),
+            (setup.Attack is not null && experiment.Algorithm.Options["fragments"] is > 1, 10),
+            (algorithm == DFedSam.Entry && setup.Runtime.Settings is not { Attack: null, Aggregation: null }, 10),
+            (algorithm == DFedSam.Entry && setup.Local is not { Optimizer: null, CountsSteps: false }, 10),
             (experiment.Model.Init.Word == ResNetModel.TorchvisionInit, 10),
         ];
         var version = Math.Max(ExperimentFacts.Collect(experiment).SubmissionVersion, versions.Max(one => one.Applies ? one.Version : 1));

@@ -23,6 +23,12 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     /// </summary>
     public int? Root { get; private init; }
 
+    /// <summary>The pattern that replaces this one after a number of rounds, or null if there is none.</summary>
+    public (int AfterRounds, AllReduce Pattern)? Successor { get; init; }
+
+    /// <summary>Returns the pattern of a round, 1-based.</summary>
+    public AllReduce At(int round) => Successor is var (after, pattern) && round > after ? pattern : this;
+
     /// <summary>The pattern of a word.</summary>
     /// <param name="word">One of <see cref="Words"/>.</param>
     /// <param name="clients">Number of clients N.</param>
@@ -70,7 +76,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
             if (from != to && !edges.Has(from, to))
                 throw new InputException($"network.path: there is no line for {from} → {to}, which the {Word} pattern needs; add one.");
         });
-        return times;
+        return Successor?.Pattern.Checked(times) ?? times;
     }
 
     private void VisitMessages(long[] lengths, Action<int, int, long> visit)

@@ -21,6 +21,8 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
 
     public IReadOnlyList<ClientTime> Totals => [.. _work.Select((work, i) => new ClientTime(0, work, _exchange[i], 0, 0))];
 
+    private AllReduce Current => pattern.At(_version + 1);
+
     public Aggregation? Next(IScheduledWork work)
     {
         var clients = Enumerable.Range(0, _now.Length).ToArray();
@@ -83,8 +85,8 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
         var ready = Array.ConvertAll(clients, client => checked(begun[client] + times.OfEarlyWork(client, _version)));
 
         // In a ring, a client uses the same link in every step.
-        var links = new (int? To, (long? Rate, long Latency) Edge)[pattern.Root is null ? clients.Length : 0];
-        ready = pattern.Root is { } root ? Through(root, ready, lengths[root])
+        var links = new (int? To, (long? Rate, long Latency) Edge)[Current.Root is null ? clients.Length : 0];
+        ready = Current.Root is { } root ? Through(root, ready, lengths[root])
             : _lines is null ? StepByStep(ready, Send)
             : OverLines(ready, Send);
         foreach (var client in clients)
@@ -114,7 +116,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
 
         Sent Send(int step, int from)
         {
-            var (to, bytes) = pattern.Message(step, from, lengths);
+            var (to, bytes) = Current.Message(step, from, lengths);
             if (links[from].To != to)
                 links[from] = (to, times.OfEdge(from, to, _version));
             var (rate, latency) = links[from].Edge;
@@ -143,7 +145,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
     // When each client has taken part in all steps.
     private long[] StepByStep(long[] ready, Func<int, int, Sent> send)
     {
-        for (var step = 0; step < pattern.Steps; step++)
+        for (var step = 0; step < Current.Steps; step++)
         {
             var next = new long[ready.Length];
             for (var from = 0; from < ready.Length; from++)
@@ -162,7 +164,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
     // The same where messages wait for each other's lines: by ascending instant, step and sender.
     private long[] OverLines(long[] ready, Func<int, int, Sent> send)
     {
-        var (steps, clients) = (pattern.Steps, ready.Length);
+        var (steps, clients) = (Current.Steps, ready.Length);
         var (begins, known) = (new long[steps + 1, clients], new int[steps + 1, clients]);
         var queue = new PriorityQueue<(int Step, int From), (long, int, int)>();
         for (var client = 0; client < clients; client++)

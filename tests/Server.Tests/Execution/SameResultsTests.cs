@@ -151,6 +151,8 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
                 Digits.Of("fedavg").Replace("0.05 }", "0.05, privacy: { kind: spider, clip: 1, smoothness: 1, noise_multiplier: 1, delta: 1e-5 } }"),
             ],
             yaml => Assert.Equal(7, VersionOf(yaml)));
+        Assert.Equal(10, VersionOf(Digits.Of("scaffold") + "\nattack: { kind: label_flip, count: 1 }"));
+        Assert.Equal(10, VersionOf(Digits.Of("dfedsam") + "\naggregation: { kind: median }"));
         Assert.Null(VersionOf(Digits.Of("fedvarp")));
         Assert.All(SixExperiments.Of(rounds: 2), yaml => Assert.Null(VersionOf(yaml)));
         Assert.All(_topologies, yaml => Assert.Equal(6, VersionOf(yaml)));

@@ -9,7 +9,6 @@ public sealed class BilevelRulesTests
     [InlineData("algorithm={ name: fedzo }", "algorithm.name: fedzo needs loss values, but bilevel provides only update directions; use a gradient-based algorithm")]
     [InlineData("local.curriculum={ order: easy_first }", "local.curriculum: this setting needs loss values, but bilevel provides only update directions; remove it")]
     [InlineData("participation={ kind: difficulty }", "participation.kind: difficulty needs loss values, but bilevel provides only update directions; use another kind")]
-    [InlineData("attack={ kind: label_flip, count: 1 }", "attack.kind: label_flip needs training labels to flip, but bilevel would use the flipped labels on both levels; use another attack, such as sign_flip, or put the wrong labels into the dataset")]
     [InlineData("model.regulariser={ kind: l2, lambda: 1 }", "model.regulariser: this setting needs a loss to which it can add a penalty, but bilevel has its own regularisation terms; remove it")]
     [InlineData("local.weight_decay=0.1", "local.weight_decay: bilevel has its own regularisation terms; remove this key")]
     [InlineData("local.optimizer={ kind: adamw, weight_decay: 0.1 }", "local.optimizer.weight_decay: bilevel has its own regularisation terms; remove this key")]
