@@ -150,8 +150,8 @@ def test_what_a_client_would_not_follow_is_refused(folder, starling):
         "local.clip_norm: FedAvg has its own update rule, which does not use this key; remove it",
         "local.momentum: FedAvg has its own update rule, which does not use this key; remove it",
         "local.weight_decay: FedAvg has its own update rule, which does not use this key; remove it",
-        "local.optimizer: this setting needs an algorithm that accepts any optimiser, but FedAvg supports only plain SGD",
-        "local.privacy: this setting needs an algorithm that uses the data only for gradient steps, but FedAvg",
+        "local.optimizer: this setting is not supported with FedAvg",
+        "local.privacy: this setting is not supported with FedAvg",
         "topology: FedAvg uses a server, but a topology",
         "algorithm.name: wrong.py: Stateless.client takes c from the server, but the server state is only x;",
     ]

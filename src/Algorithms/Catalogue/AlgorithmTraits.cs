@@ -21,11 +21,11 @@ internal static class AlgorithmTraits
             (entry.IsAsynchronous, Trait.Clock.Provided),
             (entry.IsAsynchronous, Trait.UndirectedGraph.Imposed),
             (entry.AsksForLosses, Trait.LossValues.Needed.WithRemedy("use a gradient-based algorithm")),
-            (!entry.TakesOptimizer, Trait.AnyOptimizer.RuledOut("supports only plain SGD")),
-            (!entry.TakesPrivacy, Trait.PrivateGradients.RuledOut("uses it in other ways, which are not protected")),
-            (!entry.TakesAggregation, Trait.PlainAveraging.RuledOut("does more than that")),
-            (!entry.TakesHierarchy, Trait.ModelOnlyServer.RuledOut(isGossip ? "is decentralised" : "does more than that")),
-            (entry is { AddsOneVector: false, AllReduce: null }, Trait.SingleVector.RuledOut("does more than that")),
+            (!entry.TakesOptimizer, Trait.AnyOptimizer.NotSupported),
+            (!entry.TakesPrivacy, Trait.PrivateGradients.NotSupported),
+            (!entry.TakesAggregation, Trait.PlainAveraging.NotSupported),
+            (!entry.TakesHierarchy, isGossip ? Trait.ModelOnlyServer.RuledOut("is decentralised") : Trait.ModelOnlyServer.NotSupported),
+            (entry is { AddsOneVector: false, AllReduce: null }, Trait.SingleVector.NotSupported),
             (IsPersonalised(entry) && !entry.NeedsLevels, Trait.SingleModel.RuledOut("personalises it").WithRemedy("use multiblock")),
         ];
         return claims.Where(each => each.Applies).Select(each => each.Claim);
@@ -52,6 +52,8 @@ internal static class AlgorithmTraits
             v.Declare(Trait.GraphUse.Needed.At("topology").By($"{name} uses a server, but a topology"));
         if (v.IsGiven("topology") && v.Clients < 2)
             v.Reject("data.clients", "a topology needs at least 2 nodes; use at least 2 clients");
+        if (!v.HasServer)
+            v.Forbid($"this setting is not supported with {name}, which is decentralised; remove it", "local.adversarial", "schedule");
         if (entry.NeedsPairs && v.IsSet("topology"))
             v.Declare(Trait.Pairs.Needed.At("topology.kind"));
         if (entry.NeedsLevels && !v.IsSet("bilevel"))
@@ -74,7 +76,7 @@ internal static class AlgorithmTraits
         }
 
         if (entry.Kind != AlgorithmKind.Federated)
-            v.Forbid($"needs a server and several local steps, so {name} does not support it; remove it", "local.curriculum");
+            v.Forbid($"this setting is not supported with {name}; remove it", "local.curriculum");
         if (!entry.NeedsFullBatches)
             return;
         var why = $"{name} compares values across steps, so every step must use the same samples";
@@ -89,7 +91,7 @@ internal static class AlgorithmTraits
         if (entry.AsksForLosses)
             v.Forbid($"adversarial examples need gradients, but {name} uses only loss values; remove this key", "local.adversarial");
         if (!entry.TakesOptimizer && !entry.IsPushSum)
-            v.Forbid($"{name} needs a constant learning rate within a round; use round", "local.schedule.clock");
+            v.Forbid($"a schedule by step is not supported with {name}; use round", "local.schedule.clock");
         if (!v.HasServer && !entry.KeepsOptimizer)
             v.Forbid($"the nodes of {name} do not keep optimiser state; use false", "local.optimizer.keep_state");
         if (!entry.HasOwnRate)

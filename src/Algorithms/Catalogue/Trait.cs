@@ -94,6 +94,9 @@ public sealed class Trait
 
     internal TraitClaim Provided => new(this, ClaimKind.Provides);
 
+    /// <summary>Rules the trait out without a reason, because the combination may merely not be implemented.</summary>
+    internal TraitClaim NotSupported => new(this, ClaimKind.RulesOut);
+
     /// <summary>Completes "… needs" in an error.</summary>
     internal string Description { get; }
 

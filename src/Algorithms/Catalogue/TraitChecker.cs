@@ -20,7 +20,9 @@ internal static class TraitChecker
             {
                 var (blamed, other) = need.Claim.Kind == ClaimKind.Needs ? (need, obstacle) : (obstacle, need);
                 var key = KeyOf(blamed);
-                var cause = $"{NameOf(need, key)} needs {trait.Description}, but {NameOf(obstacle, key)} {obstacle.Claim.Reason}";
+                var cause = obstacle.Claim.Reason is { } reason
+                    ? $"{NameOf(need, key)} needs {trait.Description}, but {NameOf(obstacle, key)} {reason}"
+                    : $"{NameOf(need, key)} is not supported with {NameOf(obstacle, key)}";
                 if (reported.Add((key, other.Owner.Key)))
                     yield return (key, $"{cause}; {RemedyOf(blamed)}{(AlternativeOf(other) is { } or ? $", or {or}" : "")}");
             }

@@ -25,6 +25,7 @@ internal static class AlgorithmPages
         [curricula](experiment-file.md#localcurriculum), [adversarial training](experiment-file.md#localadversarial),
         [differentially private gradients](experiment-file.md#localprivacy),
         [Byzantine-robust aggregation](experiment-file.md#aggregation) and [attacks](experiment-file.md#attack).
+        The [compatibility table](compatibility.md) shows which algorithm supports which of them.
 
         Three more methods are options: Discover is `alpha` of [`fedvarp`](algorithms/fedvarp.md), tpSGD is
         [`model.targets`](models.md#training-without-backpropagation), and [private SpiderBoost](privacy.md#private-spiderboost) is a
@@ -72,6 +73,7 @@ internal static class AlgorithmPages
     public static IEnumerable<(string Path, string Text)> Render(Catalogue catalogue)
     {
         yield return ("algorithms.md", Index(catalogue));
+        yield return ("compatibility.md", CompatibilityPage.Render(catalogue));
         yield return ("experiment-file.md", ExperimentPage.Render(catalogue));
         foreach (var entry in catalogue.Algorithms)
             yield return ($"algorithms/{entry.Name}.md", Page(entry));

@@ -44,7 +44,7 @@ internal static class LocalSchema
             },
         },
         Curriculum.Key with { IsLater = true },
-        Perturbation.Key with { Traits = [.. Perturbation.Key.Traits, Trait.Server.Needed] },
+        Perturbation.Key,
         PrivateGradient.Key with { IsLater = true },
         ParameterGroups.Key,
         Option.Flag("drop_last", false, "Whether an epoch's last batch is left out if it is shorter.") with { IsLater = true },

@@ -71,7 +71,6 @@ internal static class TimeSchema
 
     public static void CheckSchedule(Validation v)
     {
-        v.Declare(Trait.Server.Needed);
         if (!v.IsSet("schedule.kind"))
             return;
         var kind = $"the {v.Get<string>("schedule.kind")} schedule";

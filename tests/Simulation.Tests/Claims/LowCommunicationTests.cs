@@ -153,7 +153,7 @@ public sealed class LowCommunicationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("network.all_reduce: this setting needs an algorithm that sums a single vector, but scaffold does more than that; remove it, or use one of ", "scaffold", Ring)]
+    [InlineData("network.all_reduce: this setting is not supported with scaffold; remove it, or use one of ", "scaffold", Ring)]
     [InlineData("network.all_reduce: replacing the server with all-reduce needs an algorithm with a server, but noloco is decentralised; remove it", "noloco", Ring)]
     [InlineData("network.all_reduce: this setting needs every selected client to finish its round, but schedule.wait_for can end a round before that; remove it", "diloco", Ring, "schedule.wait_for=2")]
     [InlineData("network.server: with all_reduce there is no server", "diloco", Ring, "network.server.up=1Gbit")]

@@ -110,7 +110,7 @@ public sealed class HierarchyRunTests : IDisposable
     [InlineData("hierarchy={ edge_servers: 2 }", "hierarchy.cloud_every: missing")]
     [InlineData(Sites, "hierarchy.edge_servers: the groups have 3, 3 clients, but network.sites have 2, 4")]
     [InlineData($"network={{ {Links} }}", "network.sites: missing")]
-    [InlineData("algorithm.name=scaffold", "but scaffold does more than that; remove it, or use one of fedavg, fedprox, moon, fedntd, fedsam")]
+    [InlineData("algorithm.name=scaffold", "is not supported with scaffold; remove it, or use one of fedavg, fedprox, moon, fedntd, fedsam")]
     [InlineData("algorithm.weighting=uniform_all", "algorithm.weighting: hierarchy does not define uniform_all")]
     public void SettingsThatDoNotFit_AreRejected(string set, string fault) =>
         Assert.Contains(fault, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of("fedavg", Two, Devices, set))).Message);

@@ -54,6 +54,6 @@ public sealed class ProgramExperimentTests : IDisposable
 
         var fault = Assert.Throws<InputException>(() => new Recorder().Run(experiment with { Algorithm = scaffold })).Message;
 
-        Assert.StartsWith("experiment: local.privacy: this setting needs an algorithm that uses the data only for gradient steps, but scaffold", fault);
+        Assert.StartsWith("experiment: local.privacy: this setting is not supported with scaffold", fault);
     }
 }

@@ -15,7 +15,7 @@ public sealed class AdversarialRulesTests
     public void OnlyClientsOfAServerThatAskForGradients_TrainOnMovedInputs()
     {
         Assert.EndsWith(
-            ": local.adversarial: this setting needs an algorithm with a server, but dfedavg is decentralised; remove it",
+            ": local.adversarial: this setting is not supported with dfedavg, which is decentralised; remove it",
             Sample.FaultOf(Moved, "algorithm={ name: dfedavg }", "topology={ kind: ring }"));
         Assert.EndsWith(
             ": local.adversarial: adversarial examples need gradients, but fedzo uses only loss values; remove this key",

@@ -26,7 +26,7 @@ public sealed class PrivacyRulesTests
     [InlineData("local.optimizer={ kind: sgd, sam: { rho: 0.1 } }", "local.optimizer.sam: uses each batch twice")]
     [InlineData("local.privacy={ kind: dicesgd, clip: 1, error_clip: 1, noise_multiplier: 1, delta: 0.1 }", "local.privacy.accounting: no privacy guarantee is known for dicesgd; use none")]
     [InlineData("participation={ kind: bernoulli, mean: 0.5, min: 0.1, label_alpha: 0.5 }", "participation.label_alpha: participation would depend on the private data")]
-    [InlineData("algorithm.name=scaffold", "local.privacy: this setting needs an algorithm that uses the data only for gradient steps, but scaffold uses it in other ways, which are not protected; remove it, or use one of fedavg")]
+    [InlineData("algorithm.name=scaffold", "local.privacy: this setting is not supported with scaffold; remove it, or use one of fedavg")]
     public void OfSamples(string set, string fault) => AssertFault("fedavg", fault, DpSgd, set);
 
     // What one client sends is counted, and the others that hold the sample send it, too.

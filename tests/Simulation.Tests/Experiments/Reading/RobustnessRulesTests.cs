@@ -14,8 +14,8 @@ public sealed class RobustnessRulesTests
     public void OfFedAvg(string set, string fault) => AssertFault("fedavg", fault, set);
 
     [Theory]
-    [InlineData("scaffold", "aggregation.kind=median", "aggregation: median needs an algorithm that only averages the updates, but scaffold does more than that; remove it, or use one of fedavg")]
-    [InlineData("scaffold", "attack={ kind: sign_flip, count: 1 }", "attack: this setting needs an algorithm that only averages the updates, but scaffold does more than that; remove it, or use one of fedavg")]
+    [InlineData("scaffold", "aggregation.kind=median", "aggregation: median is not supported with scaffold; remove it, or use one of fedavg")]
+    [InlineData("scaffold", "attack={ kind: sign_flip, count: 1 }", "attack: sign_flip is not supported with scaffold; use label_flip")]
     [InlineData("dfedavg", "attack={ kind: alie, z: 1, count: 1 }", "attack.kind: alie needs an algorithm with a server, but dfedavg is decentralised")]
     public void OfOthers(string algorithm, string set, string fault) => AssertFault(algorithm, fault, set);
 

@@ -17,7 +17,7 @@ public sealed class TimeRulesTests
     [InlineData("onebit_adam", "schedule.kind=asynchronous", "schedule.kind: onebit_adam needs synchronous rounds, but the asynchronous schedule has none; use rounds")]
     [InlineData("onebit_adam", "schedule.deadline=5s", "schedule.deadline: onebit_adam needs every selected client to finish its round")]
     [InlineData("onebit_adam", "availability={ kind: on-off, on: 1h, off: 1h }", "availability: onebit_adam needs every selected client to finish its round")]
-    [InlineData("dfedavg", "schedule.kind=rounds", "schedule: this setting needs an algorithm with a server, but dfedavg is decentralised")]
+    [InlineData("dfedavg", "schedule.kind=rounds", "schedule: this setting is not supported with dfedavg, which is decentralised; remove it")]
     [InlineData("dfedavg", "network={ kind: constant, up: 1Mbit, down: 1Mbit, server: { up: 1Mbit } }", "network.server: this setting needs an algorithm with a server, but dfedavg is decentralised")]
     [InlineData("fedavg", "schedule={ over_selection: 1.5 }", "schedule.over_selection: this setting needs a fixed number of clients per round; use participation: { kind: uniform }")]
     [InlineData("fedavg", "schedule={ deadline: 1s, tolerate: { slowness: 1, at_most: 1 } }", "schedule.tolerate: cannot be combined with wait_for or deadline")]
