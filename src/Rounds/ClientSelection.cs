@@ -37,7 +37,6 @@ internal abstract class ClientSelection(RunSetup setup, Workers workers) : Round
 
     public override void Load(BinaryReader from)
     {
-        Rounds.Clear();
         for (var left = from.ReadInt32(); left > 0; left--)
             Rounds.Add([.. Enumerable.Range(0, from.ReadInt32()).Select(_ => from.ReadInt32())]);
     }

@@ -56,13 +56,10 @@ internal sealed class NodeThreads(RunSetup setup, Workers workers) : ThreadExecu
         progress.Gradients += GradientCounter.Total - before;
         progress.Digest = mixed.Digest;
         progress.State.Replace(state, mixed.Row);
-        foreach (var (from, _, message) in inbox)
+        foreach (var (from, _, message) in inbox.Where(inbound => inbound.From != node))
         {
-            if (from != node)
-            {
-                progress.BytesDown += message.Length;
-                Interlocked.Add(ref _nodes[from].BytesUp, message.Length);
-            }
+            progress.BytesDown += message.Length;
+            Interlocked.Add(ref _nodes[from].BytesUp, message.Length);
         }
 
         Array.ForEach(messages, message => message.Dispose());

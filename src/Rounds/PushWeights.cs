@@ -16,9 +16,6 @@ internal sealed class PushWeights(RunSetup setup) : RoundExtension
         IsIn = run => AlgorithmSetup.EntryOf(run.Experiment).IsPushSum,
     };
 
-    /// <summary>Returns null unless the experiment's algorithm has such weights.</summary>
-    public static PushWeights? Create(RunSetup setup) => Smallest.IsIn(setup) ? new(setup) : null;
-
     public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)
     {
         foreach (var wave in GossipPlan.ForPhases(setup, round, outcome.Participants).Waves)

@@ -6,7 +6,7 @@ internal abstract class RoundExtension
     /// <summary>Advances the state by a finished or replayed round, and returns the outcome with this extension's values.</summary>
     public abstract RoundOutcome CompleteRound(int round, RoundOutcome outcome);
 
-    /// <summary>Writes the state to the extension's own block of a checkpoint.</summary>
+    /// <summary>Writes the state to the extension's own block of a checkpoint, from which a new instance loads it.</summary>
     public abstract void Save(BinaryWriter to);
 
     public abstract void Load(BinaryReader from);

@@ -8,15 +8,16 @@ internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecut
 {
     private readonly IExecutor _executor = executor;
     private readonly CommunicationPattern _pattern = CommunicationPattern.Create(setup);
+    private readonly PushWeights? _pushWeights = PushWeights.Smallest.IsIn(setup) ? new(setup) : null;
     private readonly ClientSelection? _selection = ClientSelection.Create(setup, workers);
 
-    public override ClientSchedule? Schedule => _pattern.Clock?.Schedule;
+    public override ClientSchedule? Schedule => (_pattern.Clock as ServerClock)?.Schedule;
 
     public override IReadOnlyList<int[]>? Selected => _selection?.Rounds;
 
     // In the order of their checkpoint blocks, so new ones go last.
     private RoundExtension[] Extensions =>
-        field ??= [.. new RoundExtension?[] { _pattern.Clock, _selection, PushWeights.Create(Setup) }.OfType<RoundExtension>()];
+        field ??= [.. new RoundExtension?[] { _pattern.Clock, _selection, _pushWeights }.OfType<RoundExtension>()];
 
     public override async ValueTask<RoundOutcome> RunAsync(int round, CancellationToken cancellation)
     {

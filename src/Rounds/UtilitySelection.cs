@@ -10,7 +10,7 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
     private readonly List<double[]> _reports = [];
     private double[] _pending = [];
 
-    private OortSelector Selector { get => field ??= new(oort, _samples, _durations); set; }
+    private OortSelector Selector => field ??= new(oort, _samples, _durations);
 
     // Real clients observe their losses while they train. Here they are computed first, before the server changes the model.
     public override int[] Select(int round, IModels models)
@@ -30,7 +30,8 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
     {
         // A replayed round brings its utilities.
         var utilities = outcome.Utilities ?? _pending;
-        Report(outcome.Participants, utilities);
+        _reports.Add(utilities);
+        Selector.Report(outcome.Participants, utilities);
         return base.CompleteRound(round, outcome with { Utilities = utilities });
     }
 
@@ -43,10 +44,9 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
     public override void Load(BinaryReader from)
     {
         base.Load(from);
-        _reports.Clear();
-        Selector = new(oort, _samples, _durations);
-        foreach (var participants in Rounds)
-            Report(participants, Array.ConvertAll(participants, _ => from.ReadDouble()));
+        _reports.AddRange(Rounds.Select(participants => Array.ConvertAll(participants, _ => from.ReadDouble())));
+        foreach (var (participants, utilities) in Rounds.Zip(_reports))
+            Selector.Report(participants, utilities);
     }
 
     private static long[] DurationsOf(RunSetup setup)
@@ -55,11 +55,5 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
             return new long[setup.Clients];
         var (up, down) = DryRun.Measure(setup).Rounds[0].First;
         return [.. Enumerable.Range(0, setup.Clients).Select(i => times.OfTypicalDispatch(i, down, up + RoundOutcome.BytesOfLoss))];
-    }
-
-    private void Report(int[] participants, double[] utilities)
-    {
-        _reports.Add(utilities);
-        Selector.Report(participants, utilities);
     }
 }

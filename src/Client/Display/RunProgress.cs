@@ -16,9 +16,6 @@ internal sealed class RunProgress(PlanView plan)
 
     public RoundCost Cost { get; private set; } = RoundCost.Zero;
 
-    /// <summary>Bytes of all messages.</summary>
-    public long Bytes => (long)Cost.SumBytes(plan.IsDecentralised);
-
     public double? TrainLoss { get; private set; }
 
     public double? TestLoss { get; private set; }
@@ -50,7 +47,7 @@ internal sealed class RunProgress(PlanView plan)
         $"accuracy {NumberFormat.Percent(Accuracy)}, "
         + string.Concat(ClientAccuracies.Select(one => $"{one.Measure.Title} {NumberFormat.Percent(one.Value)}, "))
         + $"loss {NumberFormat.Number(TrainLoss ?? TestLoss)}, "
-        + $"{NumberFormat.Bytes(Bytes)}, {Speed}, {NumberFormat.Duration(Left)} left";
+        + $"{NumberFormat.Bytes((long)Cost.SumBytes(plan.IsDecentralised))}, {Speed}, {NumberFormat.Duration(Left)} left";
 
     /// <summary>Adds a finished round; values that were not evaluated keep their last value.</summary>
     public void Add(RoundRecord round)

@@ -73,9 +73,6 @@ public sealed record RunSetup
     /// <summary>Whether the participants depend on what clients report during training.</summary>
     internal bool SelectsByReports => Participation is ILossParticipation or GuidedParticipation && Time is not { TakesAll: false };
 
-    /// <summary>The messages between workers if the algorithm defines them itself; otherwise null.</summary>
-    internal WorkerExchange? Exchange => Problem.Exchange;
-
     /// <summary>Creates a new schedule for asynchronous nodes; null if the nodes run in synchronous rounds.</summary>
     internal Func<ExchangeSchedule>? NewExchanges { get; init; }
 
@@ -173,9 +170,11 @@ public sealed record RunSetup
     internal int[] SelectClients(int round, long start) =>
         Time?.AvailableNodes?.At(round, start).Participants ?? Participation.Participants(round);
 
-    /// <summary>Returns what the experiment assigns to each client, as columns of clients.csv.</summary>
-    internal IEnumerable<(string Name, Func<int, double> ValueOf)> ListClientProperties()
+    /// <summary>Returns what the experiment or the trained model assigns to each client, as columns of clients.csv.</summary>
+    internal IEnumerable<(string Name, Func<int, IFormattable> ValueOf)> ListClientProperties(Vector model)
     {
+        if (LearnedWeights.Read(Architecture.Layout, model) is { } weights)
+            yield return ("learned_weight", client => weights[client]);
         if (Problem.SubModels is { } subModels)
             yield return ("width", client => subModels[client].Width);
         if (Data.Groups is { } groups)

@@ -3,14 +3,14 @@ namespace Starling.Rounds.Communication;
 /// <summary>Clients aggregate among themselves, by <c>network.all_reduce</c> or by the algorithm's own exchange.</summary>
 internal sealed class CollectivePattern(RunSetup setup) : ServerPattern(setup)
 {
-    private readonly AllReduce _steps = setup.Time?.AllReduce ?? AllReduce.From(setup.Experiment.Algorithm.Name, setup.Exchange!.Steps);
+    private readonly AllReduce _steps = setup.Time?.AllReduce ?? AllReduce.From("own", setup.Problem.Exchange!.Steps);
     private RoundOutcome? _previous;
 
     public static RoundColumn BytesBetweenNodes { get; } = new(
         "BytesBetweenNodes", Unit.Bytes, "The part of bytes_up that leaves a node, summed over all nodes")
     {
-        IsIn = run => run.Exchange is not null,
-        Measure = round => round.Setup.Exchange?.BetweenNodes,
+        IsIn = run => run.Problem.Exchange is not null,
+        Measure = round => round.Setup.Problem.Exchange?.BetweenNodes,
     };
 
     public override RoundOutcome RouteMessages(int round, RoundOutcome outcome)

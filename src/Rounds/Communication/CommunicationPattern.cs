@@ -4,7 +4,7 @@ namespace Starling.Rounds.Communication;
 internal abstract class CommunicationPattern(RunSetup setup)
 {
     /// <summary>The clock that times finished rounds. Null if time is not simulated, or if a schedule drives the rounds.</summary>
-    public virtual RoundClock? Clock => null;
+    public virtual RoundExtension? Clock => null;
 
     protected RunSetup Setup => setup;
 

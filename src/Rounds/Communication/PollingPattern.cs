@@ -3,14 +3,12 @@ namespace Starling.Rounds.Communication;
 /// <summary>Clients send reports for client selection: either polled candidates before the round, or participants after it.</summary>
 internal sealed class PollingPattern(RunSetup setup) : ServerPattern(setup)
 {
-    private int[] AllClients => field ??= [.. Enumerable.Range(0, Setup.Clients)];
-
     public override RoundOutcome RouteMessages(int round, RoundOutcome outcome)
     {
         // Every candidate receives the dense model once. A replayed round already lists those downloads.
         if (Setup.Participation is ILossParticipation policy && outcome.BroadcastBytes is { } modelBytes)
         {
-            var candidates = policy.Candidates(round) ?? AllClients;
+            var candidates = policy.Candidates(round) ?? [.. Enumerable.Range(0, Setup.Clients)];
             outcome = outcome with { Receivers = candidates, BytesDown = [.. Enumerable.Repeat(modelBytes, candidates.Length)] };
         }
 

@@ -3,7 +3,7 @@ namespace Starling.Rounds.Communication;
 /// <summary>A server sends the model to the participants, and waits for all their updates.</summary>
 internal class ServerPattern(RunSetup setup) : CommunicationPattern(setup)
 {
-    public override RoundClock? Clock { get; } = setup.Time is { } time ? new ServerClock(setup, time) : null;
+    public override ServerClock? Clock { get; } = setup.Time is { } time ? new ServerClock(setup, time) : null;
 
     public override RoundOutcome PredictRound(int round, DryMessages messages)
     {

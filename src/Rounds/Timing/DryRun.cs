@@ -17,7 +17,7 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     public Func<int, Messages>? OfClient { get; private init; }
 
     /// <summary>Whether all participants of a round have the same lengths, whatever they have seen.</summary>
-    public bool IsAlikeForAll => OfClient is null && Rounds.All(round => round.IsAlikeForAll);
+    public bool IsAlikeForAll => OfClient is null && Rounds.All(round => round.First == round.InStep && round.Returning == round.InStep);
 
     /// <summary>Whether a round without a recorded update leaves the length of the next broadcast unchanged.</summary>
     public bool IgnoresEmptyRounds { get; init; }
@@ -249,7 +249,4 @@ internal sealed record DryRound(int Round, Messages First, Messages InStep, Mess
 
     /// <summary>Length of the broadcast if the previous round had no participants, or null if that makes no difference.</summary>
     public int? DownAfterEmptyRound { get; init; }
-
-    /// <summary>Whether it makes no difference what a participant has seen.</summary>
-    public bool IsAlikeForAll => First == InStep && InStep == Returning;
 }

@@ -22,9 +22,10 @@ internal sealed class DrySchedule(RunSetup setup, DryRun lengths, ISchedule? sch
     /// <summary>
     /// Whether the share of the aggregations that a client is in follows from its speed alone, and not from the number of rounds.
     /// </summary>
-    public double[]? RegularShares => lengths.Rounds.All(round => round.IsAlikeForAll && round.First == lengths.Rounds[0].First)
-        ? _schedule.Shares(lengths.Rounds[0].First.Down, lengths.Rounds[0].First.Up)
-        : null;
+    public double[]? RegularShares =>
+        lengths.Rounds.SelectMany(round => new[] { round.First, round.InStep, round.Returning }).Distinct().ToArray() is [var only]
+            ? _schedule.Shares(only.Down, only.Up)
+            : null;
 
     /// <summary>Returns the share of the aggregations so far that each client is in, shape (N).</summary>
     public double[] ComputeShares(int rounds) => RegularShares ?? Array.ConvertAll(_counts, count => (double)count / rounds);
@@ -61,10 +62,8 @@ internal sealed class DrySchedule(RunSetup setup, DryRun lengths, ISchedule? sch
         {
             _messages.RecordUpdate(update.Client, update.Version + 1, aggregation.Version + 1);
             _counts[update.Client]++;
+            Abandon(update.Client, update.Version);
         }
-
-        foreach (var (version, count) in aggregation.Updates.CountBy(update => update.Version))
-            Release(version, count);
 
         return aggregation;
     }
@@ -85,11 +84,10 @@ internal sealed class DrySchedule(RunSetup setup, DryRun lengths, ISchedule? sch
 
     long? IScheduledWork.Length(int client, int version) => _uploads[client];
 
-    void IScheduledWork.Abandon(int client, int version) => Release(version, 1);
-
-    private void Release(int version, int count)
+    /// <summary>Ends a client's use of a model version, whether or not its update was aggregated.</summary>
+    public void Abandon(int client, int version)
     {
-        if ((_users[version] -= count) == 0)
+        if (--_users[version] == 0)
             _users.Remove(version);
     }
 }

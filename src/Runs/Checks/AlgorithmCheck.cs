@@ -51,14 +51,13 @@ internal sealed class AlgorithmCheck(Experiment experiment)
     {
         { AsksForLosses: true } => ("Clients compute only losses, as the algorithm's entry declares.", done.Gradients == 0 ? null
             : $"clients computed {done.Gradients} per-sample gradients; remove AsksForLosses from the algorithm's entry."),
-        _ when done.Gradients == 0 && done.CallsOf(Interrupted) > 0 =>
+        _ when done.Gradients == 0 =>
             ("Clients compute only losses or gradients that cannot be observed, which simulated time does not count.", null),
         { HasUnevenWork: true } or { IsAsynchronous: true } =>
             ("Client work is not determined by samples and steps, as the algorithm's entry declares.", null),
         _ when experiment.Bilevel is not null =>
             ("Bilevel steps also compute gradients on upper-level samples, which simulated time only approximates.", null),
         { NeedsLayer: not null } => ("Clients also evaluate layers of other models, which simulated time only approximates.", null),
-        _ when done.CallsOf(Interrupted) == 0 => ("Clients compute no gradient that Starling can observe, so none is counted.", null),
         _ => ("Clients compute as many gradients as the algorithm's entry declares, so simulated time is correct.",
             done.Gradients == done.ExpectedGradients ? null
             : new LocalWork(experiment).DescribeMismatch(done.Gradients, done.ExpectedGradients)),

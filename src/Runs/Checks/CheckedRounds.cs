@@ -26,20 +26,14 @@ internal sealed class CheckedRounds
     /// <returns>The fingerprint of all states after it.</returns>
     public string Run(int round)
     {
-        var outcome = RunObserved(round, int.MaxValue)!;
+        var outcome = RunUntil(round, int.MaxValue)!;
         Gradients += outcome.Gradients.Sum();
         ExpectedGradients += GradientColumns.CountDeclared(_setup, outcome);
         return outcome.StateHash;
     }
 
-    /// <summary>Runs a round until a gradient or a loss is asked for so often, and gives it up there.</summary>
-    public void RunUntil(int round, int calls) => RunObserved(round, calls);
-
-    public void Save(string path) => new CheckpointStore(path, _rounds.Tables).Save(_rounds.Save);
-
-    public void Load(string path) => new CheckpointStore(path, _rounds.Tables).Load(_rounds.Load);
-
-    private RoundOutcome? RunObserved(int round, int lastCall)
+    /// <summary>Runs a round until a gradient or a loss is asked for so often, and then gives it up and returns null.</summary>
+    public RoundOutcome? RunUntil(int round, int lastCall)
     {
         _calls[round] = 0;
         GradientCounter.Observer = () =>
@@ -60,4 +54,8 @@ internal sealed class CheckedRounds
             GradientCounter.Observer = null;
         }
     }
+
+    public void Save(string path) => new CheckpointStore(path, _rounds.Tables).Save(_rounds.Save);
+
+    public void Load(string path) => new CheckpointStore(path, _rounds.Tables).Load(_rounds.Load);
 }

@@ -88,7 +88,7 @@ internal static class PlanRows
     private static string Bytes(TrafficPlan traffic, RunSetup setup, RunPlan plan)
     {
         var everyRound = plan.Prediction.VariesByRound ? "per round on average" : "per round";
-        var betweenNodes = setup.Exchange is { } exchange ? $", {NumberFormat.Bytes(exchange.BetweenNodes)} of it between nodes" : "";
+        var betweenNodes = setup.Problem.Exchange is { } exchange ? $", {Bytes(exchange.BetweenNodes)} of it between nodes" : "";
         if (setup.Experiment.UsesCollectives)
         {
             return $"{NumberFormat.Bytes(traffic.MessageUp)} from each client to others, {Bytes(traffic.RoundUp)} {everyRound}"

@@ -1,5 +1,3 @@
-using Starling.Training.Objectives.Levels;
-
 namespace Starling.Runs.Results;
 
 /// <summary>
@@ -15,7 +13,7 @@ internal static class ClientsCsv
     public static void Write(string path, RunSoFar run)
     {
         var (setup, totals, rounds, schedule) = (run.Setup, run.Totals, run.Records.Count, run.Schedule);
-        var more = OptionalColumns(run).ToArray();
+        var more = setup.ListClientProperties(run.Models.Model).ToArray();
         using var file = new AtomicFile(path);
         using (var writer = new StreamWriter(file.Stream, leaveOpen: true) { NewLine = "\n" })
         {
@@ -26,19 +24,12 @@ internal static class ClientsCsv
             foreach (var client in setup.Clients <= MaxListed ? Enumerable.Range(0, setup.Clients) : totals.Participants)
             {
                 var times = schedule is null ? "," : Timing(client, schedule, (double)totals.Of(client).Rounds / rounds);
-                writer.WriteLine(Row(client, setup, totals, rounds) + times + string.Concat(more.Select(c => "," + c.Of(client))));
+                var properties = more.Select(column => "," + column.ValueOf(client).ToString(null, CultureInfo.InvariantCulture));
+                writer.WriteLine(Row(client, setup, totals, rounds) + times + string.Concat(properties));
             }
         }
 
         file.Commit();
-    }
-
-    private static IEnumerable<(string Name, Func<int, string> Of)> OptionalColumns(RunSoFar run)
-    {
-        if (LearnedWeights.Read(run.Setup.Architecture.Layout, run.Models.Model) is { } weights)
-            yield return ("learned_weight", client => weights[client].ToString("R", CultureInfo.InvariantCulture));
-        foreach (var (name, valueOf) in run.Setup.ListClientProperties())
-            yield return (name, client => valueOf(client).ToString("R", CultureInfo.InvariantCulture));
     }
 
     private static IEnumerable<string> ClassCounts(int client, RunSetup setup) => setup.IsExternal(client)

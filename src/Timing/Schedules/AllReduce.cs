@@ -47,9 +47,7 @@ internal sealed record AllReduce(string Word, int Steps, Func<int, int, long[], 
     /// <summary>Returns the pattern of an algorithm's own steps, whose lengths are fixed.</summary>
     public static AllReduce From(string name, IReadOnlyList<ExchangeStep> steps) => new(name, steps.Count, (step, i, _) => steps[step](i));
 
-    /// <summary>Bytes that all clients send together in a round.</summary>
-    /// <param name="length">Length of each client's vector in bytes.</param>
-    /// <param name="clients">Number of clients N.</param>
+    /// <summary>Bytes that all clients send together in a round, if each client's vector has the same length in bytes.</summary>
     public long BytesOfAll(long length, int clients) => CountBytes([.. Enumerable.Repeat(length, clients)]).Sent.Sum();
 
     /// <summary>Returns the bytes that each client sends and receives in a round, given the length of each client's vector.</summary>
