@@ -1,5 +1,3 @@
-using Starling.Rounds.Communication;
-
 namespace Starling.Server.Rounds;
 
 /// <summary>Makes the files of an experiment's run directory, and stores what is wanted of them.</summary>

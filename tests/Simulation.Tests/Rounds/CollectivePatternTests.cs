@@ -1,4 +1,4 @@
-namespace Starling.Simulation.Tests.Rounds.Communication;
+namespace Starling.Simulation.Tests.Rounds;
 
 /// <summary>All-reduce among six workers with 650 parameters.</summary>
 public sealed class CollectivePatternTests : IDisposable

@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>Clients send reports for client selection: either polled candidates before the round, or participants after it.</summary>
 internal sealed class PollingPattern(RunSetup setup) : ServerPattern(setup)

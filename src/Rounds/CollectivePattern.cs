@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>Clients aggregate among themselves, by <c>network.all_reduce</c> or by the algorithm's own exchange.</summary>
 internal sealed class CollectivePattern(RunSetup setup) : ServerPattern(setup)

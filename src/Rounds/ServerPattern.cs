@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>A server sends the model to the participants, and waits for all their updates.</summary>
 internal class ServerPattern(RunSetup setup) : CommunicationPattern(setup)

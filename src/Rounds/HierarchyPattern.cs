@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>Clients talk to their edge server. In cloud rounds, every edge server also exchanges a model with the cloud.</summary>
 internal sealed class HierarchyPattern(RunSetup setup, Hierarchy hierarchy) : ServerPattern(setup)

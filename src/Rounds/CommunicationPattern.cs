@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>Who sends messages to whom. An instance serves one pass over the rounds, by the engine or by a plan. Not thread-safe.</summary>
 internal abstract class CommunicationPattern(RunSetup setup)

@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>A server whose schedule decides which clients receive the model, and which updates are aggregated.</summary>
 internal sealed class ScheduledPattern(RunSetup setup) : CommunicationPattern(setup)

@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>Nodes send to their neighbours, in synchronous phases or in asynchronous pairs.</summary>
 internal sealed class GossipPattern(RunSetup setup) : CommunicationPattern(setup)

@@ -1,4 +1,4 @@
-namespace Starling.Rounds.Communication;
+namespace Starling.Rounds;
 
 /// <summary>A server that learns only the sum. The messages of the protocol replace the uploads.</summary>
 internal sealed class SecurePattern(RunSetup setup, SecureRounds secure) : ServerPattern(setup)
