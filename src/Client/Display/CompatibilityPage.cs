@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Starling.Client.Display;
 
-/// <summary>Generates docs/compatibility.md by validating a small experiment for each algorithm and feature.</summary>
+/// <summary>Generates docs/compatibility.md by loading a small experiment for each algorithm and feature.</summary>
 internal static class CompatibilityPage
 {
     private const string Head =
@@ -21,6 +21,7 @@ internal static class CompatibilityPage
     private const string BaseExperiment =
         """
         rounds: 5
+        device: cpu
         data: { source: digits, clients: 8 }
         model: { kind: mlp, hidden: [16] }
         local: { steps: 2, batch_size: 16, learning_rate: 0.1 }
@@ -29,7 +30,7 @@ internal static class CompatibilityPage
     private const string Devices = "devices={ kind: durations, seconds: [1, 1, 1, 1, 2, 2, 2, 2] }";
 
     /// <summary>The columns. The last assignment selects the feature, and the others are its prerequisites.</summary>
-    public static IReadOnlyList<(string Title, string[] Sets)> Features { get; } =
+    private static IReadOnlyList<(string Title, string[] Sets)> Features { get; } =
     [
         ("Sampling", ["participation={ kind: bernoulli, probability: 0.5 }"]),
         ("Selection by loss", ["participation={ kind: power-of-choice, count: 4 }"]),
@@ -53,12 +54,13 @@ internal static class CompatibilityPage
 
     public static string Render(Catalogue catalogue)
     {
+        var data = new RecentSource();
         var page = new StringBuilder(Head);
         AppendRow(page, ["Algorithm", .. Features.Select(feature => feature.Title)]);
         AppendRow(page, Enumerable.Repeat("---", Features.Count + 1));
         foreach (var entry in catalogue.Algorithms)
         {
-            var cells = Features.Select(feature => TryCombine(catalogue, entry, feature.Sets) is null ? "–" : "yes");
+            var cells = Features.Select(feature => IsAccepted(catalogue, entry, feature.Sets, data) ? "yes" : "–");
             AppendRow(page, [$"[`{entry.Name}`](algorithms/{entry.Name}.md)", .. cells]);
         }
 
@@ -68,19 +70,20 @@ internal static class CompatibilityPage
         return page.ToString();
     }
 
-    /// <summary>Returns the experiment of a cell, or null if it is rejected.</summary>
-    public static Experiment? TryCombine(Catalogue catalogue, AlgorithmEntry entry, string[] feature)
+    // Some combinations are rejected only when the model is loaded.
+    private static bool IsAccepted(Catalogue catalogue, AlgorithmEntry entry, string[] feature, RecentSource data)
     {
         List<string> sets = [.. AlgorithmPages.Sets(entry), .. feature];
         if (entry.Options.Any(option => option.Name == "weighting" && option.Words.Contains("uniform")))
             sets.Add("algorithm.weighting=uniform");
         try
         {
-            return ExperimentFile.Parse(BaseExperiment, "combination.yaml", sets, catalogue);
+            ExperimentSetup.Load(ExperimentFile.Parse(BaseExperiment, "combination.yaml", sets, catalogue) with { Recent = data });
+            return true;
         }
         catch (InputException)
         {
-            return null;
+            return false;
         }
     }
 
