@@ -2,8 +2,8 @@ namespace Starling.Algorithms.Runtime;
 
 /// <summary>
 /// The server's end of <c>compression.down</c>: it keeps x̂, the model that clients in step hold, and sends
-/// q = C(x − x̂); then x̂ ← x̂ + q. The first message is dense, with x̂ = x. The difference contains all earlier compression errors, so only
-/// runs without the correction <c>downlink-feedback</c> also keep an error e.
+/// q = C(x − x̂); then x̂ ← x̂ + q. The first message is dense, with x̂ = x. The difference contains all earlier compression errors,
+/// so only runs without the correction <c>downlink-feedback</c> also keep an error e.
 /// </summary>
 internal sealed class Downlink(Link link, Vector? held, Vector? error, RandomKey key)
 {

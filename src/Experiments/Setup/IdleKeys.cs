@@ -9,7 +9,7 @@ internal static class IdleKeys
     [
         .. OfAugmentation(setup.Experiment.Data.Augment), .. OfModel(setup), .. OfLocal(setup.Experiment), .. OfSchedule(setup.Experiment),
         .. OfCompressor("up", setup.Experiment.Compression.Up), .. OfCompressor("down", setup.Experiment.Compression.Down),
-        .. OfEvaluation(setup), .. OfClusters(setup), .. SamplingSetup.ListNotes(setup),
+        .. OfEvaluation(setup), .. OfClusters(setup), .. DescribeStateOutput(setup), .. SamplingSetup.ListNotes(setup),
     ];
 
     private static string Idle(string key, string cause) => $"{key}: has no effect, because {cause}";
@@ -71,6 +71,16 @@ internal static class IdleKeys
             yield return Idle("local.schedule.step_size", $"the run ends after {length} {unit}");
         if (schedule.List<int>("milestones")?.All(milestone => milestone >= length) == true)
             yield return Idle("local.schedule.milestones", $"the run ends after {length} {unit}");
+    }
+
+    private static IEnumerable<string> DescribeStateOutput(RunSetup setup)
+    {
+        if (!setup.Experiment.Output.State || setup.Runtime.Federated is { ReportsState: true })
+            yield break;
+        var name = setup.Experiment.Algorithm.Name;
+        yield return setup.IsGossip
+            ? Idle("output.state", $"{name} is decentralised and reports no state; output.trajectory saves the nodes' models")
+            : $"output.state: {name} reports no state, so state.npz has no arrays unless local training reports some, such as local_rate";
     }
 
     private static IEnumerable<string> OfCompressor(string direction, CompressorSection compressor)

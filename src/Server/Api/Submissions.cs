@@ -106,7 +106,9 @@ internal sealed class Submissions(
         return new(files.Text, experiment.Name, experiment.Rounds, time.GetUtcNow(), [])
         {
             Resolved = loaded.Resolved,
-            Version = archive is null ? Submission.VersionFor(setup) : Math.Max(Submission.VersionFor(setup) ?? 1, Submission.VersionWithCode),
+            Version = archive is null
+                ? Submission.VersionFor(setup)
+                : Math.Max(Submission.VersionFor(setup) ?? 1, Submission.VersionWithCode),
             Algorithm = experiment.Algorithm.Name,
             Program = program?.CodeHash,
             ProgramName = program?.Name,

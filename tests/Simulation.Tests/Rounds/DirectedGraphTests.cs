@@ -89,7 +89,7 @@ public sealed class DirectedGraphTests : IDisposable
 
     [Theory]
     [InlineData("sgp")]
-    [InlineData("choco_sgd")]
+    [InlineData("gradient_tracking")]
     public void NodesThatGoOffline_AreReplayedByTheirTrace_AndPlannedExactly(string algorithm)
     {
         var graph = Graph("edges", algorithm == "sgp" ? Unbalanced : Ring);
