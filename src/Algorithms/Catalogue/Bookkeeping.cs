@@ -17,4 +17,7 @@ internal enum Bookkeeping
 
     /// <summary>A node keeps a sum of all messages that its neighbours have ever sent.</summary>
     SumsMessages = 8,
+
+    /// <summary>The server derives a client's change of state from its own current state, which a stale client has not seen.</summary>
+    DerivesStateChange = 16,
 }

@@ -58,6 +58,14 @@ internal static class BookkeepingSetup
                 + "the accuracy; use 32, or a secure_aggregation.range close to the largest element of a gradient";
         }
 
+        if (CanBeStale(experiment) && Declares(experiment, Bookkeeping.DerivesStateChange))
+        {
+            yield return $"schedule: with stale updates, the server's control variate of {name} drifts from the mean of the clients', "
+                + "which biases the result; use synchronous rounds, or scaffold";
+        }
+
+        foreach (var note in DescribeGrowingErrors(setup))
+            yield return note;
         var isPlugIn = AlgorithmSetup.EntryOf(experiment).Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
         if (isPlugIn && WeighsStaleUpdates(experiment) && setup.Runtime.HasClientState)
         {
@@ -66,8 +74,32 @@ internal static class BookkeepingSetup
         }
     }
 
+    // An error that is fed back shrinks only if it is smaller than the compressed vector.
+    private static IEnumerable<string> DescribeGrowingErrors(RunSetup setup)
+    {
+        var experiment = setup.Experiment;
+        List<(string Direction, CompressorSection Section)> links = [("down", experiment.Compression.Down)];
+        var isBuiltIn = AlgorithmSetup.EntryOf(experiment).Compression == CompressionUse.Own;
+        if (isBuiltIn || experiment.Compression.Up.ErrorFeedback || Declares(experiment, Bookkeeping.FeedsErrorBack))
+            links.Add(("up", experiment.Compression.Up));
+
+        // Stochastic rounding of a dense vector to s levels has a squared relative error of about d/(6s²).
+        var levels = (int)Math.Ceiling(Math.Sqrt(setup.Problem.Layout.Dim / 6.0));
+        const string problem = "the compression error can exceed the vector and is fed back, so training may diverge";
+        foreach (var (direction, section) in links)
+        {
+            if (section.Kind == "qsgd" && section.Options.Integer("levels") < levels)
+                yield return $"compression.{direction}.levels: {problem}; use at least {2 * levels} levels for this model";
+            if (section.Kind == "sign" && section.Options["scale"] is "l2")
+                yield return $"compression.{direction}.scale: {problem}; use l1";
+        }
+    }
+
     private static bool WeighsStaleUpdates(Experiment experiment) =>
-        experiment.Schedule is { Staleness.Kind: not "none" } schedule && (schedule.Kind != "rounds" || schedule.Options["late"] is "use");
+        experiment.Schedule is { Staleness.Kind: not "none" } && CanBeStale(experiment);
+
+    private static bool CanBeStale(Experiment experiment) =>
+        experiment.Schedule is { } schedule && (schedule.Kind != "rounds" || schedule.Options["late"] is "use");
 
     private static bool Declares(Experiment experiment, Bookkeeping relation) =>
         AlgorithmSetup.EntryOf(experiment).BookkeepingOf(experiment.Algorithm.Options).HasFlag(relation);

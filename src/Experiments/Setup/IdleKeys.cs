@@ -9,7 +9,7 @@ internal static class IdleKeys
     [
         .. OfAugmentation(setup.Experiment.Data.Augment), .. OfModel(setup), .. OfLocal(setup.Experiment), .. OfSchedule(setup.Experiment),
         .. OfCompressor("up", setup.Experiment.Compression.Up), .. OfCompressor("down", setup.Experiment.Compression.Down),
-        .. OfEvaluation(setup), .. OfClusters(setup), .. DescribeStateOutput(setup), .. SamplingSetup.ListNotes(setup),
+        .. OfEvaluation(setup), .. OfClusters(setup), .. DescribeStateOutput(setup), .. IdleTimingKeys.CollectNotes(setup), .. SamplingSetup.ListNotes(setup),
     ];
 
     private static string Idle(string key, string cause) => $"{key}: has no effect, because {cause}";

@@ -45,7 +45,8 @@ public sealed record RunPlan(
     public static RunPlan Of(RunSetup setup)
     {
         var dry = DryRun.Measure(setup);
-        var time = setup.Time is null or { IsReal: true } ? null : TimePlan.Of(setup);
+        var hasClock = setup is { Time.IsReal: false } or { Time: null, NewExchanges: not null };
+        var time = hasClock ? TimePlan.Of(setup) : null;
         var traffic = new Traffic(setup, dry, time?.Rounds ?? setup.Experiment.Rounds);
         return new(
             SumProbabilities(setup) ?? traffic.MeanParticipants,

@@ -64,7 +64,8 @@ internal static class FeatureCatalogue
         var extras = _values.GetValueOrDefault($"{path}[{kind?.Name}]") ?? [];
         if (extras is [LeftOut])
             return null;
-        string[] alternatives = [.. section.ExactlyOne.Take(1).Concat(kind?.ExactlyOne.Take(1) ?? []).SelectMany(names => names)];
+        var alternatives = section.ExactlyOne.Concat(kind?.ExactlyOne ?? [])
+            .FirstOrDefault(names => _values.GetValueOrDefault($"{path}.{names[0]}") is not [LeftOut]) ?? [];
         List<string> entries = kind is null ? [] : [$"{section.Selector}: {kind.Name}"];
         foreach (var key in section.Keys.Concat(kind?.Options ?? []))
         {

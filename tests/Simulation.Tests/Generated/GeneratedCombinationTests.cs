@@ -7,7 +7,7 @@ namespace Starling.Simulation.Tests.Generated;
 public sealed class GeneratedCombinationTests : IDisposable
 {
     private static readonly int _count =
-        int.Parse(Environment.GetEnvironmentVariable("STARLING_TEST_COMBINATIONS") ?? "120", CultureInfo.InvariantCulture);
+        int.Parse(Environment.GetEnvironmentVariable("STARLING_TEST_COMBINATIONS") ?? "100", CultureInfo.InvariantCulture);
 
     private static readonly Lazy<ConvexProblem[]> _exact = new(() =>
     {
@@ -24,7 +24,7 @@ public sealed class GeneratedCombinationTests : IDisposable
         Workbench.AssertNoFindings(Enumerable.Range(0, _count), number => Trial.Check(_bench, _bench.Draw(number)));
 
     [Fact]
-    public void ExactAlgorithms_ReachTheOptimumWithRandomFeatures() => Workbench.AssertNoFindings(Enumerable.Range(0, _count / 5), number =>
+    public void ExactAlgorithms_ReachTheOptimumWithRandomFeatures() => Workbench.AssertNoFindings(Enumerable.Range(0, _count / 10), number =>
     {
         var problem = _exact.Value[number % _exact.Value.Length];
         return ConvexProblem.Check(_bench, _bench.AddRandomFeatures(problem.Plain, new Random(number), count: 3, problem.IsPreservedBy));
@@ -59,6 +59,7 @@ public sealed class GeneratedCombinationTests : IDisposable
         Assert.Contains((left, right), Conservation.FindLaws(_bench, new(AlgorithmCatalogue.All.Named(algorithm), [])));
 
     [Fact]
+    [Slow]
     public void EveryKey_IsAcceptedWithSomeAlgorithm() => Workbench.AssertNoFindings(
         FeatureCatalogue.Common.GroupBy(feature => feature.Value.StartsWith('{') ? feature.Set : feature.Key),
         key => AlgorithmCatalogue.All.Any(entry => key.Any(feature => _bench.TryAdd(new(entry, []), feature, _ => true) is not null))

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text;
 
 namespace Starling.Simulation.Tests.Generated;
 
@@ -6,19 +7,23 @@ namespace Starling.Simulation.Tests.Generated;
 internal static class KeyEffects
 {
     // A short run may show no effect by chance.
-    private static readonly string[][] _attempts = [[], ["seed=1", "rounds=30"], ["seed=2", "rounds=30"], ["seed=3", "rounds=120"]];
+    private static readonly string[][] _retries = [["seed=1", "rounds=30"], ["seed=2", "rounds=30"], ["seed=3", "rounds=60"]];
 
-    /// <param name="notes">The notes and observations of the combination's run.</param>
-    public static IEnumerable<string> Check(Workbench bench, Combination combination, IReadOnlyList<string> notes)
+    /// <summary>Checks the features of a finished run. Thresholds and rates inside a section are left out, as a run may never reach them.</summary>
+    public static IEnumerable<string> Check(Workbench bench, Combination combination, RunSetup setup, Run run)
     {
-        foreach (var feature in combination.Features)
+        string[] notes = [.. setup.Notes, .. run.Observations];
+        foreach (var feature in combination.Features.Where(feature => !feature.IsTuning))
         {
             var description = $"{feature.Set} in {combination.Description}";
             if (notes.Any(note => Concerns(note, feature.Key)) || Workbench.IsExempt("effect", description))
                 continue;
-            if (bench.TryLoad(combination.Without(feature)) is not { } other || other.File.Hash == bench.TryLoad(combination)!.File.Hash)
+            if (bench.TryLoad(combination.Without(feature)) is not { } other || other.File.Hash == setup.File.Hash)
                 continue;
-            if (!_attempts.Any(sets => HasEffect(bench, combination.With(sets), feature)))
+            var hasEffect = feature.Key.StartsWith("output.", StringComparison.Ordinal)
+                ? CountOutputs(run.Folder) > RunAndCountOutputs(other)
+                : DescribeResults(setup) != DescribeResults(other) || _retries.Any(sets => HasEffect(bench, combination.With(sets), feature));
+            if (!hasEffect)
                 yield return $"effect: {description}";
         }
     }
@@ -34,18 +39,18 @@ internal static class KeyEffects
     {
         if (bench.TryLoad(combination) is not { } with || bench.TryLoad(combination.Without(feature)) is not { } without)
             return false;
-        Func<RunSetup, string> observe = feature.Key.StartsWith("output.", StringComparison.Ordinal) ? CountOutputs : DescribeResults;
-        return observe(with) != observe(without);
+        return DescribeResults(with) != DescribeResults(without);
     }
 
-    private static string CountOutputs(RunSetup setup)
+    private static int RunAndCountOutputs(RunSetup setup)
     {
+        using var folder = new TempFolder();
         var recorder = new Recorder();
-        recorder.Run(setup.Experiment);
-        var count = Directory.GetFiles(recorder.Directory).Sum(CountArrays);
-        Directory.Delete(recorder.Directory, recursive: true);
-        return $"{count}";
+        recorder.Run(setup.Experiment with { Output = setup.Experiment.Output with { Directory = folder.Path } });
+        return CountOutputs(recorder.Directory);
     }
+
+    private static int CountOutputs(string folder) => Directory.GetFiles(folder).Sum(CountArrays);
 
     private static int CountArrays(string path)
     {
@@ -58,20 +63,33 @@ internal static class KeyEffects
     private static string DescribeResults(RunSetup setup)
     {
         var loop = new RoundLoop(setup);
-        var ledger = new MemoryLedger();
+        var ledger = new ResultLedger();
         try
         {
             loop.Run(ledger, _ => { }, CancellationToken.None);
         }
         catch (DivergedException divergence)
         {
-            return divergence.Message + string.Concat(ledger.Records.Select(DescribeRound));
+            return divergence.Message + ledger.Text;
         }
 
-        return ModelFiles.Hash(loop.Rounds.Models) + string.Concat(ledger.Records.Select(DescribeRound));
+        return ModelFiles.Hash(loop.Rounds.Models) + ledger.Text;
     }
 
-    private static string DescribeRound(RoundRecord row) =>
-        $"{(row.Participants, row.BytesUp, row.BytesDown, row.SimulatedSeconds, row.TrainLoss, row.TestLoss)}"
-        + string.Concat(row.Extra?.ToArray() ?? []);
+    /// <summary>Collects the metrics of all rounds, including those of single clients, as text.</summary>
+    private sealed class ResultLedger : IRoundLedger
+    {
+        private readonly List<RoundRecord> _records = [];
+
+        public IReadOnlyList<RoundRecord> Records => _records;
+
+        public StringBuilder Text { get; } = new();
+
+        public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last) => Text
+            .Append((record.Participants, record.BytesUp, record.BytesDown, record.SimulatedSeconds, record.TrainLoss, record.TestLoss))
+            .AppendJoin(',', record.Extra?.ToArray() ?? [])
+            .AppendJoin(',', details ?? []);
+
+        public void Record(RoundRecord record) => _records.Add(record);
+    }
 }

@@ -16,7 +16,7 @@ internal static class Trial
                 .. CheckSavedModel(setup, run).Concat(CheckTime(setup, run)).Select(finding => $"{finding} in {combination.Description}"),
                 .. new CostAgreement(recorder).Check().Select(finding => $"{finding} in {combination.Description}"),
                 .. Conservation.Check(bench, combination),
-                .. KeyEffects.Check(bench, combination, [.. setup.Notes, .. run.Observations]),
+                .. KeyEffects.Check(bench, combination, setup, run),
             ];
         }
         catch (DivergedException)

@@ -27,7 +27,8 @@ internal sealed class Workbench : IDisposable
     [
         ("devices", Combination.Clock), ("weighting", "algorithm.weighting=uniform"), ("topology", "topology={ kind: ring }"),
         ("client_test_fraction", OwnTests), ("personalised", "evaluation.personalised=true"), ("wait_for", "schedule.wait_for=4"),
-        ("kind: uniform", "participation={ kind: uniform, count: 4 }"), ("network", Network),
+        ("kind: uniform", "participation={ kind: uniform, count: 4 }"), ("network.root", "network.all_reduce=star"),
+        ("all_reduce", "network.all_reduce=ring"), ("network", Network),
     ];
 
     private static readonly ILookup<string, Regex> _exemptions =
