@@ -79,7 +79,7 @@ internal sealed class TestSilo : IAsyncDisposable
     {
         var experiment = ExperimentFile.Parse(yaml, "test.yaml");
         var id = $"{experiment.Name}-{Store.All().Count}";
-        Store.Add(id, new(yaml, experiment.Name, experiment.Rounds, DateTimeOffset.UnixEpoch, []));
+        Store.Add(id, TestSubmission.Create(yaml, experiment));
         return id;
     }
 

@@ -145,7 +145,7 @@ internal sealed class DiLoCo(double eta, double mu, int fragments, int delay, do
         if (fragments > 1 && settings.Down.Compressor is not null)
             throw new InputException(
                 "compression.down: merged fragments cannot be compressed; use fragments: 1, or remove compression.down.");
-        if (fragments > 1 && settings.Attack is { Rule: not { Alone: null, Together: null } })
+        if (fragments > 1 && settings.HasAttackOnMessages)
             throw new InputException("attack: attacks need whole updates, but fragments are partial updates; use fragments: 1.");
         var (eta, mu, alpha, weighting) =
             (o.Number("server_learning_rate"), o.Number("momentum"), o.Number("alpha"), o.Choice<Weighting>("weighting"));

@@ -71,6 +71,9 @@ public sealed record RuntimeSettings(Problem Problem, ulong Seed, LocalOptions L
     /// <summary>Whether the runtime belongs to an external client, which receives its own message and not the whole broadcast.</summary>
     internal bool IsExternal { get; init; }
 
+    /// <summary>Whether attackers change their messages, and not only their data.</summary>
+    internal bool HasAttackOnMessages => Attack is { Rule: not { Alone: null, Together: null } };
+
     /// <summary>Whether staleness weights apply only to the model's step, and not to the rest of the server state.</summary>
     internal bool DampsOnlyModel { get; init; }
 

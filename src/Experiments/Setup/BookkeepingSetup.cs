@@ -52,7 +52,8 @@ internal static class BookkeepingSetup
             yield return "compression.down.error_feedback: has no effect, because downlink compression always feeds its error back";
         if (experiment.Lists(Corrections.UplinkFeedback))
             yield return $"compression.up.error_feedback: has no effect, because {name} always feeds the compression error back";
-        if (experiment.SecureAggregation is { Bits: 16 } && Declares(experiment, Bookkeeping.SendsStateChange))
+        var roundsStateChange = Declares(experiment, Bookkeeping.SendsStateChange) || Declares(experiment, Bookkeeping.DerivesStateChange);
+        if (experiment.SecureAggregation is { Bits: 16 } && roundsStateChange)
         {
             yield return $"secure_aggregation.bits: with 16 bits, rounding errors accumulate in the control variates of {name} and lower "
                 + "the accuracy; use 32, or a secure_aggregation.range close to the largest element of a gradient";

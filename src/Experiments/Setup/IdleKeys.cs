@@ -9,7 +9,8 @@ internal static class IdleKeys
     [
         .. OfAugmentation(setup.Experiment.Data.Augment), .. OfModel(setup), .. OfLocal(setup.Experiment), .. OfSchedule(setup.Experiment),
         .. OfCompressor("up", setup.Experiment.Compression.Up), .. OfCompressor("down", setup.Experiment.Compression.Down),
-        .. OfEvaluation(setup), .. OfClusters(setup), .. DescribeStateOutput(setup), .. IdleTimingKeys.CollectNotes(setup), .. SamplingSetup.ListNotes(setup),
+        .. OfEvaluation(setup), .. OfClusters(setup), .. DescribeStateOutput(setup), .. IdleTimingKeys.CollectNotes(setup),
+        .. DescribeGradientCodes(setup), .. SamplingSetup.ListNotes(setup),
     ];
 
     private static string Idle(string key, string cause) => $"{key}: has no effect, because {cause}";
@@ -81,6 +82,22 @@ internal static class IdleKeys
         yield return setup.IsGossip
             ? Idle("output.state", $"{name} is decentralised and reports no state; output.trajectory saves the nodes' models")
             : $"output.state: {name} reports no state, so state.npz has no arrays unless local training reports some, such as local_rate";
+    }
+
+    private static IEnumerable<string> DescribeGradientCodes(RunSetup setup)
+    {
+        var algorithm = setup.Experiment.Algorithm;
+        if (algorithm.Name is not ("gradient_coding" or "sequential_coding"))
+            yield break;
+        if (setup.Local.BatchSize is not null)
+            yield return Idle("local.batch_size", $"{algorithm.Name} always computes the full gradient; use full");
+        var needed = setup.Clients - (algorithm.Options.IntegerOrNull("tolerated") ?? algorithm.Options.Integer("distinct"));
+        var sizes = RoundSizes.Predict(setup);
+        if (sizes.Most < needed || (sizes.Least < needed && RoundSizes.FindCauseOfAbsence(setup) is not null))
+        {
+            yield return $"algorithm.name: {algorithm.Name} may be unable to decode a round with fewer than {needed} replies, which then "
+                + "leaves the model unchanged; let more clients take part, or tolerate more stragglers";
+        }
     }
 
     private static IEnumerable<string> OfCompressor(string direction, CompressorSection compressor)

@@ -5,6 +5,7 @@ namespace Starling.Algorithms.Tests.Runtime;
 public sealed class ClientSlotsTests
 {
     private const string Optimizer = "OptimizerState(Double[] Numbers, Vector[] Vectors) Optimizer";
+    private const string PersonalOptimizer = "PersonalOptimizerState(Double[] Numbers, Single[] Values) PersonalOptimizer";
 
     // The loss is separable, so the two shared parameters and the personal one are trained independently.
     private static readonly Quadratic _whole = Quadratic.Diagonal([1, 2, 4], [1, -1, 3]);
@@ -14,7 +15,10 @@ public sealed class ClientSlotsTests
     [InlineData(false, false, "None()", "")]
     [InlineData(true, false, $"KeptOptimizer(None() State, {Optimizer})", "00")]
     [InlineData(false, true, "KeptPersonal(None() State, Single[] Personal)", "010000000000003F")]
-    [InlineData(true, true, $"KeptPersonal(KeptOptimizer(None() State, {Optimizer}) State, Single[] Personal)", "00010000000000003F")]
+    [InlineData(
+        true, true,
+        $"KeptPersonalOptimizer(KeptPersonal(KeptOptimizer(None() State, {Optimizer}) State, Single[] Personal) State, {PersonalOptimizer})",
+        "00010000000000003F00")]
     public void Client_StoresOnlyTheSlotsInUse(bool optimizer, bool personal, string layout, string slots)
     {
         var runtime = Federated(Settings(optimizer, personal));
@@ -51,7 +55,9 @@ public sealed class ClientSlotsTests
 
         Assert.InRange(Quadratics.Distance(both[..2], [.. train(kept, shared)]), 0, 1e-6);
         Assert.InRange(Quadratics.Distance(both[..2], [.. train(reset, shared)]), 1e-3, 1);
-        Assert.Equal(3 - (2.5 * Math.Pow(1 - (0.1 * 4), 6)), both[2], 1e-5);            // six SGD steps from 0.5 towards 3
+
+        // Adam's steps from 0.5 towards 3 are those from 0 towards 2.5.
+        Assert.Equal(0.5 + train(kept, Quadratic.Diagonal([4, 4], [2.5, 2.5]))[0], both[2], 1e-5);
     }
 
     [Theory]

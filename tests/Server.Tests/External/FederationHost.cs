@@ -33,7 +33,7 @@ internal sealed class FederationHost : IAsyncDisposable
     {
         var experiment = ExperimentFile.Parse(yaml, "test.yaml");
         var id = $"{experiment.Name}-{Store.All().Count}";
-        Store.Add(id, new(yaml, experiment.Name, experiment.Rounds, DateTimeOffset.UnixEpoch, []));
+        Store.Add(id, TestSubmission.Create(yaml, experiment));
         return id;
     }
 

@@ -1,4 +1,4 @@
-namespace Starling.Algorithms.Local;
+namespace Starling.Algorithms.Optimizers;
 
 /// <summary>The key <c>local.groups</c> for one vector: a weight decay and a factor on the learning rate for each of its tensors.</summary>
 internal sealed class ParameterGroups
