@@ -84,6 +84,8 @@ internal static class BookkeepingSetup
         if (isBuiltIn || experiment.Compression.Up.ErrorFeedback || Declares(experiment, Bookkeeping.FeedsErrorBack))
             links.Add(("up", experiment.Compression.Up));
 
+        var hasDuals = !isBuiltIn && Declares(experiment, Bookkeeping.TracksMean) && !Declares(experiment, Bookkeeping.FeedsErrorBack);
+
         // Stochastic rounding of a dense vector to s levels has a squared relative error of about d/(6s²).
         var levels = (int)Math.Ceiling(Math.Sqrt(setup.Problem.Layout.Dim / 6.0));
         const string problem = "the compression error can exceed the vector and is fed back, so training may diverge";
@@ -93,6 +95,11 @@ internal static class BookkeepingSetup
                 yield return $"compression.{direction}.levels: {problem}; use at least {2 * levels} levels for this model";
             if (section.Kind == "sign" && section.Options["scale"] is "l2")
                 yield return $"compression.{direction}.scale: {problem}; use l1";
+            if (hasDuals && (section.Kind, direction) is ("rand_k", _) or ("top_k" or "sign", "up"))
+            {
+                yield return $"compression.{direction}: error feedback delays some coordinates, which can make the dual variables of "
+                    + $"{experiment.Algorithm.Name} diverge; if the loss grows, compress less";
+            }
         }
     }
 

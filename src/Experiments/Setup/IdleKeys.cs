@@ -56,6 +56,13 @@ internal static class IdleKeys
             yield return Idle("local.momentum", "the buffer is reset in every round, and a round has only one step");
         if (local.Steps == 1 && algorithm.Name == "fedprox" && algorithm.Options.NumberOrNull("mu") > 0)
             yield return Idle("algorithm.mu", "the proximal term is zero in the first step, and a round has only one step");
+        if (algorithm.Name != "fedavgm")
+            yield break;
+        foreach (var option in AlgorithmSetup.EntryOf(experiment).Options)
+        {
+            if (option.Name is "beta2" or "epsilon" or "initial_second_moment" && !Equals(algorithm.Options[option.Name], option.Default))
+                yield return Idle($"algorithm.{option.Name}", "fedavgm keeps no second moment");
+        }
     }
 
     // Rounds are counted from 0 here, so a change in round `rounds` comes too late.

@@ -98,7 +98,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
         }
 
         var latest = Array.IndexOf(_now, _now.Max());
-        var whole = (Int128)(_now[latest] - before) * clients.Length;
+        var busy = work.Aggregate((Int128)0, (sum, time) => sum + time);
         var version = _version++;
         return new(
             version,
@@ -111,7 +111,7 @@ internal sealed class AllReduceSchedule(ClientTimes times, AllReduce pattern, Si
             Lost = 0,
             WastedDown = 0,
             WastedUp = 0,
-            IdleShare = whole > 0 ? 1 - ((double)work.Aggregate((Int128)0, (sum, time) => sum + time) / (double)whole) : null,
+            IdleShare = IdleTime.ComputeShare(clients.Length, _now[latest] - before, busy, work.Max()),
         };
 
         Sent Send(int step, int from)

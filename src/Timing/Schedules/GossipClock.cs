@@ -59,10 +59,7 @@ public sealed class GossipClock(ClientTimes times, bool worksLast)
     public (int Latest, double? IdleShare) Close()
     {
         var latest = Array.IndexOf(_now, _now.Max());
-        var whole = (Int128)(_now[latest] - Now) * _now.Length;
-        if (whole < _busy)
-            whole = (Int128)_longestWork * _now.Length;
-        double? idle = whole > 0 ? 1 - ((double)_busy / (double)whole) : null;
+        var idle = IdleTime.ComputeShare(_now.Length, _now[latest] - Now, _busy, _longestWork);
         Now = _now[latest];
         _busy = 0;
         _longestWork = 0;

@@ -6,6 +6,9 @@ namespace Starling.Simulation.Tests.Generated;
 [Integration]
 public sealed class GeneratedCombinationTests : IDisposable
 {
+    private const string Corrected = "scaffold feddyn fedspeed mifa fedvarp ef21 econtrol gradient_tracking beer";
+    private const string Uncorrected = "fedavg fedau dsgd";
+
     private static readonly int _count =
         int.Parse(Environment.GetEnvironmentVariable("STARLING_TEST_COMBINATIONS") ?? "100", CultureInfo.InvariantCulture);
 
@@ -30,22 +33,20 @@ public sealed class GeneratedCombinationTests : IDisposable
         return ConvexProblem.Check(_bench, _bench.AddRandomFeatures(problem.Plain, new Random(number), count: 3, problem.IsPreservedBy));
     });
 
-    // Random draws rarely meet a given pair, so every exact algorithm also meets every key that changes what is exchanged.
+    // Random draws rarely meet a given pair of an algorithm and a key.
     [Fact]
-    public void ExactAlgorithms_ReachTheOptimumWithEachKey()
-    {
-        string[] observers = ["devices", "network", "evaluation", "output"];
-        var keys = FeatureCatalogue.Common.Where(feature => !feature.IsTuning && !observers.Contains(feature.Key.Split('.')[0]))
-            .GroupBy(feature => feature.Key).ToArray();
+    public void KnownExactAlgorithms_ReachTheOptimumWithEachSectionAndFlag() => CheckEachKey(
+        _exact.Value.Where(problem => $"{Corrected} {Uncorrected}".Split(' ').Contains(problem.Plain.Algorithm.Name)),
+        FeatureCatalogue.Common.Where(feature => feature.Value is "true" or ['{', ..]));
 
-        Workbench.AssertNoFindings(_exact.Value.SelectMany(_ => keys, (problem, key) => (problem, key)), pair => pair.key
-            .Select(feature => _bench.TryAdd(pair.problem.Plain, feature, pair.problem.IsPreservedBy)).OfType<Combination>()
-            .Take(2).TakeLast(1).SelectMany(combination => ConvexProblem.Check(_bench, combination)));
-    }
+    [Fact]
+    [Slow]
+    public void AllExactAlgorithms_ReachTheOptimumWithEachKey() =>
+        CheckEachKey(_exact.Value, FeatureCatalogue.Common.Where(feature => !feature.IsTuning));
 
     [Theory]
-    [InlineData(true, "scaffold feddyn fedspeed mifa fedvarp ef21 econtrol gradient_tracking beer")]
-    [InlineData(false, "fedavg fedau dsgd")]
+    [InlineData(true, Corrected)]
+    [InlineData(false, Uncorrected)]
     public void Classification_FindsTheAlgorithmsThatAreExactInTheory(bool isCorrected, string names) => Assert.Empty(
         names.Split(' ').Except(_exact.Value.Where(each => each.IsCorrected == isCorrected).Select(each => each.Plain.Algorithm.Name)));
 
@@ -65,4 +66,17 @@ public sealed class GeneratedCombinationTests : IDisposable
         key => AlgorithmCatalogue.All.Any(entry => key.Any(feature => _bench.TryAdd(new(entry, []), feature, _ => true) is not null))
             ? []
             : [$"{key.Key} is always rejected; give it a value in values.txt"]);
+
+    private void CheckEachKey(IEnumerable<ConvexProblem> problems, IEnumerable<Feature> features)
+    {
+        string[] observers = ["devices", "network", "evaluation", "output"];
+
+        // A section's default kind is not a feature, and often ignores the section's keys. So try the other kinds first.
+        var sets = FeatureCatalogue.Common.Select(feature => feature.Set).ToHashSet();
+        var keys = features.Where(feature => !observers.Contains(feature.Key.Split('.')[0]))
+            .OrderBy(feature => !feature.Context.All(sets.Contains)).GroupBy(feature => feature.Key).ToArray();
+        Workbench.AssertNoFindings(problems.SelectMany(_ => keys, (problem, key) => (problem, key)), pair => pair.key
+            .Select(feature => _bench.TryAdd(pair.problem.Plain, feature, pair.problem.IsPreservedBy)).OfType<Combination>()
+            .Take(1).SelectMany(combination => ConvexProblem.Check(_bench, combination)));
+    }
 }
