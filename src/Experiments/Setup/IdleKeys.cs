@@ -56,6 +56,8 @@ internal static class IdleKeys
             yield return Idle("local.momentum", "the buffer is reset in every round, and a round has only one step");
         if (local.Steps == 1 && algorithm.Name == "fedprox" && algorithm.Options.NumberOrNull("mu") > 0)
             yield return Idle("algorithm.mu", "the proximal term is zero in the first step, and a round has only one step");
+        if (local.ClipNorm is null && algorithm.Name == "fedspeed" && algorithm.Options["clip"] is "official")
+            yield return Idle("algorithm.clip", "local.clip_norm is not set");
         if (algorithm.Name != "fedavgm")
             yield break;
         foreach (var option in AlgorithmSetup.EntryOf(experiment).Options)
