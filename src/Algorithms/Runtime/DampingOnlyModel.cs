@@ -25,13 +25,17 @@ internal sealed class DampingOnlyModel<TServer, TClient, TDown, TUp, TPart>(IFed
     public DampedSum<TPart> Contribute(Upload<TUp> upload, RoundContext ctx)
     {
         var part = inner.Contribute(upload, ctx);
-        return new(part, _parts.Replace(part, leaf => upload.Damping * (Vector)leaf));
+        return new(part, Scale(part, upload.Damping), upload.Damping);
     }
 
     public TServer Finish(TServer server, DampedSum<TPart> sum, RoundContext ctx)
     {
         var next = inner.Finish(server, sum.Unweighted, ctx);
-        var dampedModel = Model(inner.Finish(server, sum.Damped, ctx));
+
+        // The server state moves the model even without uploads. Undamped, that part would dominate the step and make it unstable.
+        var stateStep = Model(inner.Finish(server, Scale(sum.Unweighted, 0), ctx)) - Model(server);
+        var meanWeight = sum.Weight / ctx.Participants;
+        var dampedModel = Vector.Combine(1, Model(inner.Finish(server, sum.Damped, ctx)), meanWeight - 1, stateStep);
         return _servers.Replace(next, leaf => ReferenceEquals(leaf, Model(next)) ? dampedModel : leaf);
     }
 
@@ -48,8 +52,10 @@ internal sealed class DampingOnlyModel<TServer, TClient, TDown, TUp, TPart>(IFed
 
     public IEnumerable<StateValue> Report(TServer server, TClient client, IObjective f, LocalContext ctx) =>
         (inner as IStateReport<TServer, TClient>)?.Report(server, client, f, ctx) ?? [];
+
+    private TPart Scale(TPart part, double factor) => _parts.Replace(part, leaf => factor * (Vector)leaf);
 }
 
-/// <summary>The sum of the contributions, without and with their staleness weights.</summary>
-internal sealed record DampedSum<TPart>(TPart Unweighted, TPart Damped)
+/// <summary>The sum of the contributions, without and with their staleness weights, and the sum of the weights.</summary>
+internal sealed record DampedSum<TPart>(TPart Unweighted, TPart Damped, double Weight)
     where TPart : class;
