@@ -40,9 +40,10 @@ public sealed class PlannedTrafficTests
     public void Plan_IsTheSumOfTheRun_ForEveryParticipationAndCompression(string algorithm)
     {
         var entry = AlgorithmCatalogue.All.Named(algorithm);
+        var needsAll = entry.NeedsSingleUploads || ExperimentSetup.Load(Digits.Of(algorithm)).NeedsFullParticipation;
         foreach (var variant in Variants(entry))
         {
-            foreach (var participation in _participation.Take(entry.NeedsFullParticipation || entry.NeedsSingleUploads ? 1 : _participation.Length))
+            foreach (var participation in _participation.Take(needsAll ? 1 : _participation.Length))
                 Check(Digits.Of(algorithm, ["rounds=7", "evaluation.every=0", $"participation={participation}", .. variant]));
         }
     }
