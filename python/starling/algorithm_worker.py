@@ -42,6 +42,8 @@ class AlgorithmWorker:
         seeds.seed_all(call["seed"], torch_only=self._is_earlier)
         taken = self._take(self._down + self._own)
         own = dict(zip(self._own, taken[len(self._down):]))
+        if self._worker.check is not None:
+            self._worker.check.has_algorithm = True
         with self._worker.lent(call["are_frozen"]):
             f = Objective(self._worker, self.requests.send, call)
             with closing(f.count):

@@ -39,6 +39,13 @@ def list_options_of_init(kind: type, names: Collection[str]) -> List[str]:
     return [name for name in names if name in read or name in _list_arguments(kind)]
 
 
+def converts_options(kind: type, names: Collection[str]) -> bool:
+    """Return whether `__init__` reads one of these options and then replaces it, which also matters at the default value."""
+    uses = _list_uses(kind)
+    first_uses = {name: use for use, name in reversed(uses)}
+    return any(first_uses.get(name) == "read" and ("write", name) in uses for name in names)
+
+
 def _list_uses(kind: type) -> List[Tuple[str, str]]:
     return [use for name, method in list_methods(kind) if name == "__init__" for use in list_uses_of_self(method)]
 

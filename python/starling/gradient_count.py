@@ -52,7 +52,10 @@ class GradientCount:
 
     @property
     def total(self) -> int:
-        """The number of per-sample gradients, or 0 if none were observed."""
+        """The number of per-sample gradients, or 0 if they were not all observed."""
+        # The parameters of a copied module have no hooks.
+        if any(hook.count for hook in self._forward.copies):
+            return 0
         passes = max((hook.count for hook in self._backward), default=0)
         if passes == 0 or self._steps == 0:
             return self._requested
@@ -78,6 +81,11 @@ class _ForwardRows:
 
     def __init__(self) -> None:
         self.count = 0
+        self.copies: List[_ForwardRows] = []
+
+    def __deepcopy__(self, memo: Any) -> _ForwardRows:
+        self.copies.append(_ForwardRows())
+        return self.copies[-1]
 
     def __call__(self, module: nn.Module, inputs: Tuple[Any, ...]) -> None:
         if torch.is_grad_enabled() and inputs and isinstance(inputs[0], Tensor) and inputs[0].dim() > 0:

@@ -27,6 +27,7 @@ class ModelCheck:
         self._tensors = TensorWatch(network.module)
         self._scratch: Set[str] = set()
         self._has_moved_buffers = False
+        self.has_algorithm = False
         self.variables = VariableWatch(task, network.module)
         if complex_names := [name for name, p in self._trained.items() if p.is_complex()]:
             notes.reject(
@@ -58,7 +59,11 @@ class ModelCheck:
             return
         # An algorithm may overwrite a frozen copy of the model at the start of each client.
         before = self._tensors.read()
-        if repeat is not None and repeat() is not None and not self._tensors.find_changes(self._network.buffers.tensors, before):
+        if repeat is None:
+            is_scratch = self.has_algorithm
+        else:
+            is_scratch = repeat() is not None and not self._tensors.find_changes(self._network.buffers.tensors, before)
+        if is_scratch:
             self._scratch.update(changed)
             notes.add(
                 f"{self._name}: the algorithm overwrites {notes.list_names(changed)}, which Starling neither keeps per client nor saves; "

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Optional,
 from . import options, script_values, seeds
 from .algorithm import Algorithm
 from .client import Client
-from .construction import create_with_options, list_options_of_init
+from .construction import converts_options, create_with_options, list_options_of_init
 from .ignored_methods import find_ignored_methods
 from .packages import find_package
 from .sources import Sources
@@ -185,6 +185,7 @@ class Program:
                 kind.update(details(name, value))
                 if base in _BASES:
                     kind["options_of_init"] = list_options_of_init(value, [option.name for option in kind["options"]])
+                    kind["converts_options"] = converts_options(value, kind["options_of_init"])
                     kind["notes"] = find_ignored_methods(value, base)
                 kinds.append(kind)
             except Exception as failure:

@@ -58,8 +58,8 @@ internal sealed class PythonDefinition
         return arguments;
     }
 
-    /// <summary>Whether an option that the <c>__init__</c> of a task, client or algorithm may read differs from its default.</summary>
-    public bool ChangesOptionsOfInit(OptionValues values) => Options
+    /// <summary>Whether <c>__init__</c> converts an option, or may read one that differs from its default.</summary>
+    public bool ChangesOptionsOfInit(OptionValues values) => Content.GetProperty("converts_options").GetBoolean() || Options
         .IntersectBy(Texts(Content.GetProperty("options_of_init")), option => option.Name)
         .Any(option => !Equals(values[option.Name], option.Default));
 
