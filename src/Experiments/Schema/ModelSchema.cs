@@ -9,7 +9,8 @@ internal static class ModelSchema
         Option.Flag("bias", true, "Whether layers have a bias."),
         Option.Choice("loss", "cross_entropy", "The loss function.", "cross_entropy", "logistic", "half_squared_error") with
         {
-            Validate = CheckLoss, DefinesProblem = true,
+            Validate = CheckLoss,
+            DefinesProblem = true,
         },
         new(
             "init", OptionKind.WordOrFile,

@@ -5,7 +5,8 @@ internal static class GraphFiles
 {
     private static readonly Option _directed = Option.Flag("directed", false, "Whether an edge `a,b` means only that a sends to b.") with
     {
-        IsLater = true, SubmissionVersion = 6,
+        IsLater = true,
+        SubmissionVersion = 6,
         Traits = [Trait.UndirectedGraph.RuledOut("makes them one-way")],
     };
 
