@@ -101,7 +101,7 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         var (_, json, _) = await served.RunAsync("run", File(), "--out", served.In("there"), "--json");
 
         Assert.Equal(here.Split('\n')[0], there.Split('\n')[0]);
-        Assert.Equal(SplitLines(here).Count(), SplitLines(there).Count());
+        Assert.Equal(ServerOutput.SplitLines(here).Count(), ServerOutput.SplitLines(there).Count());
         Assert.Equal(here.TrimEnd().Split('\n')[^1], there.TrimEnd().Split('\n')[^1]);
         Assert.Equal(["started", "round", "round", "round", "finished"], Events(json));
     }
@@ -291,11 +291,7 @@ public sealed class RemoteCommandTests(ServedFolder served) : IClassFixture<Serv
         Assert.Contains(why, error);
     }
 
-    private static IEnumerable<string> Events(string json) => SplitLines(json).Select(line => (string)JsonNode.Parse(line)!["event"]!);
-
-    // The tests share a server, so an experiment may briefly wait in its queue.
-    private static IEnumerable<string> SplitLines(string output) =>
-        output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !line.Contains("Queued: ", StringComparison.Ordinal));
+    private static IEnumerable<string> Events(string json) => ServerOutput.SplitLines(json).Select(line => (string)JsonNode.Parse(line)!["event"]!);
 
     private static JsonNode Line(string json, string id) =>
         json.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!).Single(line => (string)line["id"]! == id);
