@@ -1,0 +1,166 @@
+"""The numerical checks of a translation. They use perturbed parameters, so that a layer of zeros hides nothing."""
+
+from __future__ import annotations
+
+import math
+from contextlib import nullcontext
+from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence
+
+import torch
+from torch import Tensor, nn
+from torch.nn import functional as F
+from torch.overrides import TorchFunctionMode
+
+from . import graph_interpreter
+from .graph_builder import Tensors
+from .graph_format import Json, Translation, Unsupported, list_tensors
+from .task import logits_of
+
+_TOLERANCE = 1e-5
+_NOISE_PERIOD = 100_003
+_DROPOUTS = (F.dropout, F.dropout1d, F.dropout2d, F.dropout3d, torch.dropout, torch.dropout_)
+
+
+class Trial(NamedTuple):
+    """PyTorch's side of the comparison with the native kernels, in training mode. The tensors are flat and float32."""
+
+    graph: Json
+    """The graph without dropout."""
+    model: Tensor
+    """The perturbed parameters, followed by the perturbed changing buffers."""
+    output_deltas: Tensor
+    """The gradient with respect to the scores, with which the backward pass starts."""
+    outputs: Tensor
+    """The scores."""
+    gradient: Tensor
+    """The gradient of the parameters, followed by the new values of the buffers."""
+
+
+def make_trial(translation: Translation, module: nn.Module, inputs: Tensor) -> Trial:
+    """Compute a batch with the graph. The module and the global random generators do not change."""
+    graph = dict(translation.graph)
+    for mode in "training", "evaluation", "frozen":
+        if mode in graph:
+            graph[mode] = _remove_dropout(graph[mode])
+    tensors = Tensors(module, list(graph["buffers"]))
+    state = {**tensors.parameters, **tensors.buffers}
+    model = _flatten(state.values())
+    parts = model.split([tensor.numel() for tensor in state.values()])
+    views = {name: part.view(state[name].shape) for name, part in zip(state, parts)}
+    parameters = {name: views[name].detach().requires_grad_() for name in tensors.parameters}
+    perturb(parameters.values(), [views[name] for name in tensors.buffers])
+    buffers = {name: views[name].clone() for name in tensors.buffers}
+    with torch.enable_grad():
+        scores = graph_interpreter.run(graph["training"], {**parameters, **buffers, **translation.constants}, inputs)[0]
+        deltas = _draw_deltas(scores.numel())
+        gradients = _differentiate(scores.reshape(-1), list(parameters.values()), deltas)
+    return Trial(graph, model, deltas, _flatten([scores]), _flatten([*gradients, *buffers.values()]))
+
+
+def perturb(parameters: Iterable[Tensor], buffers: Iterable[Tensor]) -> None:
+    """Change tensors in place, by about a tenth of their scale. Variances stay positive, and counters stay integers."""
+    # Repeating the noise is much faster than drawing millions of numbers.
+    noise = 2 * torch.rand(_NOISE_PERIOD, generator=torch.Generator().manual_seed(0)) - 1
+    for number, parameter in enumerate(parameters):
+        values = parameter.data
+        count = values.numel()
+        scale = float(values.reshape(-1)[:_NOISE_PERIOD].abs().mean()) or 0.1
+        shifted = noise.roll(-997 * number)[:count]
+        values.add_(shifted.repeat(math.ceil(count / _NOISE_PERIOD))[:count].view(values.shape), alpha=0.2 * scale)
+    for number, buffer in enumerate(buffers):
+        if buffer.dim() == 0:
+            buffer.data.add_(2)
+        elif buffer.is_floating_point():
+            positions = (torch.arange(buffer.numel()) + 997 * number) % _NOISE_PERIOD
+            buffer.data.add_(noise[positions].abs().view(buffer.shape), alpha=0.1)
+
+
+def compare_with_module(module: nn.Module, tensors: Tensors, program: Json, x: Tensor, may_fail: bool = False) -> None:
+    """
+    Raise Unsupported unless the program has the module's outputs, gradients and new buffers in its present mode.
+
+    With `may_fail`, a module that raises an exception for this batch passes, because it has no result that could differ.
+    """
+    parameters = list(tensors.parameters.values())
+    copies = {name: buffer.detach().clone() for name, buffer in tensors.buffers.items()}
+    operands = {**tensors.parameters, **copies, **tensors.constants}
+    has_dropout = any(node["op"] == "dropout" for node in program["nodes"])
+
+    def call_module(batch: Tensor) -> Any:
+        masks: Any = _ContiguousMasks() if has_dropout else nullcontext()
+        with masks:
+            return logits_of(module(batch))
+
+    try:
+        expected = _compute(call_module, parameters, x)
+    except Exception:
+        if may_fail:
+            return
+        raise
+    actual = _compute(lambda batch: graph_interpreter.run(program, operands, batch), parameters, x)
+    buffers = dict(module.named_buffers())
+    expected["buffers"] = [buffers[name].float() for name in copies]
+    actual["buffers"] = [copy.float() for copy in copies.values()]
+    for what in expected:
+        difference = _measure_difference(expected[what], actual[what])
+        if math.isnan(difference):
+            raise Unsupported(f"its {what} are not finite for a trial batch of {len(x)}")
+        if difference > _TOLERANCE:
+            raise Unsupported(f"the {what} of its translation differ from its own by {difference:.0e} for a batch of {len(x)}")
+
+
+class _ContiguousMasks(TorchFunctionMode):
+    """Makes dropout draw its masks as the interpreter does. PyTorch's own follow the order in memory."""
+
+    def __torch_function__(self, function: Any, types: Any, args: Sequence[Any] = (), kwargs: Optional[Dict[str, Any]] = None) -> Any:
+        kwargs = kwargs or {}
+        if function not in _DROPOUTS or not args:
+            return function(*args, **kwargs)
+        x = args[0]
+        ones = x.new_ones(x.shape)
+        mask = function(ones, *args[1:], **kwargs)
+        if mask.data_ptr() != ones.data_ptr():
+            return x * mask
+        is_in_place = ones._version > 0
+        return x.mul_(mask) if is_in_place else x
+
+
+def _compute(forward: Callable[[Tensor], Any], parameters: List[Tensor], x: Tensor) -> Dict[str, List[Tensor]]:
+    torch.default_generator.manual_seed(1)
+    x = x.clone().requires_grad_()
+    outputs = torch.cat([part.reshape(-1) for part in list_tensors(forward(x.clone()))])
+    gradients = _differentiate(outputs, [x, *parameters], _draw_deltas(len(outputs)))
+    return {"outputs": [outputs.detach()], "gradients": gradients[1:], "input gradients": gradients[:1]}
+
+
+def _differentiate(outputs: Tensor, tensors: List[Tensor], deltas: Tensor) -> List[Tensor]:
+    # Passing the deltas as an argument would make PyTorch import SymPy, which takes a second.
+    gradients = torch.autograd.grad((outputs * deltas).sum(), tensors, allow_unused=True)
+    return [torch.zeros_like(tensor) if gradient is None else gradient for tensor, gradient in zip(tensors, gradients)]
+
+
+def _draw_deltas(count: int) -> Tensor:
+    return 2 * torch.rand(count, generator=torch.Generator().manual_seed(1)) - 1
+
+
+# The norm of the difference relative to that of the expected values. It is NaN if those are not finite.
+def _measure_difference(expected: Sequence[Tensor], actual: Sequence[Tensor]) -> float:
+    if [part.shape for part in expected] != [part.shape for part in actual]:
+        return math.inf
+    size = math.hypot(*(float(part.norm()) for part in expected))
+    if not math.isfinite(size):
+        return math.nan
+    error = math.hypot(*(float(torch.dist(first, second)) for first, second in zip(expected, actual) if not first.equal(second)))
+    return error / (size + 1e-30) if math.isfinite(error) else math.inf
+
+
+def _remove_dropout(program: Json) -> Json:
+    nodes = [
+        {"op": "reshape", "inputs": node["inputs"], "shape": node["shape"]} if node["op"] == "dropout" else node
+        for node in program["nodes"]
+    ]
+    return dict(program, nodes=nodes)
+
+
+def _flatten(tensors: Iterable[Tensor]) -> Tensor:
+    return torch.cat([tensor.detach().reshape(-1).float() for tensor in tensors])
