@@ -126,19 +126,6 @@ public sealed record Architecture(
     }
 }
 
-/// <summary>The loss of one sample.</summary>
-public enum LossKind
-{
-    /// <summary>−log softmax(z)[label].</summary>
-    CrossEntropy,
-
-    /// <summary>log(1 + exp(−b z)) with b = +1 for class 1 and −1 for class 0: logistic regression with one output.</summary>
-    Logistic,
-
-    /// <summary>½(z − target)², one output.</summary>
-    HalfSquaredError,
-}
-
 /// <summary>A model type that an experiment file can name.</summary>
 /// <param name="Name">Its name in the experiment file.</param>
 /// <param name="Summary">A one-line description.</param>
@@ -239,13 +226,6 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
             HasInputGradients = true,
             Layers = [Layer.Outputs],
         };
-
-    /// <summary>
-    /// Creates a torch model from a body and a final linear layer. Callers need not name a TorchSharp type, which would load TorchSharp.
-    /// </summary>
-    [System.Runtime.CompilerServices.MethodImpl(System.Runtime.CompilerServices.MethodImplOptions.NoInlining)]
-    internal Architecture WithHead(ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass body, bool bias) =>
-        ByTorch(layout, initial, device => TorchModel.From(layout, body, device).WithHead(bias));
 
     /// <summary>Rejects <c>bias: false</c> for a model whose layers are fixed.</summary>
     /// <exception cref="InputException">The experiment sets <c>bias: false</c>.</exception>

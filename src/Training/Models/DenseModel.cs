@@ -1,5 +1,3 @@
-using F = TorchSharp.torch.nn.functional;
-
 namespace Starling.Training.Models;
 
 /// <summary>
@@ -27,31 +25,17 @@ internal static class DenseModel
         var isProjected = targets is "l2" or "l1";
         if (isProjected && task.Target.UsesAutograd)
             throw new InputException("model.targets: tpSGD runs only on the native CPU kernels; use device: cpu.");
-        var layout = new ParameterLayout();
-        var widths = (int[])[task.Input.Features, .. hidden.Select(task.Kept), task.Outputs];
-        var layers = widths.Zip(widths.Skip(1))
-            .Select((size, l) => Dense.Append(layout, name(l), size.First, size.Second, task.Bias)).ToArray();
-        var fanIn = layers.SelectMany(layer => Enumerable.Repeat(layer.Inputs, task.Bias ? 2 : 1)).ToArray();
-        var projected = isProjected ? new ProjectedTargets(layers, task.Input.Classes, targets == "l1", task.Context.Seed) : null;
-        var model = task.Target.UsesAutograd
-            ? task.WithHead(layout, Initialiser.Uniform(fanIn), Hidden(hidden.Count, task.Bias), task.Bias)
-            : new(layout, Initialiser.Uniform(fanIn), "closed form", () => new DenseNetwork(layers, task.Loss, projected));
-        return model with
-        {
-            HasInputGradients = !isProjected,
-            Layers = hidden.Count > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
-            Multiplications = layers.Sum(layer => (long)layer.Inputs * layer.Outputs),
-        };
+        int[] widths = [.. hidden.Select(task.Kept)];
+        var model = new SequentialGraph(task.Input.Features).AddClassifier(task, widths, name, task.Bias);
+        return isProjected ? UseProjectedTargets(model, task, widths, isL1: targets == "l1") : model;
     }
 
-    /// <summary>Fully connected layers with ReLU after each.</summary>
-    /// <param name="layers">Number of layers.</param>
-    /// <param name="bias">Whether each has a bias.</param>
-    private static ForwardPass Hidden(int layers, bool bias) => (x, p) =>
+    private static Architecture UseProjectedTargets(Architecture model, ModelTask task, int[] hidden, bool isL1)
     {
-        var stride = bias ? 2 : 1;
-        for (var l = 0; l < layers; l++)
-            x = F.relu(F.linear(x, p[l * stride], bias ? p[(l * stride) + 1] : null));
-        return x;
-    };
+        var layout = new ParameterLayout();
+        int[] widths = [task.Input.Features, .. hidden, task.Outputs];
+        var layers = widths.Skip(1).Select((width, l) => Dense.Append(layout, $"{l}.", widths[l], width, task.Bias)).ToArray();
+        var targets = new ProjectedTargets(layers, task.Input.Classes, isL1, task.Context.Seed);
+        return model with { HasInputGradients = false, CreateNetwork = () => new DenseNetwork(layers, task.Loss, targets) };
+    }
 }

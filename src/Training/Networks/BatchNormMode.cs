@@ -11,9 +11,6 @@ internal sealed class BatchNormMode(bool areAlwaysFrozen)
 
     public bool AreFrozen => areAlwaysFrozen || _areFrozen;
 
-    /// <summary>The weight of a training batch in the running statistics: PyTorch's default, or 0 for evaluation mode.</summary>
-    public float TrainingMomentum => AreFrozen ? 0 : 0.1f;
-
     /// <inheritdoc cref="INetwork.FreezeBuffers"/>
     public void Freeze(bool areFrozen) => _areFrozen = areFrozen;
 }

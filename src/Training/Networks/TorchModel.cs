@@ -15,11 +15,11 @@ internal sealed record TorchModel(Tensor[] Parameters, Func<Tensor, Tensor> Forw
     /// <summary>The outputs and what the last layer took in, from the same inputs; null: it does not tell.</summary>
     public Func<Tensor, (Tensor Outputs, Tensor Representation)>? Both { get; init; }
 
-    /// <summary>Its BatchNorm layers, whose buffers are the last tensors of <see cref="Parameters"/>. Null if it has none.</summary>
-    public TorchBatchNorm? BatchNorm { get; init; }
+    /// <summary>Switches between training and evaluation, or is null if the model computes the same in both.</summary>
+    public ITrainingModes? Modes { get; init; }
 
     /// <summary><see cref="Parameters"/> without the buffers.</summary>
-    public Tensor[] Trainable => BatchNorm is null ? Parameters : Parameters[..^BatchNorm.Buffers.Length];
+    public Tensor[] Trainable => Parameters[..^(Modes?.BufferCount ?? 0)];
 
     /// <summary>The outputs, and the values of a layer on the way.</summary>
     public (Tensor Outputs, Tensor Values) Through(Layer layer, Tensor inputs)
@@ -31,15 +31,14 @@ internal sealed record TorchModel(Tensor[] Parameters, Func<Tensor, Tensor> Forw
     }
 
     /// <summary>The model whose last parameters are a linear layer on what this one gives.</summary>
-    public TorchModel WithHead(bool bias)
+    public TorchModel WithHead()
     {
-        var trainable = Trainable;
         return this with { Forward = x => Pass(x).Outputs, Both = Pass };
 
         (Tensor Outputs, Tensor Representation) Pass(Tensor x)
         {
             var z = Forward(x);
-            return (nn.functional.linear(z, trainable[bias ? ^2 : ^1], bias ? trainable[^1] : null), z);
+            return (nn.functional.linear(z, Parameters[^2], Parameters[^1]), z);
         }
     }
 

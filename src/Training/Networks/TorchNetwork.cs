@@ -39,13 +39,21 @@ internal sealed class TorchNetwork : INetwork, IDisposable
 
     /// <inheritdoc/>
     /// <remarks>Fewer for large models: with 64 samples the activations of ResNet-18 take half a gigabyte.</remarks>
-    public int Capacity => _isText ? TokenLoss.CapacityFor(_features) : _host.Length > LargeModel ? 64 : 256;
+    public int Capacity
+    {
+        get
+        {
+            if (_isText)
+                return TokenLoss.CapacityFor(_features);
+            return _model.Modes?.EvaluationBatch ?? (_host.Length > LargeModel ? 64 : 256);
+        }
+    }
 
     /// <inheritdoc/>
-    public int BatchCapacity => _model.BatchNorm is { Mode.AreFrozen: false } ? BatchNormMode.WholeBatch : Capacity;
+    public int BatchCapacity => _model.Modes is { NeedsWholeBatch: true } ? BatchNormMode.WholeBatch : Capacity;
 
     /// <inheritdoc/>
-    public void FreezeBuffers(bool areFrozen) => _model.BatchNorm?.Mode.Freeze(areFrozen);
+    public void FreezeBuffers(bool areFrozen) => _model.Modes?.FreezeBuffers(areFrozen);
 
     /// <inheritdoc/>
     public void UpdateStatistics(Vector x, bool isFirst)
@@ -53,7 +61,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         Take(x);
         using var scope = NewDisposeScope();
         using var quiet = no_grad();
-        _model.BatchNorm!.StartCumulative(isFirst);
+        _model.Modes!.StartCumulative(isFirst);
         Outputs(_samples);
         Give(_flat, accumulate: false, x);
     }
@@ -68,17 +76,20 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     public void Gradient(Vector x, float scale, bool accumulate, LayerTerm? term, Vector into)
     {
         Take(x);
-        _model.BatchNorm?.Momentum = _model.BatchNorm.Mode.TrainingMomentum;
+        _model.Modes?.StartTraining();
         using var scope = NewDisposeScope();
         var loss = term is null ? LossOf(Outputs(_samples), _samples) : LossWith(term);
         if (!float.IsFinite(loss.item<float>()))
             throw new NotFiniteNumberException("The loss is not finite.");
-        var gradients = autograd.grad([loss], _model.Trainable);
+        var trainable = _model.Trainable;
+
+        // A layer graph may have unused parameters, whose gradient is zero.
+        var gradients = autograd.grad([loss], trainable, allow_unused: _model.Modes is not null);
         using var quiet = no_grad();
         // The parameters are copied anew before every pass, so the gradient can take their place.
-        foreach (var (parameter, gradient) in _model.Parameters.Zip(gradients))
-            parameter.copy_(gradient);
-        _flat.narrow(0, 0, _host.Length - (_model.BatchNorm?.Buffers.Sum(buffer => buffer.numel()) ?? 0)).TimesInPlace(scale);
+        foreach (var (parameter, gradient) in trainable.Zip(gradients))
+            parameter.copy_(gradient is { IsInvalid: false } ? gradient : zeros_like(parameter));
+        _flat.narrow(0, 0, trainable.Sum(parameter => parameter.numel())).TimesInPlace(scale);
         Give(_flat, accumulate, into);
     }
 
@@ -201,7 +212,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     // Each pass starts here, in evaluation mode.
     private void Take(Vector x)
     {
-        _model.BatchNorm?.Momentum = 0;
+        _model.Modes?.StartEvaluation();
         using var quiet = no_grad();
         if (x.Storage is TorchStorage storage)
         {

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Starling.Training.Graphs;
+using Starling.Training.Graphs.Operators;
 using MemoryMarshal = System.Runtime.InteropServices.MemoryMarshal;
 
 namespace Starling.Training.Tests.Networks;
@@ -28,8 +30,7 @@ public sealed class ResNetInFloat64Tests
                 value += 0.4f * (random.NextSingle() - 0.5f);
         }
 
-        var (_, layers, head) = ResNetModel.Describe(data.Image!.Value, 10, stem == "pooled", hasBatchNorm);
-        var network = new ResNetNetwork<Floats4>(layers, head, LossKind.CrossEntropy, hasBatchNorm ? new(areAlwaysFrozen: false) : null);
+        var network = model.CreateNetwork();
         var x = Vector.Of(start);
         var g = x.Empty();
         network.Load(data, rows);
@@ -37,7 +38,7 @@ public sealed class ResNetInFloat64Tests
         Write("parameters", start);
         Write("gradient", g.ToArray());
         Write("images", pixels);
-        Write("maps", [.. network.Body.Units.SelectMany(unit => unit.Outputs.ToArray())]);
+        Write("maps", ReadNormalisedMaps(ResNetGraph.Create(data.Image!.Value, 10, stem == "pooled", hasBatchNorm), start, pixels));
         var results = SampleResults.For(rows.Length);
         network.Evaluate(x, data, rows, results, 0);
         File.Copy(SourceTree.Path("tests/Training.Tests/Networks/resnet_in_float64.py"), folder["reference.py"]);
@@ -51,5 +52,12 @@ public sealed class ResNetInFloat64Tests
         Assert.InRange(largestFlippedInput, 0, 1e-4);
 
         void Write(string name, float[] values) => folder.Write(name, MemoryMarshal.AsBytes(values.AsSpan()).ToArray());
+    }
+
+    private static float[] ReadNormalisedMaps(LayerGraph graph, float[] model, float[] pixels)
+    {
+        var program = new NativeProgram(graph, graph.Training, new(), lanes: 4);
+        program.Forward(program.CreatePass(model, pixels), pixels, keepsValues: true);
+        return [.. program.Layers.OfType<NormalisationLayer<Floats4>>().SelectMany(layer => layer.Output.Data.ToArray())];
     }
 }

@@ -36,15 +36,18 @@ public sealed class TorchModelsTests
         Assert.InRange(lstm("embedding.weight").Average(value => value * value), 0.8, 1.2);
     }
 
-    [Fact]
-    public void ConvolutionByProduct_IsTorchs()
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    public void ConvolutionByProduct_IsTorchs(int dilation, int groups)
     {
         using var scope = NewDisposeScope();
-        var x = tensor(Hashes(2 * 3 * 9 * 9, 1009).Select(hash => hash / 1009f).ToArray()).view(2, 3, 9, 9);
-        var kernel = tensor(Hashes(4 * 3 * 3 * 3, 101).Select(hash => hash / 101f).ToArray()).view(4, 3, 3, 3);
+        var x = tensor(Hashes(2 * 4 * 9 * 9, 1009).Select(hash => hash / 1009f).ToArray()).view(2, 4, 9, 9);
+        var kernel = tensor(Hashes(6 * 4 / groups * 3 * 2, 101).Select(hash => hash / 101f).ToArray()).view(6, 4 / groups, 3, 2);
+        var bias = tensor(Hashes(6, 11).Select(hash => hash / 11f).ToArray());
 
-        var expected = nn.functional.conv2d(x, kernel, strides: [2, 2], padding: [1, 1]);
-        var actual = DeterministicConvolution.ByProduct(nn.functional.pad(x, [1, 1, 1, 1]), kernel, null, stride: 2);
+        var expected = nn.functional.conv2d(x, kernel, bias, strides: [2, 1], padding: [1, 2], dilation: [1, dilation], groups);
+        var actual = new DeterministicConvolution([2, 1], [1, 2], [1, dilation], groups).MultiplyWindows(x, kernel, bias);
 
         Assert.Equal(expected.shape, actual.shape);
         Assert.InRange((expected - actual).abs().max().item<float>(), 0, 1e-5);

@@ -23,7 +23,7 @@ class ResNet18(nn.Module):
         x = F.max_pool2d(x, 3, 2, 1) if self.pooled else x
         for strided in [False, False] + [True, False] * 3:
             shortcut = self.units[at + 2](x) if strided else x
-            x = relu(at + 1, self.units[at + 1](relu(at, self.units[at](x))) + shortcut)
+            x = relu(at + 1 + strided, self.units[at + 1](relu(at, self.units[at](x))) + shortcut)
             at += 2 + strided
         return self.fc(x.mean((2, 3)))
 

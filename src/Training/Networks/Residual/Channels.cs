@@ -2,7 +2,7 @@ namespace Starling.Training.Networks.Residual;
 
 /// <summary>
 /// Passes over maps of shape (rows, channels). Every channel is computed on its own, so the width of the vectors changes no bit.
-/// Only <see cref="Copy"/> and <see cref="Add"/> accept a number of channels that is not a multiple of 16.
+/// Only <see cref="Copy"/> and <see cref="Add"/> accept a number of channels that is not a multiple of the vector width.
 /// </summary>
 internal static unsafe class Channels<F>
     where F : struct, IFloats<F>
@@ -30,12 +30,13 @@ internal static unsafe class Channels<F>
             to[c] += from[c];
     }
 
-    /// <summary>sums ← Σ (z − mean) for each channel, followed by Σ (z − mean)².</summary>
+    /// <summary>Computes Σ (z − mean) and Σ (z − mean)² for each channel.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Moments(float* z, float* mean, int rows, nint channels, double[] sums)
+    public static void Moments(float* z, float* mean, int rows, ChannelSums sums)
     {
-        float* first = stackalloc float[sums.Length], second = first + channels;
-        sums.AsSpan().Clear();
+        nint channels = sums.Channels;
+        var first = sums.Start();
+        var second = first + channels;
         for (var row = 1; row <= rows; row++, z += channels)
         {
             for (nint c = 0; c < channels; c += F.Count)
@@ -46,16 +47,17 @@ internal static unsafe class Channels<F>
             }
 
             if (row % Chain == 0 || row == rows)
-                Flush(first, sums);
+                sums.Flush();
         }
     }
 
-    /// <summary>y ← max(floor, (z − mean)·factor + bias + residual), where the residual may be null. NaN stays NaN.</summary>
+    /// <summary>y ← clamp((z − mean)·factor + bias + residual), where the residual may be null. NaN stays NaN.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Normalise(float* z, in Affine by, float* residual, float floor, float* y, int rows, nint channels)
+    public static void Normalise(float* z, in ChannelAffine by, float* residual, Bounds bounds, float* y, int rows, nint channels)
     {
         float* mean = by.Mean, factor = by.Factor, bias = by.Bias;
-        F least = floor;
+        F low = bounds.Low;
+        F high = bounds.High;
         for (var row = 0; row < rows; row++, z += channels, y += channels)
         {
             for (nint c = 0; c < channels; c += F.Count)
@@ -63,58 +65,93 @@ internal static unsafe class Channels<F>
                 var value = F.Fma(F.Load(z[c]) - F.Load(mean[c]), F.Load(factor[c]), F.Load(bias[c]));
                 if (residual is not null)
                     value += F.Load(residual[(row * channels) + c]);
-                F.Store(F.IfLess(value, least, least, value), ref y[c]);
+                value = F.IfLess(value, low, low, value);
+                F.Store(F.IfLess(high, value, high, value), ref y[c]);
             }
         }
     }
 
-    /// <summary>δ ← 0 where y is not above the floor; then sums ← Σ δ for each channel, followed by Σ δ·(z − mean).</summary>
+    /// <summary>Sets δ to 0 where y is not strictly within the bounds, and computes Σ δ and Σ δ·(z − mean) for each channel.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void DeltaSums(float* delta, float* y, float floor, float* z, float* mean, int rows, nint channels, double[] sums)
+    public static void DeltaSums(float* delta, float* y, Bounds bounds, float* z, float* mean, int rows, ChannelSums sums)
     {
-        float* first = stackalloc float[sums.Length], second = first + channels;
-        F least = floor;
-        sums.AsSpan().Clear();
+        nint channels = sums.Channels;
+        var first = sums.Start();
+        var second = first + channels;
+        F low = bounds.Low;
+        F high = bounds.High;
         for (var row = 1; row <= rows; row++, delta += channels, y += channels, z += channels)
         {
             for (nint c = 0; c < channels; c += F.Count)
             {
-                var d = F.IfLess(least, F.Load(y[c]), F.Load(delta[c]), 0);
+                var output = F.Load(y[c]);
+                var d = F.IfLess(low, output, F.IfLess(output, high, F.Load(delta[c]), 0), 0);
                 F.Store(d, ref delta[c]);
                 F.Store(F.Load(first[c]) + d, ref first[c]);
                 F.Store(F.Fma(d, F.Load(z[c]) - F.Load(mean[c]), F.Load(second[c])), ref second[c]);
             }
 
             if (row % Chain == 0 || row == rows)
-                Flush(first, sums);
+                sums.Flush();
         }
     }
 
-    /// <summary>z ← δ·weight + (z − mean)·factor + bias.</summary>
+    /// <summary>Writes or adds δ·weight + (z − mean)·factor + bias. The result may take the place of δ.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void NormaliseBack(float* delta, float* weight, in Affine by, float* z, int rows, nint channels)
+    public static void NormaliseBack(float* delta, float* weight, in ChannelAffine by, float* z, float* into, bool adds, int rows, nint channels)
     {
         float* mean = by.Mean, factor = by.Factor, bias = by.Bias;
-        for (var row = 0; row < rows; row++, delta += channels, z += channels)
+        for (var row = 0; row < rows; row++, delta += channels, z += channels, into += channels)
         {
             for (nint c = 0; c < channels; c += F.Count)
             {
                 var rest = F.Fma(F.Load(z[c]) - F.Load(mean[c]), F.Load(factor[c]), F.Load(bias[c]));
-                F.Store(F.Fma(F.Load(delta[c]), F.Load(weight[c]), rest), ref z[c]);
+                var value = F.Fma(F.Load(delta[c]), F.Load(weight[c]), rest);
+                if (adds)
+                    value += F.Load(into[c]);
+                F.Store(value, ref into[c]);
             }
         }
     }
+}
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Flush(float* partial, double[] sums)
+/// <summary>Two sums for each channel. Short chains are added in float32, and their results in double.</summary>
+internal sealed unsafe class ChannelSums(int channels)
+{
+    private readonly double[] _totals = new double[2 * channels];
+    private readonly ScratchArray _partial = new();
+
+    public int Channels => channels;
+
+    public ReadOnlySpan<double> First => _totals.AsSpan(0, channels);
+
+    public ReadOnlySpan<double> Second => _totals.AsSpan(channels);
+
+    /// <summary>Sets all sums to zero, and returns the float32 ones: the first of every channel, and then the second.</summary>
+    public float* Start()
     {
-        for (var i = 0; i < sums.Length; i++)
-            (sums[i], partial[i]) = (sums[i] + partial[i], 0);
+        var partial = _partial.Pin(_totals.Length);
+        _partial.Span.Clear();
+        _totals.AsSpan().Clear();
+        return partial;
+    }
+
+    /// <summary>Moves the float32 sums into those in double.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Flush()
+    {
+        var partial = _partial.Span;
+        for (var i = 0; i < partial.Length; i++)
+            _totals[i] += partial[i];
+        partial.Clear();
     }
 }
 
+/// <summary>The range to which values are clamped. Either end may be infinite.</summary>
+internal readonly record struct Bounds(float Low, float High);
+
 /// <summary>The function (z − mean)·factor + bias, with a value of each for every channel.</summary>
-internal readonly unsafe struct Affine(float* mean, float* factor, float* bias)
+internal readonly unsafe struct ChannelAffine(float* mean, float* factor, float* bias)
 {
     public readonly float* Mean = mean, Factor = factor, Bias = bias;
 }

@@ -44,10 +44,9 @@ internal sealed class ImagePatches
         return Outputs;
     }
 
-    /// <summary>Writes the deltas of the images from those of the patches.</summary>
+    /// <summary>Adds the deltas of the patches to those of the images.</summary>
     public void Backward(ReadOnlySpan<float> deltas, Span<float> into)
     {
-        into.Clear();
         for (; !deltas.IsEmpty; deltas = deltas[_pixels.Length..], into = into[_imageSize..])
         {
             for (var i = 0; i < _pixels.Length; i++)

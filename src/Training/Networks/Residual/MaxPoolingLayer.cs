@@ -18,10 +18,9 @@ internal sealed unsafe class MaxPoolingLayer<F>(MapShape input)
         return Outputs;
     }
 
-    /// <summary>After <see cref="Forward"/>, writes the deltas of the inputs from those of the outputs.</summary>
+    /// <summary>After <see cref="Forward"/>, adds the deltas of the outputs to those of the inputs.</summary>
     public void Backward(ReadOnlySpan<float> deltas, Span<float> into)
     {
-        into.Clear();
         Visit(into, deltas, &AddIfChosen);
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Starling.Training.Graphs;
 using Starling.Training.Tests.LinearAlgebra;
 using MemoryMarshal = System.Runtime.InteropServices.MemoryMarshal;
 
@@ -6,7 +7,7 @@ namespace Starling.Training.Tests.Networks;
 
 /// <summary>The native ResNets: their bits, their memory, and their agreement with libtorch.</summary>
 [Integration]
-public sealed class ResNetNetworkTests
+public sealed class ResNetTests
 {
     private static readonly int[] _rows = [0, 1, 2];
 
@@ -16,14 +17,10 @@ public sealed class ResNetNetworkTests
     [InlineData(true, true, "39add3efb4394902")]
     public void Gradient_HasTheRecordedBits_AtEveryWidth(bool isPooled, bool hasBatchNorm, string hash)
     {
-        var (data, loss) = (Images(9, 13), LossKind.CrossEntropy);
-        var (_, layers, head) = ResNetModel.Describe(data.Image!.Value, 10, isPooled, hasBatchNorm);
-        var (x, mode) = (Start(Create(data, isPooled, hasBatchNorm)), hasBatchNorm ? new BatchNormMode(areAlwaysFrozen: false) : null);
-        INetwork[] networks =
-        [
-            new ResNetNetwork<Floats1>(layers, head, loss, mode), new ResNetNetwork<Floats4>(layers, head, loss, mode),
-            new ResNetNetwork<Floats8>(layers, head, loss, mode), new ResNetNetwork<Floats16>(layers, head, loss, mode),
-        ];
+        var data = Images(9, 13);
+        var graph = ResNetGraph.Create(data.Image!.Value, 10, isPooled, hasBatchNorm);
+        var x = Start(Create(data, isPooled, hasBatchNorm));
+        var networks = new[] { 1, 4, 8, 16 }.Select(lanes => new GraphNetwork(graph, LossKind.CrossEntropy, new(false), lanes));
 
         Assert.All(networks, network => Assert.Equal(
             hash, Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(Gradient(network, data, x).AsSpan())))[..16]));

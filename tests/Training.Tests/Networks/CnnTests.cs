@@ -1,7 +1,7 @@
 namespace Starling.Training.Tests.Networks;
 
 [Integration]
-public sealed class CnnNetworkTests
+public sealed class CnnTests
 {
     private const int Samples = 9;
 

@@ -1,0 +1,61 @@
+using Starling.Training.Graphs;
+
+namespace Starling.Training.Models;
+
+/// <summary>Creates models from layer graphs.</summary>
+internal static class GraphModel
+{
+    /// <summary>Creates a model on native kernels, or on libtorch if the task's target uses autograd.</summary>
+    /// <param name="graph">The graph.</param>
+    /// <param name="task">The experiment.</param>
+    /// <param name="initial">The initialiser of each tensor in the graph's layout.</param>
+    /// <exception cref="InputException">The graph does not fit the data.</exception>
+    public static Architecture Create(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
+    {
+        CheckData(graph, task);
+        var model = task.Target.UsesAutograd ? CreateOnLibtorch(graph, task, initial) : CreateNative(graph, task, initial);
+        return model with
+        {
+            HasInputGradients = true,
+            Layers = graph.RepresentationWidth > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
+        };
+    }
+
+    private static void CheckData(LayerGraph graph, ModelTask task)
+    {
+        var isOtherImage = task.Input.Image is { } image
+            && graph.Input.Length == 3
+            && !graph.Input.SequenceEqual([image.Channels, image.Height, image.Width]);
+        if (task.Input.IsText || isOtherImage || graph.Features != task.Input.Features)
+        {
+            throw new InputException(
+                $"data: the model's layer graph reads samples of shape ({string.Join(", ", graph.Input)}), but the dataset has other "
+                + $"samples with {task.Input.Features} features; use the data for which the model was created.");
+        }
+
+        if (graph.Outputs != task.Outputs)
+        {
+            throw new InputException(
+                $"model: the layer graph has {graph.Outputs} outputs, but the data and the loss need {task.Outputs}; use the data and the "
+                + "loss for which the model was created.");
+        }
+    }
+
+    private static Architecture CreateNative(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
+    {
+        const string Native = "closed form";
+        if (GraphRules.FindDenseLayers(graph) is { } layers)
+            return new(graph.Layout, initial, Native, () => new DenseNetwork(layers, task.Loss));
+        return new(graph.Layout, initial, Native, () => new GraphNetwork(graph, task.Loss, CreateMode(task), NativeProgram.ProcessorLanes))
+        {
+            ActivationBytes = GraphRules.IsPooledCnn(graph) ? null : batchSize => GraphRules.EstimateBytes(graph, batchSize),
+        };
+    }
+
+    // Inlining this method would load TorchSharp in native runs too.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static Architecture CreateOnLibtorch(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial) =>
+        task.ByTorch(graph.Layout, initial, device => TorchGraph.CreateModel(graph, CreateMode(task), device));
+
+    private static BatchNormMode CreateMode(ModelTask task) => new(areAlwaysFrozen: task.Context.Buffers != BufferMode.Moving);
+}
