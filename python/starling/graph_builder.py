@@ -71,6 +71,10 @@ class Builder:
         """Whether a tensor is a parameter, a changing buffer, or a value of this pass."""
         return id(tensor) in self._bindings or id(tensor) in self._tensors.names
 
+    def is_constant(self, tensor: Tensor) -> bool:
+        """Whether a tensor depends neither on the parameters nor on the samples of any pass."""
+        return not (self.is_variable(tensor) or id(tensor) in self._tensors.activations or tensor.requires_grad)
+
     def is_computed(self, tensor: Tensor) -> bool:
         """Whether a tensor is a value of this pass."""
         return id(tensor) in self._bindings

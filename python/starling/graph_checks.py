@@ -45,7 +45,7 @@ def make_trial(translation: Translation, module: nn.Module, inputs: Tensor) -> T
     tensors = Tensors(module, list(graph["buffers"]))
     state = {**tensors.parameters, **tensors.buffers}
     model = _flatten(state.values())
-    parts = model.split([tensor.numel() for tensor in state.values()])
+    parts = model.split_with_sizes([tensor.numel() for tensor in state.values()])
     views = {name: part.view(state[name].shape) for name, part in zip(state, parts)}
     parameters = {name: views[name].detach().requires_grad_() for name in tensors.parameters}
     perturb(parameters.values(), [views[name] for name in tensors.buffers])
@@ -75,19 +75,20 @@ def perturb(parameters: Iterable[Tensor], buffers: Iterable[Tensor]) -> None:
             buffer.data.add_(noise[positions].abs().view(buffer.shape), alpha=0.1)
 
 
-def compare_with_module(module: nn.Module, tensors: Tensors, program: Json, x: Tensor, may_fail: bool = False) -> None:
+def compare_with_module(
+    module: nn.Module, tensors: Tensors, program: Json, parameters: List[Tensor], x: Tensor, may_fail: bool = False,
+) -> None:
     """
-    Raise Unsupported unless the program has the module's outputs, gradients and new buffers in its present mode.
+    Raise Unsupported unless the program has the module's outputs, new buffers, and gradients of x and `parameters` in its present mode.
 
     With `may_fail`, a module that raises an exception for this batch passes, because it has no result that could differ.
     """
-    parameters = list(tensors.parameters.values())
     copies = {name: buffer.detach().clone() for name, buffer in tensors.buffers.items()}
     operands = {**tensors.parameters, **copies, **tensors.constants}
     has_dropout = any(node["op"] == "dropout" for node in program["nodes"])
 
     def call_module(batch: Tensor) -> Any:
-        masks: Any = _ContiguousMasks() if has_dropout else nullcontext()
+        masks: Any = _ContiguousMasks() if has_dropout else nullcontext()  # type: ignore[no-untyped-call]
         with masks:
             return logits_of(module(batch))
 
@@ -147,7 +148,7 @@ def _draw_deltas(count: int) -> Tensor:
 def _measure_difference(expected: Sequence[Tensor], actual: Sequence[Tensor]) -> float:
     if [part.shape for part in expected] != [part.shape for part in actual]:
         return math.inf
-    size = math.hypot(*(float(part.norm()) for part in expected))
+    size = math.hypot(*(float(torch.linalg.vector_norm(part)) for part in expected))
     if not math.isfinite(size):
         return math.nan
     error = math.hypot(*(float(torch.dist(first, second)) for first, second in zip(expected, actual) if not first.equal(second)))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from contextlib import contextmanager
 from types import FrameType, ModuleType
@@ -12,11 +11,12 @@ import torch
 from torch import Tensor, nn
 from torch.utils._python_dispatch import TorchDispatchMode
 
+from . import seeds
+from .graph_builder import Tensors
 from .graph_format import Unsupported, list_tensors
-from .graph_recorder import LIBRARY_FOLDERS, Recorder
+from .graph_recorder import Recorder, explain_missing_autograd, is_library, is_standard_library
 from .graph_state import PythonState
 
-_STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 _IMPURE_MODULES = {"time", "datetime", "_datetime", "posix", "nt", "io", "_io", "_socket", "random", "_random"}
 _HOOK_TABLES = ("_backward_hooks", "_backward_pre_hooks", "_post_accumulate_grad_hooks")
 _GLOBAL_HOOK_TABLES = ("_global_backward_hooks", "_global_backward_pre_hooks")
@@ -38,6 +38,27 @@ def check_parameters(module: nn.Module) -> None:
             raise Unsupported(f"{name or 'the module'} has a backward hook")
     if any(getattr(nn.modules.module, table, None) for table in _GLOBAL_HOOK_TABLES):
         raise Unsupported("a backward hook is registered for all modules")
+
+
+def check_mode_switches(switches: Sequence[Callable[[], Any]], tensors: Tensors, state: PythonState) -> None:
+    """Reject a `train` that does more than choose a mode, such as merging LoRA weights. The module must be in the last mode."""
+    generators = seeds.State()
+    before = state.read()
+    values = {**tensors.parameters, **tensors.buffers}
+    checksums = {name: _compute_checksum(tensor) for name, tensor in values.items()}
+    for switch in switches:
+        switch()
+        for name, tensor in values.items():
+            if _compute_checksum(tensor) != checksums[name]:
+                raise Unsupported(f"train() or eval() changes {name}")
+    if generators.torch_has_drawn() or generators.python_has_drawn():
+        raise Unsupported("train() or eval() draws random numbers")
+    if path := state.find_change(before):
+        raise Unsupported(f"train() or eval() changes {path}")
+
+
+def _compute_checksum(tensor: Tensor) -> int:
+    return int(tensor.detach().float().reshape(-1).view(torch.int32).sum(dtype=torch.int32))
 
 
 def check_autograd_graph(results: Sequence[Tensor]) -> None:
@@ -68,9 +89,17 @@ class CompiledCodeWatch(TorchDispatchMode):
 
     def __torch_dispatch__(self, function: Any, types: Any, args: Sequence[Any] = (), kwargs: Optional[Dict[str, Any]] = None) -> Any:
         recorder = self._recorder
-        if not recorder.is_busy and any(map(recorder.builder.is_variable, list_tensors([args, kwargs]))):
-            recorder.refuse(f"compiled code calls {function}")
+        if not recorder.is_busy and not all(map(recorder.builder.is_constant, list_tensors([args, kwargs]))):
+            recorder.refuse(_explain_hidden_call(str(function)))
         return function(*args, **(kwargs or {}))
+
+
+def _explain_hidden_call(name: str) -> str:
+    if not torch.is_grad_enabled():
+        return explain_missing_autograd()
+    if torch.__version__.startswith("1.") and name.startswith(("aten.select.", "aten.slice.", "aten.unsqueeze.")):
+        return "PyTorch 1.13 hides an index such as x[0] from the translation, unlike x[0, ...]"
+    return f"compiled code calls {name}"
 
 
 @contextmanager
@@ -84,14 +113,13 @@ def watch_calls(recorder: Recorder, state: PythonState) -> Iterator[None]:
             return
         code = frame.f_code
         # An import reads files, but only once.
-        if code.co_name == "_find_and_load" and event in ("call", "return"):
+        if code.co_name in ("_find_and_load", "_find_spec") and event in ("call", "return"):
             imports += 1 if event == "call" else -1
         if imports > 0:
             return
-        is_library = code.co_filename.startswith(LIBRARY_FOLDERS)
-        if event == "c_call" and _is_impure(called, is_library):
+        if event == "c_call" and _is_impure(called, frame):
             recorder.refuse(f"forward calls {called.__qualname__}")
-        elif event == "call" and not is_library and not _is_standard_library(frame):
+        elif event == "call" and not is_library(frame) and not is_standard_library(frame):
             _add_globals(recorder, state, frame)
 
     with _profile(notice):
@@ -107,22 +135,20 @@ def _add_globals(recorder: Recorder, state: PythonState, frame: FrameType) -> No
             recorder.refuse(str(error))
 
 
-def _is_standard_library(frame: FrameType) -> bool:
-    file = frame.f_code.co_filename
-    is_installed = "site-packages" in file or "dist-packages" in file
-    return file.startswith("<frozen") or (file.startswith(_STANDARD_LIBRARY) and not is_installed)
-
-
-def _is_impure(called: Any, is_called_by_library: bool) -> bool:
+def _is_impure(called: Any, frame: FrameType) -> bool:
     owner = getattr(called, "__self__", None)
     if isinstance(owner, torch.Generator) or called.__name__ == "_push_saved_tensors_default_hooks":
         return True
-    if is_called_by_library:
-        return False
     if isinstance(owner, ModuleType):
-        return owner.__name__ in _IMPURE_MODULES or called is open
-    kind = owner if isinstance(owner, type) else type(owner)
-    return any(base.__module__ in _IMPURE_MODULES for base in kind.__mro__)
+        modules = [owner.__name__]
+    else:
+        kind = owner if isinstance(owner, type) else type(owner)
+        modules = [base.__module__ for base in kind.__mro__]
+    if _IMPURE_MODULES.isdisjoint(modules):
+        return False
+    while is_standard_library(frame) and frame.f_back is not None:
+        frame = frame.f_back
+    return not is_library(frame)
 
 
 @contextmanager

@@ -19,7 +19,8 @@ from .graph_builder import Builder, Tensors
 from .graph_format import Node, Unsupported, list_tensors, resolve_shape
 from .task import logits_of
 
-LIBRARY_FOLDERS = (os.path.dirname(torch.__file__) + os.sep, os.path.dirname(__file__) + os.sep)
+_LIBRARY_FOLDERS = (os.path.dirname(torch.__file__) + os.sep, os.path.dirname(__file__) + os.sep)
+_STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 
 _SIZES = {"size", "shape", "__len__", "numel", "nelement"}
 _FACTS = {"dim", "ndim", "ndimension", "dtype", "device", "is_cuda", "is_cpu", "is_nested", "is_floating_point", "layout", "__hash__"}
@@ -46,7 +47,7 @@ class Recorder(TorchFunctionMode):
     """
 
     def __init__(self, module: nn.Module, tensors: Tensors, x: Tensor, earlier: Optional[Sequence[Call]] = None) -> None:
-        super().__init__()
+        super().__init__()  # type: ignore[no-untyped-call]
         self.builder = Builder(tensors, x)
         self.calls: List[Call] = []
         self.places: List[str] = []
@@ -102,7 +103,7 @@ class Recorder(TorchFunctionMode):
     def describe_place(self) -> str:
         """Return the innermost line of the user's code, or else the name of the running layer, as the end of a message."""
         for frame in _list_frames():
-            if not frame.f_code.co_filename.startswith(LIBRARY_FOLDERS):
+            if not is_library(frame) and not is_standard_library(frame):
                 return f" ({os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno})"
         for frame in _list_frames():
             if frame.f_code.co_name == "forward" and (name := self._tensors.layer_names.get(id(frame.f_locals.get("self")))):
@@ -157,7 +158,7 @@ class Recorder(TorchFunctionMode):
 
     def _record(self, name: str, function: Any, args: Sequence[Any], kwargs: Dict[str, Any]) -> Any:
         if torch.is_grad_enabled() != self._has_gradients:
-            raise Unsupported(_explain_missing_autograd())
+            raise Unsupported(explain_missing_autograd())
         nodes = self._apply_rule(name, function, args, kwargs)
         first = list_tensors([args, kwargs])[0]
         is_in_place = bool(kwargs.get("inplace")) or name.startswith("__i") or (name.endswith("_") and not name.endswith("__"))
@@ -248,6 +249,18 @@ def describe_error(error: BaseException) -> str:
     return f"{type(error).__name__}: {lines[0]}" if lines else type(error).__name__
 
 
+def is_library(frame: FrameType) -> bool:
+    """Whether a frame runs code of PyTorch or Starling."""
+    return frame.f_code.co_filename.startswith(_LIBRARY_FOLDERS)
+
+
+def is_standard_library(frame: FrameType) -> bool:
+    """Whether a frame runs code that comes with Python."""
+    file = frame.f_code.co_filename
+    is_installed = "site-packages" in file or "dist-packages" in file
+    return file.startswith("<frozen") or (file.startswith(_STANDARD_LIBRARY) and not is_installed)
+
+
 def _compute_constant(name: str, function: Any, args: Sequence[Any], kwargs: Dict[str, Any]) -> Any:
     if kwargs.get("generator") is not None:
         raise Unsupported(f"{name} draws random numbers")
@@ -288,16 +301,17 @@ def _explain_missing_rule(name: str) -> str:
     return f"there is no native kernel for {_name_for_user(name)}"
 
 
-def _explain_missing_autograd() -> str:
+def explain_missing_autograd() -> str:
+    """Return the reason for a call that runs in another gradient mode than the forward pass."""
     for frame in _list_frames():
         for value in frame.f_locals.values():
             if isinstance(value, torch.autograd.function.BackwardCFunction):
                 return f"forward uses the custom autograd function {type(value).__name__.removesuffix('Backward')}"
-    return "part of forward switches autograd on or off"
+    return "part of forward switches autograd off or on, as no_grad and custom autograd functions do"
 
 
 def _is_called_by_batch_norm() -> bool:
-    callers = (frame.f_code for frame in _list_frames() if frame.f_code.co_filename != __file__)
+    callers = (frame.f_code for frame in _list_frames() if frame.f_code.co_filename not in (__file__, torch.overrides.__file__))
     return next(callers, None) is _BatchNorm.forward.__code__
 
 

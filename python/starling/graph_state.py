@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dis
 import functools
+import os
 import pickle
 import random
 import sys
@@ -24,6 +25,7 @@ from .graph_builder import Tensors
 from .graph_format import Unsupported
 from .object_state import SCALARS
 from .placement import are_equal
+from .user_code import is_user_file
 from .variable_watch import Variable
 
 _MAX_OBJECTS = 500_000
@@ -32,6 +34,7 @@ _MAX_OBJECTS = 500_000
 _STATELESS_PACKAGES = {"builtins", "torch", "numpy", "starling", "typing", "abc", "collections", "enum", "functools", "types"}
 # Their objects lead to most of the process.
 _OPAQUE_PACKAGES = {"starling", "logging", "threading", "typing", "_abc"}
+_GENERATORS = (random.Random, np.random.RandomState, np.random.Generator)
 _LAYER_TABLES = ("_modules", "_parameters", "_buffers")
 
 Children = Iterable[Tuple[str, Any]]
@@ -101,9 +104,13 @@ class PythonState:
                         pending.append(member)
 
     def _back_up(self, name: str, root: Any) -> None:
-        for _, value in self._walk(name, root, self._saved):
+        for path, value in self._walk(name, root, self._saved):
+            if hasattr(type(value), "__next__"):
+                raise Unsupported(f"{path} is an iterator, which forward could advance")
             if id(value) not in self._tensors.names and (undo := _prepare_undo(value)):
                 self._undo.append(undo)
+            for slot, content in _list_slots(value):
+                self._undo.append(functools.partial(_restore_slot, value, slot, content))
 
     def _walk(self, name: str, root: Any, seen: Dict[int, Any]) -> Iterator[Tuple[str, Any]]:
         queue = deque([(name, root)])
@@ -137,7 +144,7 @@ class PythonState:
             return getattr(value, "__code__", None) or value.__name__
         if hasattr(type(value), "__next__"):
             raise Unsupported(f"{path} is an iterator, which forward could advance")
-        if hasattr(value, "__dict__") and not isinstance(value, random.Random):
+        if (hasattr(value, "__dict__") or hasattr(value, "__slots__")) and not isinstance(value, _GENERATORS):
             return type(value)
         try:
             return pickle.dumps(value)
@@ -150,7 +157,10 @@ def _find_package(module_name: Any) -> str:
 
 
 def _list_children(value: Any) -> Children:
-    if isinstance(value, ModuleType) or _find_package(type(value).__module__) in _OPAQUE_PACKAGES:
+    if isinstance(value, ModuleType):
+        is_user_module = is_user_file(vars(value).get("__file__") or os.__file__)
+        return [(f".{name}", item) for name, item in vars(value).items() if isinstance(item, SCALARS)] if is_user_module else []
+    if _find_package(type(value).__module__) in _OPAQUE_PACKAGES:
         return []
     if isinstance(value, (type, FunctionType)) and _find_package(value.__module__) in (*_STATELESS_PACKAGES, *_OPAQUE_PACKAGES):
         # A decorator such as torch.no_grad() keeps the user's function in its closure.
@@ -189,10 +199,17 @@ def _list_attributes(value: Any) -> Iterator[Tuple[str, Any]]:
         yield "", attributes
     if _find_package(kind.__module__) not in _STATELESS_PACKAGES:
         yield "", kind
-        for base in kind.__mro__:
-            for name, member in vars(base).items() if "__slots__" in vars(base) else ():
-                if isinstance(member, MemberDescriptorType):
-                    yield f".{name}", getattr(value, name, None)
+    for name, content in _list_slots(value):
+        yield f".{name}", content
+
+
+def _list_slots(value: Any) -> Iterator[Tuple[str, Any]]:
+    if _find_package(type(value).__module__) in _STATELESS_PACKAGES or isinstance(value, SCALARS):
+        return
+    for base in type(value).__mro__:
+        if "__slots__" in vars(base):
+            names = [name for name, member in vars(base).items() if isinstance(member, MemberDescriptorType)]
+            yield from ((name, getattr(value, name, None)) for name in names)
 
 
 def _read_cell(cell: Any) -> List[Any]:
@@ -246,6 +263,11 @@ def _restore_class(target: type, content: Dict[str, Any]) -> None:
         delattr(target, name)
     for name, member in content.items():
         Variable(target, name).write(member)
+
+
+def _restore_slot(target: Any, name: str, content: Any) -> None:
+    if getattr(target, name, None) is not content:
+        setattr(target, name, content)
 
 
 def _restore_tensor(target: Tensor, content: Tensor) -> None:

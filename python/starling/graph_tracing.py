@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from contextlib import nullcontext
 from typing import Any, Callable, List, NamedTuple, Optional, Sequence
 
 import torch
@@ -39,19 +38,17 @@ class Tracer:
 
     def trace(self, set_mode: Callable[[], Any], batch_sizes: Sequence[int]) -> Trace:
         """Return the program of a mode, or raise Unsupported."""
-        generators = seeds.State()
         set_mode()
-        if generators.torch_has_drawn():
-            raise Unsupported("train() or eval() draws random numbers")
+        at_start = seeds.State()
         graph_guards.check_parameters(self._module)
-        three = self._record(self._three, watches_compiled_code=True)
-        two = self._record(self._two, watches_compiled_code=False)
+        three = self._record(self._three)
+        two = self._record(self._two)
         nodes = _generalise_nodes(two, three)
         calls = [_generalise_call(small, large) for small, large in zip(two.calls, three.calls)]
 
         # The first passes may have filled caches. From here on, nothing may change.
         before = self._state.read()
-        set_mode()
+        before_replays = seeds.State()
         if two.reads_sizes or three.reads_sizes:
             if len(batch_sizes) * len(nodes) > _MAX_REPLAYED_NODES:
                 raise Unsupported(f"forward reads the size of a tensor, and {len(batch_sizes)} batch sizes are too many to check")
@@ -60,18 +57,18 @@ class Tracer:
         with torch.no_grad():
             self._replay(2, calls, nodes, two.outputs)
         self._replay(2, calls, nodes, two.outputs)
-        if generators.python_has_drawn():
+        if at_start.python_has_drawn():
             raise Unsupported("forward draws random numbers from random or NumPy")
+        if before_replays.torch_has_drawn():
+            raise Unsupported("forward draws random numbers outside dropout")
         if path := self._state.find_change(before):
             raise Unsupported(f"forward changes {path}")
         graph_guards.check_parameters(self._module)
-        program = _finish_program(nodes, two)
-        return Trace(program, any(call.name == "squeeze" for call in calls))
+        return Trace(_finish_program(nodes, two), any(call.name == "squeeze" for call in calls))
 
-    def _record(self, samples: Tensor, watches_compiled_code: bool) -> Recorder:
+    def _record(self, samples: Tensor) -> Recorder:
         recorder = Recorder(self._module, self._tensors, samples.clone())
-        watch: Any = graph_guards.CompiledCodeWatch(recorder) if watches_compiled_code else nullcontext()
-        with watch, graph_guards.watch_calls(recorder, self._state):
+        with graph_guards.CompiledCodeWatch(recorder), graph_guards.watch_calls(recorder, self._state):
             recorder.run()
         graph_guards.check_autograd_graph(recorder.results)
         return recorder

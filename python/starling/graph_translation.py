@@ -66,11 +66,14 @@ def _translate(module: nn.Module, samples: Samples, modes: Modes, buffers: Seque
 
         # In place, so that a supposed constant that shares its memory with a parameter changes, too.
         graph_checks.perturb(tensors.parameters.values(), tensors.buffers.values())
+        graph_guards.check_mode_switches(list(modes.values()), tensors, state)
         for mode, trace in traces.items():
             modes[mode]()
-            graph_checks.compare_with_module(module, tensors, trace.program, x)
+            # Evaluation only needs the gradient of the inputs, for adversarial examples.
+            trained = [] if mode == "evaluation" else list(tensors.parameters.values())
+            graph_checks.compare_with_module(module, tensors, trace.program, trained, x)
             if trace.squeezes:
-                graph_checks.compare_with_module(module, tensors, trace.program, x[:1], may_fail=True)
+                graph_checks.compare_with_module(module, tensors, trace.program, trained, x[:1], may_fail=True)
     return _assemble(tensors, list(x.shape[1:]), {mode: trace.program for mode, trace in traces.items()})
 
 
