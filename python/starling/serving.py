@@ -83,10 +83,12 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena) -> 
     if sys.modules.get("torch") is None:
         return [clients, StateCheck(connection, arena, clients)]
     from .algorithm_worker import AlgorithmWorker
+    from .native_worker import NativeWorker
     from .saved_check import SavedCheck
     from .worker import Worker
 
     worker = Worker(program, connection, arena)
     arena.on_resize = worker.place
     algorithms = AlgorithmWorker(program, connection, worker)
-    return [clients, worker, worker.gpu, algorithms, StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
+    checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
+    return [clients, worker, worker.gpu, algorithms, NativeWorker(worker), *checks]

@@ -52,7 +52,7 @@ class Worker:
     def probe(self, model: Dict[str, Any], is_corrected: bool, buffers: str) -> Dict[str, Any]:
         """Returns the findings about a module, and writes its buffers, if it has any, to a file."""
         with seeds.preserved():
-            found = Probe(self._made({**model, "is_earlier": False}, seed=0), model["loss"], model["outputs"], is_corrected)
+            found = Probe(self.create_network({**model, "is_earlier": False}, seed=0), model["loss"], model["outputs"], is_corrected)
         if found.buffers:
             tensors.write(Path(buffers), found.buffers)
         return found.report()
@@ -67,7 +67,7 @@ class Worker:
             task.adopt(TaskTraits(**traits))
             self._use(task, model)
         else:
-            self._use(self._made(model, 0, Traits(**traits), buffers, self.gpu.device), model)
+            self._use(self.create_network(model, 0, Traits(**traits), buffers, self.gpu.device), model)
         self._has_given_buffers = buffers is not None
 
     def probe_task(self, model: Dict[str, Any]) -> Dict[str, Any]:
@@ -85,7 +85,7 @@ class Worker:
             self.model(model, self.own.traits._asdict(), None)
         seeded = self.own
         if isinstance(seeded, Network):
-            seeded = self._made(model, seed, Traits(buffers=seeded.changing))
+            seeded = self.create_network(model, seed, Traits(buffers=seeded.changing))
         self.vector(0).copy_(seeded.start)
         self._buffers().copy_((self.own if self._has_given_buffers else seeded).buffers.first)
 
@@ -207,7 +207,7 @@ class Worker:
         model = self._description
         fresh: Union[Network, TaskNetwork]
         if isinstance(self.own, Network):
-            fresh = self._made(model, 0, self.own.traits, None, self.gpu.device)
+            fresh = self.create_network(model, 0, self.own.traits, None, self.gpu.device)
             fresh.module.load_state_dict(self.own.module.state_dict())
         else:
             assert self.check is not None
@@ -249,9 +249,10 @@ class Worker:
         if self._network is not None and self.gpu.device is None and self._arena.size >= 2 * self.dim:
             self._network.memory.place(self.vector(0), self.vector(1))
 
-    def _made(
+    def create_network(
         self, model: Dict[str, Any], seed: int, traits: Traits = Traits(), buffers: Optional[str] = None, device: Optional[torch.device] = None,
     ) -> Network:
+        """Creates a module with a seed. `buffers` is a file with those of `model.init`."""
         seeds.seed_all(seed, torch_only=model["is_earlier"])
         told = model["told"]
         module = self._program.module(model["kind"], model["options"], told)

@@ -64,6 +64,9 @@ public sealed record Experiment(
     /// <summary>Whether a new run uses only the listed <see cref="Corrections"/>, because it belongs to an earlier study.</summary>
     internal bool SkipsCorrections { get; init; }
 
+    /// <summary>Whether a module without <c>cpu_backend</c> stays in Python, because the study or the server is an earlier one.</summary>
+    internal bool KeepsPython { get; init; }
+
     /// <summary>The rules and findings of its Python workers. Null without a Python plug-in, and until it is loaded.</summary>
     internal PlugInRun? PlugInRun { get; init; }
 

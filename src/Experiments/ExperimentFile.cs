@@ -36,8 +36,12 @@ public static class ExperimentFile
     /// <param name="path">The file <c>experiment.yaml</c> there.</param>
     /// <param name="catalogue">The algorithms and other components that the file can use, or null for the built-in ones.</param>
     /// <exception cref="InputException">The file is missing, unreadable or invalid. All errors are reported together.</exception>
-    internal static Experiment LoadStored(string path, Catalogue? catalogue) =>
-        Parse(ReadText(path), path, LaterRules.OfStored(), [], catalogue ?? Catalogue.BuiltIn);
+    internal static Experiment LoadStored(string path, Catalogue? catalogue)
+    {
+        var text = ReadText(path);
+        catalogue = TranslatedModel.AddStored(catalogue ?? Catalogue.BuiltIn, Path.GetDirectoryName(Path.GetFullPath(path))!);
+        return Parse(text, path, LaterRules.OfStored(), [], catalogue);
+    }
 
     /// <summary>Like <see cref="Load"/>, but for a study of format 1 to 3, which uses no later correction or validation rule.</summary>
     internal static Experiment LoadForEarlierStudy(string path, IReadOnlyList<string> overrides, Catalogue catalogue) =>
@@ -94,6 +98,7 @@ public static class ExperimentFile
     private static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue, LaterRules laterRules)
     {
         var faults = new ErrorList(laterRules);
+        catalogue = TranslatedModel.AddStored(catalogue, folder);
         return Parse(text, "experiment.yaml", new(folder, faults) { TakesInputsOnly = true }, faults, [], catalogue) with
         {
             IsSubmitted = true,

@@ -60,23 +60,7 @@ internal sealed class InputFolder : IDisposable
     }
 
     /// <summary>An archive of a folder: a nameless file, the same bytes for the same files.</summary>
-    public static FileStream Pack(string path)
-    {
-        var file = new FileStream(
-            Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, 1 << 16,
-            FileOptions.DeleteOnClose);
-        try
-        {
-            Pack(path, file);
-            file.Position = 0;
-            return file;
-        }
-        catch
-        {
-            file.Dispose();
-            throw;
-        }
-    }
+    public static FileStream Pack(string path) => TemporaryFile.Create(file => Pack(path, file));
 
     /// <summary>Where a file is, for messages.</summary>
     public string Where(string name) => _archive is null ? Path.Combine(_path, name) : $"{_path}, {name}";

@@ -13,15 +13,21 @@ public static class SafeTensorsWriter
     /// <exception cref="IOException">The directory is missing or the disk is full.</exception>
     public static void Write(string path, IReadOnlyList<SafeTensor> tensors, params IReadOnlyList<(string Key, string Text)> metadata)
     {
-        var header = Header(tensors, metadata);
         using var file = new AtomicFile(path);
+        WriteTo(file.Stream, tensors, metadata);
+        file.Commit();
+    }
+
+    /// <summary>Writes the content of a file to a stream.</summary>
+    internal static void WriteTo(Stream stream, IReadOnlyList<SafeTensor> tensors, IReadOnlyList<(string Key, string Text)> metadata)
+    {
+        var header = Header(tensors, metadata);
         Span<byte> length = stackalloc byte[8];
         BinaryPrimitives.WriteInt64LittleEndian(length, header.Length);
-        file.Stream.Write(length);
-        file.Stream.Write(header);
+        stream.Write(length);
+        stream.Write(header);
         foreach (var tensor in tensors)
-            file.Stream.Write(tensor.Raw is { } raw ? raw.Bytes.Value : MemoryMarshal.AsBytes(tensor.Data.Span));
-        file.Commit();
+            stream.Write(tensor.Raw is { } raw ? raw.Bytes.Value : MemoryMarshal.AsBytes(tensor.Data.Span));
     }
 
     private static byte[] Header(IReadOnlyList<SafeTensor> tensors, IReadOnlyList<(string Key, string Text)> metadata)

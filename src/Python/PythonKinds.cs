@@ -11,7 +11,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
 {
     private static readonly Option _weighting = Option.Weighting("uniform");
 
-    private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [PythonModule.Semantics]);
+    private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [ModuleKeys.Semantics]);
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
     private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [_weighting]);
     private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), TaskModel.CommonKeys);

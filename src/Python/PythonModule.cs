@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Starling.Experiments.Setup;
+using static Starling.Training.Models.ModuleKeys;
 
 namespace Starling.Python;
 
@@ -9,26 +11,12 @@ namespace Starling.Python;
 /// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
 internal sealed class PythonModule(PythonProgram program, PythonDefinition definition, bool isEarlier)
 {
-    // Version 2 keeps batches whole and follows a mean loss. Version 3 also leaves out a last batch of one sample under BatchNorm.
-    private const int Corrected = 2, ForBatchNorm = 3;
-
     // The experiments of a study ask for the same module many times.
     private readonly ConcurrentDictionary<(string Model, bool IsCorrected), Findings> _findings = [];
-
-    /// <summary>
-    /// The key that marks an experiment whose module earlier versions trained wrongly. It is written only for such a module, so that other
-    /// experiments keep their hashes and their earlier clients. A stored experiment without it continues with the earlier arithmetic.
-    /// </summary>
-    public static Option Semantics { get; } = new(
-        "python_semantics", OptionKind.Integer, "Set by Starling for a module that has BatchNorm, needs whole batches or has a mean loss.")
-    {
-        IsLater = true,
-        Min = Corrected,
-        Max = ForBatchNorm,
-    };
+    private readonly BackendChoice _backend = new(program, definition);
 
     /// <summary>The entry of the catalogue.</summary>
-    public ModelKind Kind => new(definition.Name, definition.Summary, [.. definition.Options, Semantics], Create)
+    public ModelKind Kind => new(definition.Name, definition.Summary, [.. definition.Options, Semantics, .. _backend.Keys], Create)
     {
         HasOwnStart = true,
         StaysOnHost = true,
@@ -56,7 +44,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
             options = options.With(Semantics.Name, hasBatchNorm ? ForBatchNorm : Corrected);
         program.Register(layout, model);
         var start = Start(program, model, layout);
-        return program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim))
+        var inPython = program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim))
         {
             HasInputGradients = !model.IsText,
             Layers = model.Width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
@@ -73,6 +61,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                 Recipe = model.Recipe,
             },
         });
+        return _backend.Choose(model, inPython, task);
     }
 
     /// <summary>Reads a worker's findings: the parameters, the parameters followed by the changing buffers, and those buffers.</summary>
@@ -99,7 +88,15 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     }
 
     /// <summary>Returns the initialisers of a module, which draws all of its tensors at once.</summary>
-    public static InitialValues[] Start(PythonProgram program, PythonModel model, ParameterLayout layout)
+    public static InitialValues[] Start(PythonProgram program, PythonModel model, ParameterLayout layout) =>
+        Start(model, layout, work => program.Checked(process =>
+        {
+            work(process);
+            return true;
+        }, model.IsTask ? model : null));
+
+    /// <summary>The same, with a function that lends the worker.</summary>
+    public static InitialValues[] Start(PythonModel model, ParameterLayout layout, Action<Action<PythonProcess>> lend)
     {
         var (start, dim) = (new float[layout.Dim], layout.Dim - model.BufferDim);
         return [.. layout.Slots.Select((slot, i) => (InitialValues)((random, tensor) =>
@@ -107,7 +104,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
             if (i == 0)
             {
                 var seed = (long)(random.NextUInt64() >> 1);
-                program.Checked(process =>
+                lend(process =>
                 {
                     process.Prepare(model, dim, vectors: 2, others: 0);
                     if (model.Form == ModelForm.Client)
@@ -116,8 +113,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                         process.Ask("start", model.Description, seed);
                     process.Read(0, start.AsSpan(0, dim));
                     process.Read(process.Buffers, start.AsSpan(dim));
-                    return true;
-                }, model.IsTask ? model : null);
+                });
             }
 
             start.AsSpan(slot.Offset, slot.Length).CopyTo(tensor);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 
 namespace Starling.Python;
@@ -5,10 +6,14 @@ namespace Starling.Python;
 /// <summary>All processes of one Python plug-in. Each imports the source code that the first one imported.</summary>
 internal sealed class WorkerPool : IPlugInWorkers
 {
+    // The next experiment of a study or command is usually loaded within this time, and then needs no new worker.
+    private static readonly TimeSpan _idleTime = TimeSpan.FromSeconds(3);
+
     private readonly Lock _lock = new();
     private readonly List<PythonProcess> _started = [];
     private readonly List<PythonProcess> _idle = [];
     private readonly PlugInOrigin _origin;
+    private readonly Timer _idleTimer;
     private PlugInCode? _code;
     private PlugInDescription? _description;
     private bool _isDisposed;
@@ -23,6 +28,8 @@ internal sealed class WorkerPool : IPlugInWorkers
         _origin = origin;
         _code = code;
         Limited = new(gpu => gpu is null ? TakeUnlimited(null) : StartWorker(gpu));
+        Portable = new(() => StartWorker(gpu: null, isPortable: true));
+        _idleTimer = new(_ => EndIdleWorkers());
     }
 
     public event EventHandler? KillingGpuWorker;
@@ -34,6 +41,9 @@ internal sealed class WorkerPool : IPlugInWorkers
 
     /// <summary>The workers that hold a task or use a GPU.</summary>
     public ModelWorkers Limited { get; }
+
+    /// <summary>The worker that creates the initial values of translated modules.</summary>
+    public PortableWorker Portable { get; }
 
     /// <summary>The last probe of a task. An experiment is loaded more than once, and creating its model may take minutes.</summary>
     public TaskFindings? LastProbe { get; set; }
@@ -64,10 +74,21 @@ internal sealed class WorkerPool : IPlugInWorkers
             : new(TakeUnlimited(model), ReturnUnlimited, cancellation);
     }
 
+    /// <summary>Ends the workers that are not used in the next seconds, because a translated module needs none.</summary>
+    public void EndIdleWorkersSoon()
+    {
+        lock (_lock)
+        {
+            if (!_isDisposed)
+                _idleTimer.Change(_idleTime, Timeout.InfiniteTimeSpan);
+        }
+    }
+
     public void RetireWorkers()
     {
         // Idle workers end first, because a retired one is killed and would not run the plug-in's exit handlers.
         Limited.EndIdle(_ => true);
+        Portable.EndIfIdle();
         lock (_lock)
         {
             _idle.ForEach(process => process.Dispose());
@@ -86,9 +107,24 @@ internal sealed class WorkerPool : IPlugInWorkers
     {
         lock (_lock)
             _isDisposed = true;
+        _idleTimer.Dispose();
         RetireWorkers();
         lock (_lock)
             _started.ForEach(process => process.Kill());
+    }
+
+    private void EndIdleWorkers()
+    {
+        Portable.EndIfIdle();
+        lock (_lock)
+        {
+            // A worker that trains another experiment is idle only between two calls.
+            foreach (var process in _idle.FindAll(idle => Stopwatch.GetElapsedTime(idle.LastAnswer) > _idleTime / 2))
+            {
+                _idle.Remove(process);
+                process.Dispose();
+            }
+        }
     }
 
     private PythonProcess TakeUnlimited(PythonModel? model)
@@ -123,14 +159,14 @@ internal sealed class WorkerPool : IPlugInWorkers
         }
     }
 
-    private PythonProcess StartWorker(int? gpu)
+    private PythonProcess StartWorker(int? gpu, bool isPortable = false)
     {
         lock (_lock)
         {
             if (_isDisposed)
                 throw new OperationCanceledException("The plug-in has been unloaded.");
             var preamble = WorkerStart.CreatePreamble(_code, Imported, _origin);
-            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin), preamble), gpu)
+            var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin, isPortable), preamble), gpu)
             {
                 OnFindings = _origin == PlugInOrigin.Command ? RecordImports : null,
                 OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),

@@ -32,8 +32,9 @@ internal static class WorkerStart
     /// <param name="path">The user's file.</param>
     /// <param name="gpu">The only GPU that it sees, as in cuda:N, or null for a worker on the CPU.</param>
     /// <param name="origin">Where the plug-in comes from.</param>
+    /// <param name="isPortable">Whether it is the <see cref="PortableWorker"/>.</param>
     /// <exception cref="InputException">There is no Python.</exception>
-    public static Process Run(string path, int? gpu, PlugInOrigin origin)
+    public static Process Run(string path, int? gpu, PlugInOrigin origin, bool isPortable = false)
     {
         var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named
             : OperatingSystem.IsWindows() ? "python" : "python3";
@@ -56,6 +57,8 @@ internal static class WorkerStart
         };
         foreach (var name in ListHiddenVariables(origin))
             start.Environment.Remove(name);
+        if (isPortable)
+            start.Environment["ATEN_CPU_CAPABILITY"] = "default";
         if (gpu is { } index)
         {
             // If the user has restricted the GPUs, cuda:N counts within that list.

@@ -79,6 +79,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         var folder = new RunFolder(Path.GetFullPath(directory));
         var program = RunProgram.Require(folder, "resume", catalogue);
         var experiment = ExperimentOf(folder, catalogue);
+        RequireGraph(folder, experiment);
         var manifest = RunFolder.Lacks(folder.Manifest) ? null : Manifest.Read(folder.Manifest);
         var privacy = manifest?.Privacy;
         if (rounds is not null && privacy?.TargetEpsilon is { } epsilon)
@@ -99,6 +100,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         }
 
         var setup = Load(experiment with { Rounds = rounds ?? experiment.Rounds }, target) with { TargetEpsilon = privacy?.TargetEpsilon };
+        setup = setup with { Resumed = manifest };
         if (manifest is not null && File.Exists(folder.Checkpoint))
             setup = setup with { MixedKernels = manifest.MixedKernels || manifest.KernelSignature != setup.Kernels };
         if (program is not null && !setup.Runtime.Continues(program.States))
@@ -164,6 +166,14 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     private static Experiment ExperimentOf(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
         ? ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue))
         : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
+
+    // A verification may translate the module again, because it compares every round. A resumed run would not notice a difference.
+    private static void RequireGraph(RunFolder folder, Experiment experiment)
+    {
+        var path = GraphFile.Locate(folder.Path);
+        if (BackendSetup.FindModuleBackend(experiment) == ModuleKeys.Native && !File.Exists(path))
+            throw new InputException($"{path}: this file is missing; restore it from a copy, or start a new run.");
+    }
 
     private static RunResult Continue(
         RunSetup setup, RunFolder folder, IRunObserver observer, CancellationToken cancellation, bool isLonger = false)

@@ -47,6 +47,8 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
         {
             var setup = file.Naming(() => Simulator.Load(experiment));
             string[] notes = [.. EarlierStudyNotes.DescribeRun(setup), .. DesignNotes.Collect(setup)];
+            if (setup.Architecture.Module?.Fallback is { } fallback && BackendSetup.FindModuleBackend(experiment) is null)
+                _warnings.Add(fallback);
             _warnings.AddRange(notes.Select(note => $"{label}: {note}"));
             return [];
         }

@@ -41,7 +41,7 @@ internal static class ModelSchema
             v.Reject("model.init", $"torchvision's initialisation is for resnet18 and resnet18-gn, not for {name}; remove this key");
         if (!kind.IsInPython && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
             v.Reject("device", $"{name} runs on one GPU here; name one, or give several to a server with `serve --device`");
-        if (!kind.IsInPython && kind != ExternalModel.Kind && kind != ResNetModel.WithBatchNorm)
+        if (!kind.IsInPython && !kind.IsTranslated && kind != ExternalModel.Kind && kind != ResNetModel.WithBatchNorm)
         {
             v.Forbid(
                 $"this section is for resnet18 and Python models, not for {name}; remove it (torchscript has frozen_buffers)",

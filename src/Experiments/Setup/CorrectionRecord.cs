@@ -32,7 +32,7 @@ internal static partial class CorrectionRecord
         return setup with
         {
             Experiment = setup.Experiment with { Corrections = names },
-            File = new ResolvedFile(resolved with { Corrections = names }),
+            File = new ResolvedFile(resolved with { Corrections = names }, setup.Architecture.Graph),
         };
     }
 

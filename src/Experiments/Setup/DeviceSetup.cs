@@ -9,6 +9,7 @@ internal static class DeviceSetup
         experiment.Catalogue.Models.Named(experiment.Model.Kind) switch
         {
             { IsInPython: true, HasOwnTraining: false } kind => OfWorkers(WorkerDevices(experiment.Device, kind, target)),
+            { IsTranslated: true } when experiment.Device is "auto" or "cpu" => ComputeTarget.Host,
             { StaysOnHost: true } => ComputeTarget.Host,
             _ => target ?? ComputeTarget.Of(experiment.Device),
         };

@@ -53,7 +53,7 @@ public static class ExperimentSetup
         CheckAttack(experiment, data.Partition.Clients);
         AlgorithmSetup.CheckSharedData(experiment, data);
         experiment = SamplingSetup.FollowLoaders(experiment, data.Train);
-        var model = ModelOf(experiment, InputShape.Of(data.Train), target);
+        var model = ModelOf(experiment, InputShape.Of(data.Train), target, largestClient: FindLargestClient(experiment, data));
         model = SubModelSetup.WithSubModels(experiment, model, width => ModelOf(experiment, InputShape.Of(data.Train), target, width));
         experiment = PartsSetup.Resolved(PlugInSetup.Resolved(experiment, model), model);
         TaskSetup.CheckMethods(experiment);
@@ -106,7 +106,7 @@ public static class ExperimentSetup
         var setup = new RunSetup
         {
             Experiment = experiment,
-            File = new ResolvedFile(resolved),
+            File = new ResolvedFile(resolved, model.Graph),
             Data = data,
             Architecture = architecture,
             Description = description,
@@ -138,7 +138,8 @@ public static class ExperimentSetup
 
     /// <summary>Builds the model, or its sub-model of a smaller width, for samples of the given shape.</summary>
     /// <exception cref="InputException">The model does not support that shape.</exception>
-    internal static Architecture ModelOf(Experiment experiment, InputShape input, ComputeTarget target, double width = 1)
+    internal static Architecture ModelOf(
+        Experiment experiment, InputShape input, ComputeTarget target, double width = 1, int largestClient = 1)
     {
         var model = experiment.Model;
         var loss = model.Loss switch
@@ -147,7 +148,8 @@ public static class ExperimentSetup
             "half_squared_error" => LossKind.HalfSquaredError,
             _ => LossKind.CrossEntropy,
         };
-        var architecture = new ModelTask(input, loss, target, model.Bias) { Context = PlugInSetup.ContextOf(experiment), Width = width }
+        var context = PlugInSetup.ContextOf(experiment, largestClient);
+        var architecture = new ModelTask(input, loss, target, model.Bias) { Context = context, Width = width }
             .Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
         LayerCheck.Check(experiment, architecture);
         if (model.Regulariser is not { } section)
@@ -156,6 +158,10 @@ public static class ExperimentSetup
         var term = experiment.Catalogue.Regularisers.Named(section.Kind).Create(section.Options, parameters);
         return architecture with { Regulariser = architecture.Buffers.Count == 0 ? term : term?.OfParameters(parameters.Dim) };
     }
+
+    // The sizes of external clients are not known.
+    private static int FindLargestClient(Experiment experiment, FederatedData data) => Enumerable.Range(0, data.Partition.Clients)
+        .Select(data.Partition.Count).Append(experiment.Data.ExternalClients > 0 ? 1024 : 1).Max();
 
     private static double? RateOf(string kind, IParticipation participation, int clients) => kind switch
     {

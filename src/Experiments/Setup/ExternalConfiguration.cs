@@ -54,7 +54,7 @@ public static partial class ExternalConfiguration
             Normalise = setup.Data.Normalisation?.Section,
             Augment = setup.Experiment.Data.Augment,
         },
-        Model = BackendSetup.WithBackend(setup.Experiment, null).Model with { Init = new(StartOf(setup.Experiment), null) },
+        Model = BackendSetup.WithoutBackend(setup.Experiment).Model with { Init = new(StartOf(setup.Experiment), null) },
         Participation = setup.Runtime.SecureSum is { Grid.Participants: var most } && most < setup.Clients
             ? new("uniform", UniformParticipation.Kind.Values(("count", most)))
             : new("full", OptionValues.None),

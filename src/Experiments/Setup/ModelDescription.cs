@@ -48,6 +48,8 @@ internal sealed record ModelDescription
             settings["data.image"] = $"[{image.Channels}, {image.Height}, {image.Width}]";
         if (experiment.Model.Kind == TorchScriptModel.Kind.Name)
             settings[ModuleHash] = new ResolvedInput("", experiment.Model.Options.Text("path")).Hash();
+        else if (model.Graph is { } graph)
+            settings[ProgramHash] = graph.Origin.ProgramSha256;
         else if (experiment.Catalogue.Program is { } program && !IsBuiltIn(experiment.Model.Kind))
             settings[ProgramHash] = program.Sha256;
         return new()

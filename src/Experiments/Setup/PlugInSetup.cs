@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Starling.Experiments.Setup;
 
 /// <summary>What an experiment records and reports about a Python plug-in.</summary>
@@ -10,13 +12,22 @@ internal static class PlugInSetup
     private const int LargeBase = 10_000_000;
 
     /// <summary>What the experiment's model needs to know about it.</summary>
-    public static ModuleContext ContextOf(Experiment experiment) =>
+    /// <param name="experiment">The experiment.</param>
+    /// <param name="largestClient">The most training samples that a client has.</param>
+    public static ModuleContext ContextOf(Experiment experiment, int largestClient) =>
         new(experiment.LaterRules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0)
         {
             // A bilevel problem appends its own variables to the parameters.
             Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving
                 : experiment.Bilevel is null ? BufferMode.Frozen
                 : BufferMode.Constant,
+            FreezesBuffers = experiment.Model.Buffers is { } buffers && (buffers["kind"] is "frozen" || buffers["freeze_after"] is not null),
+
+            // The bound is rounded up so that the seeds of a study, whose partitions differ, can share a translation.
+            LargestBatch = experiment.Local.BatchSize ?? (int)BitOperations.RoundUpToPowerOf2((uint)largestClient),
+            KeepsPython = experiment.KeepsPython || experiment.LaterRules.IsStored || experiment.IsSubmitted,
+            IsSubmitted = experiment.IsSubmitted,
+            PythonReason = FindPythonReason(experiment),
             Initialisation = experiment.Model.Init.Word,
             Run = experiment.PlugInRun ?? new() { SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions) },
             Seed = experiment.Seed,
@@ -24,8 +35,7 @@ internal static class PlugInSetup
             TaskMethods = TaskMethods.GetFixed(experiment),
             CorrectsEvaluation = experiment.Uses(Corrections.TaskEvaluation),
             Workers = experiment.Parallelism ?? 1,
-            NeedsHostVectors = !Catalogue.BuiltIn.Algorithms.Intersect(experiment.Catalogue.Algorithms)
-                .Any(entry => entry.Name == experiment.Algorithm.Name),
+            NeedsHostVectors = !HasBuiltInAlgorithm(experiment),
         };
 
     /// <summary>The experiment with the options that its module has resolved.</summary>
@@ -56,6 +66,8 @@ internal static class PlugInSetup
             [("model.kind", experiment.Model.Kind), ("data.source", experiment.Data.Source), ("algorithm.name", experiment.Algorithm.Name)];
         foreach (var (key, name) in named.Intersect(experiment.Catalogue.Program?.Shadowed ?? []))
             yield return $"{key}: this is the built-in {name}, not {name} of {experiment.Catalogue.Program!.Name}; rename yours to use it";
+        if (module?.Fallback is { } fallback)
+            yield return fallback;
         foreach (var note in PlugInChecks.ListNotes(experiment).Concat(module?.Notes ?? []))
             yield return note;
         if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
@@ -73,5 +85,18 @@ internal static class PlugInSetup
             yield return $"local: weight decay also shrinks parameters that get no gradient, such as {unused[0]}, whereas PyTorch's "
                 + "optimisers skip them; list them in model.parts.frozen to keep their values";
         }
+    }
+
+    private static bool HasBuiltInAlgorithm(Experiment experiment) =>
+        Catalogue.BuiltIn.Algorithms.Intersect(experiment.Catalogue.Algorithms).Any(entry => entry.Name == experiment.Algorithm.Name);
+
+    private static string? FindPythonReason(Experiment experiment)
+    {
+        var algorithm = experiment.Algorithm.Name;
+        if (experiment.Catalogue.Program?.Workers is not null && !HasBuiltInAlgorithm(experiment))
+            return $"the algorithm {algorithm} is written in Python and may call the module";
+        if (AlgorithmSetup.ModelCount(experiment) > 1)
+            return $"{algorithm} needs several sets of initial values";
+        return null;
     }
 }

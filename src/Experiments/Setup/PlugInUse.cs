@@ -10,6 +10,10 @@ internal static class PlugInUse
             ? program
             : null;
 
+    /// <summary>Whether the experiment selects a component other than its model that is not built in.</summary>
+    public static bool IsNeededBesideModel(Experiment experiment) => !SelectKinds(experiment, experiment.Catalogue)
+        .SequenceEqual(SelectKinds(experiment, Catalogue.BuiltIn with { Models = experiment.Catalogue.Models }));
+
     /// <summary>Returns the entries that a catalogue has for the names in an experiment.</summary>
     public static Kind[] SelectKinds(Experiment experiment, Catalogue catalogue) =>
     [

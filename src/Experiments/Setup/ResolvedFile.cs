@@ -10,6 +10,12 @@ public sealed partial class ResolvedFile
     /// <summary>Resolves the paths of an experiment.</summary>
     /// <param name="experiment">The experiment, with every <c>auto</c> value resolved.</param>
     public ResolvedFile(Experiment experiment)
+        : this(experiment, graph: null)
+    {
+    }
+
+    /// <summary>The same for an experiment whose module may be translated. The text does not name the graph's file.</summary>
+    internal ResolvedFile(Experiment experiment, GraphFile? graph)
     {
         foreach (var (_, path) in ExperimentFiles.Of(experiment).Where(file => file.Path != experiment.Output.Directory))
         {
@@ -22,10 +28,16 @@ public sealed partial class ResolvedFile
         Hash = HashOf(WithoutIdle(Text));
         HashWithoutRounds = HashOf(WithoutRounds(WithoutIdle(Text)));
         Program = PlugInUse.FindProgram(experiment);
+        NeedsProgram = graph is null ? Program is not null : PlugInUse.IsNeededBesideModel(experiment);
+        if (graph is not null)
+            _inputs.Add(new(GraphFile.Name, graph.Path ?? GraphFile.Name) { Write = graph.Path is null ? graph.Write : null });
     }
 
     /// <summary>The plug-in that defines something that the experiment uses, or null.</summary>
     internal ProgramSource? Program { get; }
+
+    /// <summary>Whether the experiment cannot run without <see cref="Program"/>. A translated module does not need it.</summary>
+    internal bool NeedsProgram { get; }
 
     /// <summary>The file's text.</summary>
     public string Text { get; }
@@ -97,7 +109,7 @@ public sealed partial class ResolvedFile
     {
         var plain = StoredName(path);
         var name = plain;
-        for (var number = 2; _inputs.Exists(input => input.Name == name); number++)
+        for (var number = 2; name == GraphFile.Name || _inputs.Exists(input => input.Name == name); number++)
             name = $"{number}-{plain}";
         return name;
     }
@@ -117,10 +129,18 @@ public sealed partial class ResolvedFile
 /// <param name="Path">Full path of the original.</param>
 public sealed record ResolvedInput(string Name, string Path)
 {
+    /// <summary>Writes the content of an input that is only in memory. Null if it is at <see cref="Path"/>.</summary>
+    internal Action<Stream>? Write { get; init; }
+
     /// <summary>
     /// Opens the file for reading. A directory is packed into a temporary zip archive, which is deleted when it is closed.
     /// </summary>
-    public FileStream Open() => Directory.Exists(Path) ? InputFolder.Pack(Path) : SharedFile.OpenRead(Path);
+    public FileStream Open()
+    {
+        if (Write is not null)
+            return TemporaryFile.Create(Write);
+        return Directory.Exists(Path) ? InputFolder.Pack(Path) : SharedFile.OpenRead(Path);
+    }
 
     /// <summary>SHA-256 of its content, lower-case hexadecimal.</summary>
     internal string Hash()

@@ -109,6 +109,9 @@ public sealed record RunSetup
     /// <summary>What the parameters depend on, which is stored with the final model. Null in a setup that a program built itself.</summary>
     internal ModelDescription? Description { get; init; }
 
+    /// <summary>The manifest of a resumed run, or null. Its record of the plug-in is kept if the run is resumed without one.</summary>
+    internal Manifest? Resumed { get; init; }
+
     /// <summary>Whether the algorithm is decentralised.</summary>
     public bool IsGossip => Runtime.Gossip is not null;
 

@@ -146,7 +146,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }
             ? new(by.List<double>("mean")!, by.List<double>("deviation")!)
             : null,
-        Program = Program is { } program ? new(program.Name, program.Sha256, setup.Runtime.Layout) : null,
+        Program = Program is { } program ? new(program.Name, program.Sha256, setup.Runtime.Layout) : setup.Resumed?.Program,
         Privacy = setup.GuaranteeAfter(records.Count),
         Rounds = records.Count,
         WallSeconds = Seconds(records),
@@ -162,6 +162,8 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         };
         if (Program?.WorkerVersion is { } version)
             packages[PlugInSetup.WorkerPackage] = $"{version}";
+        else if (Program is null && setup.Resumed?.Packages.GetValueOrDefault(PlugInSetup.WorkerPackage) is { } recorded)
+            packages[PlugInSetup.WorkerPackage] = recorded;
         return packages;
     }
 

@@ -3,7 +3,7 @@ namespace Starling.Runs.Results;
 /// <summary>The user's program that a run was made with. Code in a run folder is never run by itself, so it must be named again.</summary>
 internal static class RunProgram
 {
-    /// <summary>What the run keeps of its program; null where it had none.</summary>
+    /// <summary>What the run keeps of its program; null where it had none, or needs none because its module is translated.</summary>
     /// <param name="folder">The run directory.</param>
     /// <param name="command">The command that asks, for the remedy.</param>
     /// <param name="catalogue">Knows the program that runs now.</param>
@@ -11,7 +11,9 @@ internal static class RunProgram
     public static ManifestProgram? Require(RunFolder folder, string command, Catalogue? catalogue)
     {
         var program = Find(folder);
-        return program is null || catalogue?.Program is not null ? program : throw Missing(folder, command, program);
+        if (program is null || catalogue?.Program is not null)
+            return program;
+        return RunsFromGraph(folder) ? null : throw Missing(folder, command, program);
     }
 
     /// <summary>
@@ -24,10 +26,19 @@ internal static class RunProgram
         {
             return ExperimentFile.LoadStored(folder.Experiment, catalogue);
         }
-        catch (InputException) when (Find(folder) is { } program && program.Name != catalogue?.Program?.Name)
+        catch (InputException) when (Find(folder) is { } program && program.Name != catalogue?.Program?.Name && !RunsFromGraph(folder))
         {
             throw Missing(folder, command, Find(folder)!, catalogue?.Program?.Name);
         }
+    }
+
+    // A translated module has a built-in algorithm, so only the dataset can still need Python.
+    private static bool RunsFromGraph(RunFolder folder)
+    {
+        if (!File.Exists(GraphFile.Locate(folder.Path)) || RunFolder.Lacks(folder.Experiment))
+            return false;
+        var source = ModelDescription.SettingsOf(File.ReadAllText(folder.Experiment)).GetValueOrDefault("data.source");
+        return Catalogue.BuiltIn.Sources.Any(kind => kind.Name == source);
     }
 
     private static ManifestProgram? Find(RunFolder folder) =>

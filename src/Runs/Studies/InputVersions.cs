@@ -7,11 +7,36 @@ internal static class InputVersions
     private const int Sample = 1 << 20, Samples = 3;
 
     /// <summary>Eight hexadecimal digits for each file below a directory, by relative path. The directory may be missing.</summary>
-    public static SortedDictionary<string, string> In(string folder) => new(
-        (Directory.Exists(folder) ? Directory.GetFiles(folder, "*", SearchOption.AllDirectories) : [])
-        .Where(path => Path.GetExtension(path) != ".pyc")
-        .ToDictionary(path => Path.GetRelativePath(folder, path).Replace('\\', '/'), VersionOf),
-        StringComparer.Ordinal);
+    public static SortedDictionary<string, string> In(string folder)
+    {
+        var paths = Directory.Exists(folder) ? Directory.GetFiles(folder, "*", SearchOption.AllDirectories) : [];
+        var hasCode = Array.Exists(paths, path => Path.GetExtension(path) == ".py");
+        var versions = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var path in paths.Where(path => Path.GetExtension(path) != ".pyc"))
+        {
+            // The file of a translated module differs from seed to seed. It counts only as a stand-in for the code.
+            var name = Path.GetRelativePath(folder, path).Replace('\\', '/');
+            if (name != GraphFile.Name)
+                versions[name] = VersionOf(path);
+            else if (!hasCode)
+                versions[name] = ReadCodeVersion(path);
+        }
+
+        return versions;
+    }
+
+    private static string ReadCodeVersion(string path)
+    {
+        try
+        {
+            return GraphFile.Open(path).Origin.ProgramSha256[..8];
+        }
+        catch (InputException)
+        {
+            // The metrics of the run can still be compared.
+            return VersionOf(path);
+        }
+    }
 
     private static string VersionOf(string path)
     {

@@ -32,9 +32,9 @@ internal sealed class KnownRuns
     public RunFolder? FindComplete(RunSetup setup) => new[] { setup.File.Hash, setup.File.HashWithoutBackend }.Distinct()
         .Select(hash => Find(setup, hash, manifest => manifest.Hashes.Final is not null)).FirstOrDefault(run => run is not null);
 
-    // A server records no plug-in for an experiment that uses none.
+    // A server records no plug-in for an experiment that needs none. The file of a translated module has the hash of its code.
     private static bool HasSameCode(Manifest run, RunSetup setup) =>
-        run.Program is null ? setup.File.Program is null : run.Program.Sha256 == setup.Experiment.Catalogue.Program?.Sha256;
+        run.Program is null ? !setup.File.NeedsProgram : run.Program.Sha256 == setup.Experiment.Catalogue.Program?.Sha256;
 
     // The hash of an experiment has the names of its files alone: links or first parameters may have changed under them.
     private RunFolder? Find(RunSetup setup, string hash, Func<Manifest, bool> fits) => _runs
@@ -46,5 +46,6 @@ internal sealed class KnownRuns
         .FirstOrDefault(folder => setup.File.Inputs.All(input => IsIn(folder, input)));
 
     private static bool IsIn(RunFolder folder, ResolvedInput input) =>
-        input with { Path = Path.Combine(folder.Inputs, input.Name) } is var copy && File.Exists(copy.Path) && copy.Hash() == input.Hash();
+        new ResolvedInput(input.Name, Path.Combine(folder.Inputs, input.Name)) is var copy
+        && File.Exists(copy.Path) && copy.Hash() == input.Hash();
 }

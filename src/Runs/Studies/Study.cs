@@ -155,6 +155,7 @@ internal sealed class Study
         return new()
         {
             Format = former?.Format ?? StudyFile.NewestFormat,
+            TranslatesModules = former?.TranslatesModules ?? _arms[0].Experiment.Catalogue.Program?.Workers is not null,
             Baseline = _arms[0].Name,
             Measure = _measure?.Name,
             Varied = isSweep ? [.. _arms[0].Setting.Values.Keys] : null,

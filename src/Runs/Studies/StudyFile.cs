@@ -53,6 +53,10 @@ internal sealed record StudyFile
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Varied { get; init; }
 
+    /// <summary>Whether modules of a Python plug-in may run natively. In studies that earlier versions started, they do not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TranslatesModules { get; init; }
+
     /// <summary>The seeds of every arm.</summary>
     public required IReadOnlyList<ulong> Seeds { get; init; }
 

@@ -73,6 +73,10 @@ internal static class StudyPackage
     private static string? Restore(string name, string hash, IEnumerable<string> targets, string folder, string path)
     {
         var packed = Within(folder, $"{InputFiles}/{hash}", path);
+
+        // Without its file, a translated module is translated again from the plug-in.
+        if (name == GraphFile.Name && !File.Exists(packed))
+            return null;
         string[] candidates = File.Exists(packed) ? [packed] :
         [
             .. Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(Path.GetFullPath(path))!).Order(StringComparer.Ordinal)

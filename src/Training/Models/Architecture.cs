@@ -67,6 +67,9 @@ public sealed record Architecture(
     /// <summary>What a module from a Python plug-in has beyond its parameters. Null for other models.</summary>
     internal PlugInModule? Module { get; init; }
 
+    /// <summary>The file that a translated module is computed from. Null for other models.</summary>
+    internal GraphFile? Graph { get; init; }
+
     /// <summary>Its options as the resolved experiment file must record them, or null if they are the given ones.</summary>
     internal OptionValues? ResolvedOptions { get; init; }
 
@@ -149,6 +152,9 @@ public sealed record ModelKind(
 
     /// <summary>Whether Python workers compute it, on their own devices. The default is false.</summary>
     internal bool IsInPython { get; init; }
+
+    /// <summary>Whether it is a module of a plug-in that is computed from a stored graph. The default is false.</summary>
+    internal bool IsTranslated { get; init; }
 
     /// <summary>Whether it is a Python task or client, which has its own samples and loss. The default is false.</summary>
     internal bool IsTask { get; init; }

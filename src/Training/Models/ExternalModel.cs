@@ -45,7 +45,7 @@ internal static partial class ExternalModel
             Dependencies = TextOf(path, Kernels),
             ClientSection = section,
         };
-        return ModuleMetadata.AddTo(model, path, options);
+        return ModuleMetadata.AddTo(model, SafeTensorsReader.ReadMetadata(path, ModuleMetadata.Key), path, options);
     }
 
     private static InitialValues StartOf(SafeTensor tensor) => (_, values) => tensor.Data.Span.CopyTo(values);

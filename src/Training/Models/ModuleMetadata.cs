@@ -8,7 +8,7 @@ namespace Starling.Training.Models;
 /// </summary>
 internal static class ModuleMetadata
 {
-    private const string Key = "state_dict";
+    public const string Key = "state_dict";
 
     // As base64, these fit in the header of a safetensors file.
     private const int MaxBytes = 8 << 20;
@@ -26,7 +26,7 @@ internal static class ModuleMetadata
             || (module.Tied.Count + module.Constants.Count + model.Buffers.Count == 0 && !model.HasBatchNorm))
             return [];
         Constant[] buffers = [.. module.Constants.Select(b => new Constant(b.Name, b.Raw!.Type, b.Shape, b.Raw.Bytes.Value))];
-        var content = new Content(module.Tied.ToDictionary(), buffers.Sum(buffer => (long)buffer.Bytes.Length) > MaxBytes ? [] : buffers)
+        var content = new Content(module.Tied.ToDictionary(), HasRoomFor(model) ? buffers : [])
         {
             Changing = [.. model.Buffers],
             HasBatchNorm = model.HasBatchNorm,
@@ -34,11 +34,15 @@ internal static class ModuleMetadata
         return [(Key, JsonSerializer.Serialize(content, _strict))];
     }
 
-    /// <summary>Returns the model with what the entry of its file says, if there is one.</summary>
+    /// <summary>Whether the entry can hold the constant buffers of a model.</summary>
+    public static bool HasRoomFor(Architecture model) =>
+        (model.Module?.Constants ?? []).Sum(buffer => (long)buffer.Raw!.Bytes.Value.Length) <= MaxBytes;
+
+    /// <summary>Returns the model with what the entry of its file says. The text is null if there is no entry.</summary>
     /// <exception cref="InputException">The entry does not fit the layout, or is damaged.</exception>
-    public static Architecture AddTo(Architecture model, string path, OptionValues options)
+    public static Architecture AddTo(Architecture model, string? text, string path, OptionValues options)
     {
-        if (SafeTensorsReader.ReadMetadata(path, Key) is not { } text)
+        if (text is null)
             return model;
         if (Parse(text) is not { } content || !content.Fits([.. model.Layout.Slots.Select(slot => slot.Name)]))
             throw new InputException($"{path}: the metadata entry '{Key}' does not describe this model; submit the experiment again.");

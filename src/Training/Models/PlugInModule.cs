@@ -21,6 +21,9 @@ internal sealed record PlugInModule(
     /// <summary>What the user should know about the module, one sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The sentence that says why it is not translated. Null if it is, and for a stored run that started in Python.</summary>
+    public string? Fallback { get; init; }
+
     /// <summary>The names of the parameters that got no gradient in a trial step.</summary>
     public IReadOnlyList<string> Unused { get; init; } = [];
 
@@ -84,6 +87,21 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 {
     /// <summary>How the module treats the buffers that training would change.</summary>
     public BufferMode Buffers { get; init; }
+
+    /// <summary>Whether some gradients are computed with frozen buffers.</summary>
+    public bool FreezesBuffers { get; init; }
+
+    /// <summary>An upper bound for the number of samples in a training batch.</summary>
+    public int LargestBatch { get; init; } = 1;
+
+    /// <summary>Whether a module stays in Python unless <c>cpu_backend</c> says otherwise.</summary>
+    public bool KeepsPython { get; init; }
+
+    /// <summary>Whether a server has received the experiment. Servers translate nothing.</summary>
+    public bool IsSubmitted { get; init; }
+
+    /// <summary>Why the experiment cannot use a translated module, or null. It completes "Net runs in Python, because".</summary>
+    public string? PythonReason { get; init; }
 
     /// <summary>The value of <c>model.init</c>, or null if it names a file.</summary>
     public string? Initialisation { get; init; }

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Starling.Experiments.Setup;
 
-namespace Starling.Python;
+namespace Starling.Experiments.Setup;
 
 /// <summary>Reads the file of <c>model.init</c> for a module whose state dict has buffers or tied names beside its parameters.</summary>
 /// <param name="layout">The module's parameters.</param>

@@ -1,0 +1,139 @@
+using System.Collections.Concurrent;
+using Starling.Experiments.Setup;
+
+namespace Starling.Python;
+
+/// <summary>Decides whether a class of the plug-in runs on the native kernels or in Python.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="definition">The class or function.</param>
+internal sealed class BackendChoice(PythonProgram program, PythonDefinition definition)
+{
+    // The runs of a study share one translation, because it does not depend on the seed.
+    private readonly ConcurrentDictionary<Request, Lazy<Translation>> _translations = [];
+
+    /// <summary><c>cpu_backend</c>, unless the class has its own argument of that name.</summary>
+    public IReadOnlyList<Option> Keys { get; } =
+        definition.Options.Any(option => option.Name == ModuleKeys.CpuBackend.Name) ? [] : [ModuleKeys.CpuBackend];
+
+    /// <summary>Returns the translated model, or the given one with a note that says why it stays in Python.</summary>
+    /// <param name="model">The module, with the worker's findings.</param>
+    /// <param name="inPython">The module as Python computes it.</param>
+    /// <param name="task">What the experiment asks of it.</param>
+    /// <exception cref="InputException">It cannot be translated, but the experiment has <c>cpu_backend: native</c>.</exception>
+    public Architecture Choose(PythonModel model, Architecture inPython, ModelTask task)
+    {
+        var module = inPython.Module!;
+        var wanted = Keys.Count > 0 ? module.Options.TextOrNull(ModuleKeys.CpuBackend.Name) : null;
+        if (wanted is null && task.Context.KeepsPython)
+            return inPython;
+        var reason = wanted == ModuleKeys.Python ? "model.cpu_backend is python" : FindObstacle(model, task);
+        if (reason is null && TryTranslate(model, inPython, task, out reason) is { } native)
+        {
+            program.Pool.EndIdleWorkersSoon();
+            return native with { Module = native.Module! with { Notes = [.. native.Module.Notes, .. module.Notes] } };
+        }
+
+        if (wanted == ModuleKeys.Native)
+        {
+            throw new InputException(
+                $"model.cpu_backend: {definition.Name} cannot run natively, because {reason}; remove this key to train it in Python.");
+        }
+
+        return inPython with { Module = module with { Fallback = $"{definition.Name} runs in Python, because {reason}." } };
+    }
+
+    private string? FindObstacle(PythonModel model, ModelTask task)
+    {
+        if (Keys.Count == 0)
+            return "its own argument cpu_backend hides the key with which a run records the translation";
+        if (task.Context.PythonReason is { } reason)
+            return reason;
+        if (task.Context.IsSubmitted)
+            return "the submission lacks its graph, which `starling submit` sends";
+        if (model.Gpus.Count > 0)
+            return "it is on a GPU";
+        if (model.IsText)
+            return "there are no native kernels for modules on `source: text`";
+        return null;
+    }
+
+    private Architecture? TryTranslate(PythonModel model, Architecture inPython, ModelTask task, out string? reason)
+    {
+        var smallestBatch = inPython.HasBatchNorm ? 2 : 1;
+        var largestBatch = Math.Max(smallestBatch, task.Context.LargestBatch);
+        var request = new Request(model, smallestBatch, largestBatch, task.Context.FreezesBuffers);
+        var cached = _translations.GetOrAdd(request, _ => new(() => Translate(request)));
+        if (cached is { IsValueCreated: true, Value.Reason: not null })
+        {
+            reason = cached.Value.Reason;
+            return null;
+        }
+
+        // The second worker imports PyTorch while the first one translates. After a fallback, its result is not awaited.
+        var start = Task.Run(() => DrawInitialValues(model, inPython, task.Context.Seed));
+        try
+        {
+            var translation = cached.Value;
+            reason = translation.Reason;
+            if (reason is not null)
+                return null;
+            var options = inPython.Module!.Options;
+            var origin = DescribeOrigin(inPython.Module, task.Context);
+            var file = GraphFile.Create(origin, translation.Graph, translation.Constants, inPython, start.GetAwaiter().GetResult());
+            return TranslatedModel.Create(file, options, task);
+        }
+        catch (StarlingException e)
+        {
+            reason = DescribeFailure(e);
+            return null;
+        }
+    }
+
+    private Translation Translate(Request request)
+    {
+        var model = request.Model;
+        using var buffers = new ExchangeFile();
+        using var results = new ExchangeFile();
+        try
+        {
+            if (model.GivenBuffers.Count > 0)
+                SafeTensorsWriter.Write(buffers.Path, model.GivenBuffers);
+            var given = model.GivenBuffers.Count > 0 ? buffers.Path : null;
+            int[] sizes = [request.SmallestBatch, request.LargestBatch];
+            var report = program.With(
+                null, process => process.Ask("translate", model.Description, model.Traits, given, sizes, request.Freezes, results.Path));
+            if (model.NeedsWholeEvaluation && !report.TryGetProperty("reason", out _))
+                return Translation.Reject("its outputs in evaluation depend on the other samples of a batch");
+            return Translation.Check(report, results.Path);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            return Translation.Reject(DescribeFailure(e));
+        }
+    }
+
+    private float[] DrawInitialValues(PythonModel model, Architecture inPython, ulong seed)
+    {
+        try
+        {
+            var initial = PythonModule.Start(model, inPython.Layout, program.Pool.Portable.Use);
+            return Initialiser.KaimingUniform(inPython with { Initial = initial }, new RandomKey(seed));
+        }
+        finally
+        {
+            program.Pool.EndIdleWorkersSoon();
+        }
+    }
+
+    private GraphOrigin DescribeOrigin(PlugInModule module, ModuleContext context)
+    {
+        GraphOption[] options = [.. definition.Options.Select(GraphOption.From)];
+        var settings = GraphOrigin.DescribeSettings(options, module.Options, context);
+        return new(definition.Name, options, settings, program.Source.Sha256, module.Recipe!, [.. module.Unused]);
+    }
+
+    private static string DescribeFailure(Exception failure) =>
+        $"the translation failed ({failure.Message.Split('\n')[0].TrimEnd('.')})";
+
+    private sealed record Request(PythonModel Model, int SmallestBatch, int LargestBatch, bool Freezes);
+}
