@@ -30,8 +30,6 @@ class NativeWorker:
         """Return a `translation_report`. `buffers` is a file with those of `model.init`."""
         with seeds.preserved():
             network = self._worker.create_network(model, 0, Traits(**traits), buffers)
-            if network.has_own_loss:
-                return {"reason": "it has its own loss"}
             generator = torch.Generator().manual_seed(0)
 
             # Values below 2 are valid indices, too.

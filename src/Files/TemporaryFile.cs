@@ -4,7 +4,7 @@ namespace Starling.Files;
 internal static class TemporaryFile
 {
     /// <summary>Returns a file with the content that a function writes, positioned at its start.</summary>
-    public static FileStream Create(Action<Stream> write)
+    public static FileStream Create(Action<FileStream> write)
     {
         var file = new FileStream(
             Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, 1 << 16,

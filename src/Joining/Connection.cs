@@ -74,7 +74,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 if (work.IsReady)
                     PostReady();
                 else
-                    await Download([_welcome.Initial]);
+                    await Download(_welcome.Graph is { } graph ? [_welcome.Initial, graph] : [_welcome.Initial]);
                 break;
             case Content.Order when work.IsReady:
                 await Begin(message.Order);

@@ -57,7 +57,9 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         var initial = Downloads.Read(welcome.Initial);
         var x0 = MemoryMarshal.Cast<byte, float>(initial.Bytes).ToArray();
         initial.Recycle();
+        using var graph = welcome.Graph is { } blob ? new OfferedGraph(Downloads.Read(blob)) : null;
         var catalogue = ClientCatalogue.Create(request.Catalogue, request.ModelFile);
+        catalogue = graph?.AddTo(catalogue, request.Device) ?? catalogue;
         _setup = ExternalSetup.ForClient(
             welcome.Configuration, x0, request.Samples, request.Client, target: null, catalogue, request.Device, welcome.KernelSignature);
         _secure = SecureWork.Create(_setup, request, Experiment, Folder);

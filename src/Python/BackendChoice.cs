@@ -63,7 +63,7 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         var largestBatch = Math.Max(smallestBatch, task.Context.LargestBatch);
         var request = new Request(model, smallestBatch, largestBatch, task.Context.FreezesBuffers);
         var cached = _translations.GetOrAdd(request, _ => new(() => Translate(request)));
-        if (cached is { IsValueCreated: true, Value.Reason: not null })
+        if (cached.IsValueCreated && cached.Value.Reason is not null)
         {
             reason = cached.Value.Reason;
             return null;
@@ -102,8 +102,6 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
             int[] sizes = [request.SmallestBatch, request.LargestBatch];
             var report = program.With(
                 null, process => process.Ask("translate", model.Description, model.Traits, given, sizes, request.Freezes, results.Path));
-            if (model.NeedsWholeEvaluation && !report.TryGetProperty("reason", out _))
-                return Translation.Reject("its outputs in evaluation depend on the other samples of a batch");
             return Translation.Check(report, results.Path);
         }
         catch (Exception e) when (e is not OperationCanceledException)

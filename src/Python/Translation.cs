@@ -39,7 +39,7 @@ internal sealed record Translation(string Graph, IReadOnlyList<SafeTensor> Const
             graph, GraphMode.Training, expected["model"].ToArray(), expected["inputs"].ToArray(), expected["output_deltas"].ToArray());
         if (!Agree(found.Outputs, expected["outputs"].Span, OutputTolerance))
             return "the native kernels gave other outputs than PyTorch in a trial step";
-        var dim = graph.Layout.Slots.SkipLast(graph.BufferCount).Sum(slot => slot.Length);
+        var dim = graph.ParameterDim;
         if (!Agree(found.Gradient.AsSpan(0, dim), expected["gradient"].Span[..dim], GradientTolerance))
             return "the native kernels gave another gradient than PyTorch in a trial step";
         return null;

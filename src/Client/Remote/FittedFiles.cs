@@ -8,12 +8,17 @@ namespace Starling.Client.Remote;
 internal sealed class FittedFiles(ServerConnection server) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-submit-");
+    private readonly HashSet<string> _reported = [];
     private int _number;
 
     /// <summary>What is sent of an experiment; until this object is disposed.</summary>
     /// <exception cref="InputException">The model cannot be made.</exception>
     public async Task<ResolvedFile> Resolve(Experiment experiment, CancellationToken cancellation)
     {
+        experiment = await SubmittedModule.AdaptAsync(experiment, server, cancellation);
+        if (await Task.Run(() => SubmittedModule.Translate(experiment, Report), cancellation) is { } translated)
+            return translated;
+        experiment = experiment with { KeepsPython = true };
         if (!ModelForServer.MayBeUnknown(experiment))
             return new(await Task.Run(() => InputAlignment.ForServer(experiment), cancellation));
         if (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation))
@@ -32,6 +37,12 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    private void Report(string note)
+    {
+        if (_reported.Add(note))
+            Console.Error.WriteLine($"note: {note}");
+    }
 
     // An earlier server does not say, and takes no other form.
     private async Task<bool> Knows(Experiment experiment, CancellationToken cancellation) =>

@@ -15,6 +15,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     /// <exception cref="StarlingException">It did not come to its end; the reason is on the terminal.</exception>
     public string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
     {
+        experiment = SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult();
         var setup = Simulator.Load(experiment);
         if (known.FindComplete(setup) is { } there)
             return there.Path;
@@ -30,7 +31,8 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
 
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
         var record = new RemoteRunRecord(experiment.Output.Directory, setup);
-        return RunAsync(experiment, record, observer, cancellation).GetAwaiter().GetResult();
+        var file = SubmittedModule.Resolve(experiment, setup.Architecture);
+        return RunAsync(experiment, file, record, observer, cancellation).GetAwaiter().GetResult();
     }
 
     // A server would also record the spectral gap of a cycle by another definition.
@@ -38,10 +40,10 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
         && (EarlierStudyNotes.DescribeRun(setup).Any() || setup.Mixing?.Period.Count > 1);
 
     private async Task<string?> RunAsync(
-        Experiment experiment, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)
+        Experiment experiment, ResolvedFile file, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)
     {
         var display = new Rounds(observer);
-        var id = await AttachAsync(record, cancellation) ?? await SubmitAsync(experiment, record, cancellation);
+        var id = await AttachAsync(record, cancellation) ?? await SubmitAsync(file, record, cancellation);
         var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(
             id, experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
@@ -81,9 +83,8 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     }
 
     // If the server stored the experiment but its response was lost, the experiment runs twice, with identical results.
-    private async Task<string> SubmitAsync(Experiment experiment, RemoteRunRecord record, CancellationToken cancellation)
+    private async Task<string> SubmitAsync(ResolvedFile file, RemoteRunRecord record, CancellationToken cancellation)
     {
-        var file = new ResolvedFile(experiment);
         var submitted = await RetryAsync(() => server.Submit(file, cancellation), cancellation);
         lock (_followed)
         {

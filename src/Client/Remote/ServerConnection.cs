@@ -17,6 +17,7 @@ internal sealed class ServerConnection : IDisposable
     private readonly Api.Experiments.ExperimentsClient _experiments;
     private readonly Metadata _headers = [];
     private bool _hasWarned;
+    private bool? _readsGraphs;
 
     /// <param name="patience">As for <see cref="ServerChannel.Open"/>.</param>
     public ServerConnection(Uri server, string? token, TimeSpan? patience = null)
@@ -81,6 +82,10 @@ internal sealed class ServerConnection : IDisposable
             throw new ServerException($"{Address}: this server runs an earlier version, which cannot delete experiments; update it.");
         }
     }
+
+    /// <summary>Returns whether the server trains translated modules. It is asked only once.</summary>
+    public async Task<bool> ReadsGraphs(CancellationToken cancellation) =>
+        _readsGraphs ??= await Call(() => GetPlugIn(cancellation), cancellation) is { ReadsGraphs: true };
 
     /// <summary>Sends an experiment with its files.</summary>
     public Task<Api.Experiment> Submit(ResolvedFile file, CancellationToken cancellation) =>

@@ -16,8 +16,9 @@ internal static class SubmitMessages
     /// <exception cref="InputException">The plug-in must be sent, but is too large or has a file outside its folder.</exception>
     public static IEnumerable<SubmitRequest> Create(ResolvedFile file, GetPlugInResponse? server)
     {
-        var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = file.Program?.CodeHash ?? "" };
-        var archive = PackCode(file.Program, server);
+        var program = file.NeedsProgram || IsWelcome(file.Program, server) ? file.Program : null;
+        var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = program?.CodeHash ?? "" };
+        var archive = PackCode(program, server);
         if (archive.Length > 0)
         {
             var hash = ByteString.CopyFrom(SHA256.HashData(archive));
@@ -36,6 +37,14 @@ internal static class SubmitMessages
             while (content.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false) is > 0 and var read)
                 yield return new() { Chunk = ByteString.CopyFrom(chunk, 0, read) };
         }
+    }
+
+    // A translated module needs no code on the server, but with it the run directory is complete, and `run.model()` finds the class.
+    private static bool IsWelcome(ProgramSource? program, GetPlugInResponse? server)
+    {
+        if (program?.Code is not { } code || server is null)
+            return false;
+        return server.ProgramSha256 == code.Sha256 || (server.AcceptsCode && PlugInArchive.FindFault(code) is null);
     }
 
     // Code that the server has is sent too if possible, so that the experiment survives a restart with another plug-in.

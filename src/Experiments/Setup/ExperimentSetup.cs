@@ -20,6 +20,16 @@ public static class ExperimentSetup
             return Prepared(aligned, data);
         });
 
+    /// <summary>Loads only the data and the model of an experiment. Writes no files.</summary>
+    /// <exception cref="InputException">A file or a value is invalid, or a plug-in fails.</exception>
+    internal static Architecture LoadModel(Experiment experiment)
+    {
+        experiment = PlugInChecks.StartRun(experiment);
+        var data = LoadData(experiment);
+        var target = DeviceSetup.TargetOf(experiment, target: null);
+        return ModelOf(experiment, InputShape.Of(data.Train), target, largestClient: FindLargestClient(experiment, data));
+    }
+
     /// <summary>Sets aside the samples that clients do not train on.</summary>
     internal static FederatedData Split(Experiment experiment, FederatedData data) =>
         BilevelSetup.Divided(experiment, WithClientTests(experiment, data));

@@ -10,6 +10,11 @@ internal static class PlugInUse
             ? program
             : null;
 
+    /// <summary>Whether the experiment cannot run without the plug-in of its catalogue. A stored graph replaces a module's code.</summary>
+    public static bool IsNeeded(Experiment experiment) => experiment.Catalogue.Models.Named(experiment.Model.Kind).IsTranslated
+        ? IsNeededBesideModel(experiment)
+        : FindProgram(experiment) is not null;
+
     /// <summary>Whether the experiment selects a component other than its model that is not built in.</summary>
     public static bool IsNeededBesideModel(Experiment experiment) => !SelectKinds(experiment, experiment.Catalogue)
         .SequenceEqual(SelectKinds(experiment, Catalogue.BuiltIn with { Models = experiment.Catalogue.Models }));

@@ -43,6 +43,7 @@ internal sealed class ExperimentsService(
         {
             ProgramSha256 = submissions.Catalogue.Program?.CodeHash ?? "",
             AcceptsCode = submissions.Catalogue.CodeLoader is not null,
+            ReadsGraphs = true,
         });
 
     public override async Task<Proto.Experiment> Get(GetRequest request, ServerCallContext context) =>

@@ -65,7 +65,7 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
 
         if (files.PlugIn is { } wanted && wanted.Sha256 != served.Program?.CodeHash)
             throw DescribeMismatch(files, wanted);
-        var usesPython = served.Program?.Workers is not null && PlugInUse.FindProgram(Parse(files, served)) is not null;
+        var usesPython = served.Program?.Workers is not null && PlugInUse.IsNeeded(Parse(files, served));
         return usesPython ? cache.Acquire(code: null, isSubmission: true) : null;
     }
 
@@ -88,6 +88,10 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
     private LoadedSubmission LoadSetup(IncomingFiles files)
     {
         var experiment = Parse(files, files.Lease?.OpenCatalogue() ?? served);
+
+        // A module that comes as a graph has nothing to do with the server's plug-in.
+        if (files.PlugIn is null && experiment.Catalogue.Program is not null && !PlugInUse.IsNeeded(experiment))
+            experiment = Parse(files, Catalogue.BuiltIn);
         var target = silo.Trainers.First.Target;
         SubmissionRules.Check(experiment, target);
         var device = DeviceSetup.TargetOf(experiment, target);

@@ -39,8 +39,8 @@ internal static class SubmissionRules
     public static void Check(Experiment experiment, ComputeTarget target)
     {
         List<string> faults = [];
-        var isInPython = experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython;
-        var device = isInPython ? DeviceSetup.TargetOf(experiment, target).Device : target.Device;
+        var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
+        var device = model.IsInPython || model.IsTranslated ? DeviceSetup.TargetOf(experiment, target).Device : target.Device;
         if (experiment.Device != "auto" && Kind(experiment.Device) != Kind(device))
             faults.Add($"device: this server runs on {device}; use auto or {Kind(device)}.");
         var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);

@@ -180,6 +180,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 Clients = (uint)slot.Setup.Clients,
                 Configuration = configuration,
                 Initial = initial.Announcement,
+                Graph = slot.Experiment.Graph.Value?.Announcement,
                 HeartbeatSeconds = Gateway.HeartbeatSeconds,
                 KernelSignature = slot.Kernels,
                 ProgramSha256 = slot.ProgramHash,

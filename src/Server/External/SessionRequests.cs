@@ -13,6 +13,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
 
     private readonly Lock _gate = new();
     private readonly BlobSource _initial = session.Slot.Experiment.Invitation.Value.Initial;
+    private readonly BlobSource? _graph = session.Slot.Experiment.Graph.Value;
     private readonly ReplyUpload _upload = new();
     private readonly SecureReplies _secure = new(session.Slot, services);
     private BlobSource[] _blobs = [];
@@ -86,7 +87,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
     {
         BlobSource? blob;
         lock (_gate)
-            blob = want.Sha256 == _initial.Sha256 ? _initial : Array.Find(_blobs, blob => blob.Sha256 == want.Sha256);
+            blob = new[] { _initial, _graph }.Concat(_blobs).FirstOrDefault(offered => offered?.Sha256 == want.Sha256);
         if (want.Offset > (ulong?)blob?.Length)
             throw Incoming.Violation($"Byte {want.Offset} of a blob of {blob.Length} bytes was requested.");
 

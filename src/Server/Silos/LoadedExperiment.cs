@@ -33,6 +33,9 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
         ExternalConfiguration.LaterKeys(setup),
         new(setup.Start is { Storage: FlatStorage flat } ? flat.Bytes : Payload.From(setup.Start).Buffer.Memory)));
 
+    /// <summary>The file of a translated module for external clients, or null for other models.</summary>
+    public Lazy<BlobSource?> Graph { get; } = new(() => setup.Architecture.Graph?.Path is { } path ? new(File.ReadAllBytes(path)) : null);
+
     public ClientStates States => LazyInitializer.EnsureInitialized(ref field, () => new(Id, Setup.Runtime, Cache, store));
 
     /// <inheritdoc cref="CommitPolicy.DefersCommits"/>

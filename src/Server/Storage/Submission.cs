@@ -10,7 +10,7 @@ internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 10;
+    public const int Newest = 11;
 
     /// <summary>The <see cref="Version"/> of a submission with a <see cref="ProgramArchive"/>.</summary>
     public const int VersionWithCode = 9;

@@ -1,0 +1,57 @@
+namespace Starling.Client.Remote;
+
+/// <summary>How a module of a Python plug-in is sent to a server: as a graph if possible, because servers translate nothing.</summary>
+internal static class SubmittedModule
+{
+    /// <summary>Returns the experiment as an earlier server takes it, or unchanged if the server reads graphs.</summary>
+    /// <exception cref="InputException">It requires native kernels, which that server cannot use for a module.</exception>
+    public static async Task<Experiment> AdaptAsync(Experiment experiment, ServerConnection server, CancellationToken cancellation)
+    {
+        if (!BackendSetup.HasModuleBackend(experiment) || await server.ReadsGraphs(cancellation))
+            return experiment;
+        if (BackendSetup.FindModuleBackend(experiment) == ModuleKeys.Native)
+        {
+            throw new InputException(
+                $"model.cpu_backend: {server.Address} runs an earlier version, which trains modules only in Python; "
+                + "update the server, or remove this key.");
+        }
+
+        return BackendSetup.WithoutBackend(experiment) with { KeepsPython = true };
+    }
+
+    /// <summary>Returns the submission with the module's graph, or null if there is none to send.</summary>
+    /// <param name="experiment">The experiment.</param>
+    /// <param name="report">Receives the reason why a module stays in Python.</param>
+    /// <exception cref="InputException">The experiment has <c>cpu_backend: native</c>, but cannot be translated here.</exception>
+    public static ResolvedFile? Translate(Experiment experiment, Action<string> report)
+    {
+        var backend = BackendSetup.FindModuleBackend(experiment);
+        if (!BackendSetup.HasModuleBackend(experiment) || backend == ModuleKeys.Python || (backend is null && experiment.KeepsPython))
+            return null;
+        var name = experiment.Model.Kind;
+        if (backend is null && experiment.Device is not ("auto" or "cpu"))
+        {
+            report($"{name} runs in Python, because it is on a GPU.");
+            return null;
+        }
+
+        try
+        {
+            var model = ExperimentSetup.LoadModel(experiment);
+            if (model.Module?.Fallback is { } fallback)
+                report(fallback);
+            return model.Graph is null ? null : Resolve(InputAlignment.ForServer(experiment), model);
+        }
+        catch (InputException e) when (backend is null)
+        {
+            // The server may have data that this machine lacks.
+            report($"{name} runs in Python, because it cannot be created on this machine: {e.Faults[0]}");
+            return null;
+        }
+    }
+
+    /// <summary>Returns the submission of an experiment, with its graph if the loaded model has one.</summary>
+    public static ResolvedFile Resolve(Experiment experiment, Architecture model) => model.Graph is null
+        ? new(experiment)
+        : new(experiment with { Model = experiment.Model with { Options = model.Module!.Options } }, model.Graph);
+}
