@@ -26,6 +26,9 @@ internal interface IFloats<F>
 
     static abstract F Abs(F x);
 
+    /// <summary>The larger number, or NaN if either is NaN.</summary>
+    static abstract F Max(F x, F y);
+
     /// <summary>x &lt; y ? then : otherwise.</summary>
     static abstract F IfLess(F x, F y, F then, F otherwise);
 
@@ -48,6 +51,7 @@ internal readonly struct Floats1(float value) : IFloats<Floats1>
     public static void Store(Floats1 x, ref float first) => first = x._v;
     public static Floats1 Fma(Floats1 x, Floats1 y, Floats1 sum) => new(MathF.FusedMultiplyAdd(x._v, y._v, sum._v));
     public static Floats1 Abs(Floats1 x) => new(MathF.Abs(x._v));
+    public static Floats1 Max(Floats1 x, Floats1 y) => new(MathF.Max(x._v, y._v));
     public static Floats1 AsExponent(Floats1 x) => new(BitConverter.Int32BitsToSingle(BitConverter.SingleToInt32Bits(x._v) << 23));
     public static Floats1 IfLess(Floats1 x, Floats1 y, Floats1 then, Floats1 otherwise) => x._v < y._v ? then : otherwise;
 }
@@ -67,6 +71,7 @@ internal readonly struct Floats4(Vector128<float> value) : IFloats<Floats4>
     public static void Store(Floats4 x, ref float first) => x._v.StoreUnsafe(ref first);
     public static Floats4 Fma(Floats4 x, Floats4 y, Floats4 sum) => new(Vector128.FusedMultiplyAdd(x._v, y._v, sum._v));
     public static Floats4 Abs(Floats4 x) => new(Vector128.Abs(x._v));
+    public static Floats4 Max(Floats4 x, Floats4 y) => new(Vector128.Max(x._v, y._v));
     public static Floats4 AsExponent(Floats4 x) => new((x._v.AsInt32() << 23).AsSingle());
     public static Floats4 IfLess(Floats4 x, Floats4 y, Floats4 then, Floats4 otherwise) =>
         new(Vector128.ConditionalSelect(Vector128.LessThan(x._v, y._v), then._v, otherwise._v));
@@ -87,6 +92,7 @@ internal readonly struct Floats8(Vector256<float> value) : IFloats<Floats8>
     public static void Store(Floats8 x, ref float first) => x._v.StoreUnsafe(ref first);
     public static Floats8 Fma(Floats8 x, Floats8 y, Floats8 sum) => new(Vector256.FusedMultiplyAdd(x._v, y._v, sum._v));
     public static Floats8 Abs(Floats8 x) => new(Vector256.Abs(x._v));
+    public static Floats8 Max(Floats8 x, Floats8 y) => new(Vector256.Max(x._v, y._v));
     public static Floats8 AsExponent(Floats8 x) => new((x._v.AsInt32() << 23).AsSingle());
     public static Floats8 IfLess(Floats8 x, Floats8 y, Floats8 then, Floats8 otherwise) =>
         new(Vector256.ConditionalSelect(Vector256.LessThan(x._v, y._v), then._v, otherwise._v));
@@ -107,6 +113,7 @@ internal readonly struct Floats16(Vector512<float> value) : IFloats<Floats16>
     public static void Store(Floats16 x, ref float first) => x._v.StoreUnsafe(ref first);
     public static Floats16 Fma(Floats16 x, Floats16 y, Floats16 sum) => new(Vector512.FusedMultiplyAdd(x._v, y._v, sum._v));
     public static Floats16 Abs(Floats16 x) => new(Vector512.Abs(x._v));
+    public static Floats16 Max(Floats16 x, Floats16 y) => new(Vector512.Max(x._v, y._v));
     public static Floats16 AsExponent(Floats16 x) => new((x._v.AsInt32() << 23).AsSingle());
     public static Floats16 IfLess(Floats16 x, Floats16 y, Floats16 then, Floats16 otherwise) =>
         new(Vector512.ConditionalSelect(Vector512.LessThan(x._v, y._v), then._v, otherwise._v));

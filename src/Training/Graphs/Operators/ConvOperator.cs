@@ -1,4 +1,5 @@
 using Starling.Training.Graphs.Nodes;
+using Starling.Training.Networks.Pooled;
 using Starling.Training.Networks.Residual;
 using static TorchSharp.torch;
 
@@ -45,31 +46,24 @@ internal sealed class ConvOperator(int[] stride, int[] padding, int[] dilation, 
 
     public override void Lower<F>(Node node, Lowering lowering)
     {
-        var sizes = node.Input.Shape.Sizes;
-        var weight = node.Inputs[1]!;
-        var side = weight.Shape.Sizes[^1];
-        var isSquare = sizes.Length == 4 && weight.Shape.Sizes[2] == side && stride[0] == stride[1] && padding[0] == padding[1];
-        if (!isSquare || groups > 1 || dilation is not [1, 1])
-            throw new NotSupportedException("This convolution has no native kernel yet.");
-        if (side == 5 && stride[0] == 1 && padding[0] == 0 && node.Inputs[2] is { } bias
-            && lowering.FindOnlyReader(node) is { Operator: ReluOperator } relu
-            && lowering.FindOnlyReader(relu) is { Operator: MaxPoolOperator { IsHalving: true } } pool)
+        var shape = FindShape(node);
+        if (PooledShape.Suits(shape) && FusePooling(node, lowering) is { } pooled)
         {
-            var input = lowering.Read(node.Input, ValueLayout.ChannelsLast);
-            lowering.Fuse(relu);
-            var stage = new Convolution(sizes[1], sizes[2], sizes[3], node.Shape.Channels, weight.Offset, bias.Offset);
-            lowering.Add(new StageLayer(lowering.CreateResult(lowering.Fuse(pool), ValueLayout.ChannelsLast), input, stage));
+            var maps = lowering.Read(node.Input, ValueLayout.ChannelsLast);
+            lowering.Add(new PooledConvLayer<F>(lowering.CreateResult(pooled, ValueLayout.ChannelsLast), maps, node, shape));
             return;
         }
 
-        if (side % 2 == 0 || padding[0] != side / 2 || node.Inputs[2] is not null)
-            throw new NotSupportedException("This convolution has no native kernel yet.");
-        var shape = new ConvolutionShape(new(sizes[2], sizes[3], sizes[1]), node.Shape.Channels, side, stride[0]);
-        var patches = node.Input.Index == 0 ? new ImagePatches(shape) : null;
-        shape = patches?.Convolution ?? shape;
-        var x = lowering.Read(node.Input, patches is null ? ValueLayout.ChannelsLast : ValueLayout.Plain);
-        var convolution = new ConvolutionLayer(shape, ConvolutionScheme.For<F>(shape), lowering.Memory.Convolutions);
-        lowering.Add(new SchemeLayer(lowering.CreateResult(node, ValueLayout.ChannelsLast), x, weight, convolution, patches));
+        // The first convolution reads the samples in the layout that they have.
+        var isFirst = node.Input.Index == 0 && groups == 1;
+        var memory = lowering.Memory.Convolutions;
+        var convolution = isFirst
+            ? new ConvolutionLayer(shape, new PatchScheme<F>(shape, isChannelsFirst: true), memory)
+            : IConvolution.For<F>(shape, memory);
+        var input = lowering.Read(node.Input, isFirst ? ValueLayout.Plain : ValueLayout.ChannelsLast);
+        var last = lowering.FindOnlyReader(node) is { Operator: IClamp } clamp ? lowering.Fuse(clamp) : node;
+        var output = lowering.CreateResult(last, ValueLayout.ChannelsLast);
+        lowering.Add(new ConvLayer<F>(output, input, node, convolution, last.Operator as IClamp));
     }
 
     public override Tensor ApplyTorch(Node node, TorchCall call)
@@ -83,71 +77,32 @@ internal sealed class ConvOperator(int[] stride, int[] padding, int[] dilation, 
     // A sequence is an image with one row.
     private static long[] ToPair(int[] values, int ofRows) => values.Length == 2 ? [values[0], values[1]] : [ofRows, values[0]];
 
+    // Fuses a following ReLU and 2×2 max pooling, whose order does not matter. Returns the last of them, or null if there are none.
+    private static Node? FusePooling(Node node, Lowering lowering)
+    {
+        if (lowering.FindOnlyReader(node) is not { } first || lowering.FindOnlyReader(first) is not { } second)
+            return null;
+        Operator[] operators = [first.Operator, second.Operator];
+        if (!operators.Any(op => op is ReluOperator) || !operators.Any(op => op is MaxPoolOperator { IsHalving: true }))
+            return null;
+        lowering.Fuse(first);
+        return lowering.Fuse(second);
+    }
+
+    private ConvolutionShape FindShape(Node node)
+    {
+        var sizes = node.Input.Shape.Sizes;
+        var kernel = node.Inputs[1]!.Shape.Sizes;
+        var isImage = sizes.Length == 4;
+        var rows = isImage ? new FilterAxis(kernel[2], stride[0], padding[0], dilation[0]) : new FilterAxis(1);
+        var columns = new FilterAxis(kernel[^1], stride[^1], padding[^1], dilation[^1]);
+        return new(new(isImage ? sizes[2] : 1, sizes[^1], sizes[1]), kernel[0], rows, columns, groups);
+    }
+
     private int CountPositions(int length, int kernel, int axis)
     {
         var room = length + (2L * padding[axis]) - ((long)dilation[axis] * (kernel - 1)) - 1;
         GraphCheck.Require(room >= 0, "its kernel is larger than its padded input");
         return (int)(room / stride[axis]) + 1;
-    }
-}
-
-/// <summary>A convolution without bias, as the matrix products of a <see cref="ConvolutionScheme"/>.</summary>
-internal sealed class SchemeLayer(Value output, Value input, Operand weight, ConvolutionLayer convolution, ImagePatches? patches)
-    : GraphLayer(output, input)
-{
-    private readonly ScratchArray _patchDeltas = new();
-
-    public override long ScratchPerSample => patches?.Convolution.Input.Size ?? 0;
-
-    public override void Forward(in Pass pass) =>
-        convolution.Forward(weight.Read(pass), patches is null ? Input.Data : patches.Forward(Input.Data), Output.Data);
-
-    public override void Backward(in Pass pass)
-    {
-        if (Input.NeedsDeltas && patches is null)
-        {
-            var deltas = Input.Storage.TakeDeltas(out var adds);
-            convolution.Backward(weight.Read(pass), Output.Deltas, deltas, adds);
-        }
-        else if (Input.NeedsDeltas && patches is not null)
-        {
-            convolution.Backward(weight.Read(pass), Output.Deltas, _patchDeltas.Take(patches.Outputs.Length), adds: false);
-            patches.Backward(_patchDeltas.Span, Input.Storage.TakeDeltasToAdd());
-        }
-
-        var target = weight.FindTarget(pass);
-        if (!target.IsEmpty)
-            convolution.AddGradient(patches is null ? Input.Data : patches.Outputs, Output.Deltas, pass.Factor, pass.Beta, target);
-    }
-}
-
-/// <summary>A valid 5×5 convolution with bias, ReLU and 2×2 max pooling.</summary>
-internal sealed class StageLayer(Value output, Value input, Convolution shape) : GraphLayer(output, input)
-{
-    private readonly ConvolutionStage _stage = new(shape);
-    private readonly ScratchArray _inputDeltas = new();
-
-    private int Images => Input.Data.Length / shape.InputSize;
-
-    public override void Forward(in Pass pass)
-    {
-        _stage.Reserve(Images);
-        _stage.Forward(pass.Parameters, Input.Storage.PaddedData, Images);
-        _stage.Outputs[..Output.Data.Length].CopyTo(Output.Data);
-    }
-
-    public override void Backward(in Pass pass)
-    {
-        Output.Deltas.CopyTo(_stage.Deltas);
-        var deltas = Input.NeedsDeltas ? _inputDeltas.Take(Input.Data.Length) : [];
-        _stage.Backward(Input.Storage.PaddedData, Images, deltas);
-        if (Input.NeedsDeltas)
-        {
-            var into = Input.Storage.TakeDeltasToAdd();
-            System.Numerics.Tensors.TensorPrimitives.Add(into, deltas, into);
-        }
-
-        if (!pass.Target.IsEmpty)
-            _stage.AddGradient(pass.Factor, pass.Beta, pass.Target);
     }
 }

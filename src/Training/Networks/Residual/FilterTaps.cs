@@ -1,12 +1,18 @@
 namespace Starling.Training.Networks.Residual;
 
+/// <summary>The shape of one group's weights, as a scheme sees them.</summary>
+internal readonly record struct FilterShape(int Outputs, int Channels, int Taps)
+{
+    public int WeightCount => Outputs * Channels * Taps;
+}
+
 /// <summary>Converts between PyTorch's weights, shape (outputs, channels, taps), and one dense matrix for each used tap.</summary>
-internal sealed unsafe class FilterTaps(ConvolutionShape shape, (int First, int Count) used, ConvolutionMemory memory)
+internal sealed unsafe class FilterTaps(FilterShape shape, (int First, int Count) used, ConvolutionMemory memory)
 {
     // Output channels that fill a cache line of a transposed matrix.
     private const int Strip = 16;
 
-    private readonly int _channels = shape.Input.Channels, _taps = shape.Taps;
+    private readonly int _channels = shape.Channels, _taps = shape.Taps;
 
     /// <summary>
     /// Returns matrices with a row for each channel that a pass reads, and columns for <paramref name="count"/> channels that it writes.

@@ -4,7 +4,7 @@ namespace Starling.Training.Networks.Residual;
 internal sealed unsafe class MaxPoolingLayer<F>(MapShape input)
     where F : struct, IFloats<F>
 {
-    private readonly ConvolutionShape _window = new(input, input.Channels, Side: 3, Stride: 2);
+    private readonly ConvolutionShape _window = new(input, input.Channels, new(3, 2, 1), new(3, 2, 1));
     private readonly ScratchArray _outputs = new(), _chosenTaps = new();
 
     public ReadOnlySpan<float> Outputs => _outputs.Span;
@@ -53,7 +53,8 @@ internal sealed unsafe class MaxPoolingLayer<F>(MapShape input)
             for (var at = 0; at < outputs.Length; at += channels)
             {
                 var (sample, position) = Math.DivRem(at / channels, output.Positions);
-                var (top, left) = _window.InputOf(position / output.Width, position % output.Width, tap: 0);
+                var top = (int)_window.Rows.InputOf(position / output.Width, 0);
+                var left = (int)_window.Columns.InputOf(position % output.Width, 0);
                 for (var tap = 0; tap < 9; tap++)
                 {
                     var (row, column) = (top + (tap / 3), left + (tap % 3));

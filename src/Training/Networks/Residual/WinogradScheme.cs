@@ -3,135 +3,213 @@ namespace Starling.Training.Networks.Residual;
 /// <summary>
 /// A 3×3 convolution with stride 1 by Winograd's minimal filtering F(4×4, 3×3) (Lavin and Gray 2016). A tile has 4×4 outputs,
 /// Y = Aᵀ[(G w Gᵀ) ⊙ (Bᵀ x B)]A, and takes 36 multiplications instead of 144. The backward pass is the same with the filter rotated by
-/// 180°. Both numbers of channels are multiples of 16.
+/// 180°.
 /// </summary>
-internal sealed unsafe class WinogradScheme<F>(ConvolutionShape shape) : ConvolutionScheme
+/// <remarks>
+/// Each transform runs along the columns first, and then along the rows. It works on a strip of neighbouring tiles, which is longer for
+/// fewer channels. That keeps the loops long, and the tiles share the columns in which their windows overlap.
+/// </remarks>
+internal sealed unsafe class WinogradScheme<F>(ConvolutionShape shape) : ConvolutionScheme(shape)
     where F : struct, IFloats<F>
 {
-    private const int Tile = 4, Window = 6, Points = Window * Window, Taps = 9;
+    private const int Tile = 4, Window = 6, Points = Window * Window, Side = 3;
 
-    // So many channels are transformed at a time, so that the intermediate values stay in the L1 cache.
-    private const int Chunk = 64;
+    // The most channels of a strip, and the most numbers in one of its rows. Six such rows stay in the L1 cache.
+    private const int Chunk = 64, StripRow = 720;
 
-    private readonly int _across = (shape.Input.Width + Tile - 1) / Tile, _down = (shape.Input.Height + Tile - 1) / Tile;
-    private readonly ScratchArray _half = new(), _outside = new(), _tile = new();
+    private readonly ScratchArray _half = new(), _zeros = new(), _staged = new();
 
     public override int PlaneCount => Points;
 
-    public override int TilesPerSample => _across * _down;
+    public override (int First, int Count) UsedTaps => (0, Side * Side);
 
-    public override (int First, int Count) UsedTaps => (0, Taps);
+    public static bool Supports(ConvolutionShape shape) =>
+        shape is { IsContiguous: true, Rows: { Size: Side, Padding: < Side }, Columns: { Size: Side, Padding: < Side } }
+        && shape.GroupChannels % 16 == 0
+        && shape.GroupOutputs % 16 == 0;
 
-    public override int RowsOf(int plane, TileRange tiles) => tiles.Count;
+    public override int CountTiles(bool isBackward)
+    {
+        var map = isBackward ? Shape.Input : Shape.Output;
+        return CountTiles(map.Height) * CountTiles(map.Width);
+    }
 
-    public override void ReadSources(bool isBackward, float* maps, TileRange tiles, in Planes into) =>
-        Read<InputTransform<F>>(maps, isBackward ? shape.Output : shape.Input, tiles, into);
+    public override void ReadSources(bool isBackward, float* maps, TileRange tiles, in Planes into)
+    {
+        var source = isBackward
+            ? new Source(Shape.Output, Shape.Input, Side - 1 - Shape.Rows.Padding, Side - 1 - Shape.Columns.Padding)
+            : new Source(Shape.Input, Shape.Output, Shape.Rows.Padding, Shape.Columns.Padding);
+        Read<InputTransform<F>>(maps, source, tiles, into);
+    }
 
     public override void ReadDeltas(float* maps, TileRange tiles, int channel, in Planes into) =>
-        Read<DeltaTransform<F>>(maps + channel, shape.Output, tiles, into);
+        Read<DeltaTransform<F>>(maps + channel, new(Shape.Output, Shape.Output, 0, 0), tiles, into);
 
-    public override void Reset(Span<float> maps)
+    public override void Reset(bool isBackward, Span<float> maps)
     {
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override void WriteResults(bool isBackward, in Planes products, TileRange tiles, int channel, float* maps, bool adds)
     {
-        var (map, columns) = (isBackward ? shape.Input : shape.Output, products.Columns);
-        var addends = new Planes(_tile, Tile * Tile, 1, columns);
-        float** from = stackalloc float*[Points], to = stackalloc float*[Tile * Tile], staged = stackalloc float*[Tile * Tile];
-        var discarded = _outside.Pin(columns);
-        PointAt(addends, 0, Tile * Tile, staged);
-        for (var row = 0; row < tiles.Count; row++)
+        var map = isBackward ? Shape.Input : Shape.Output;
+        var longest = StripRow / Tile / Math.Min(Chunk, products.Columns);
+        for (var row = 0; row < tiles.Count;)
         {
-            PointAt(products, row, Points, from);
-            PointAt(maps + channel, map, tiles.First + row, Tile, discarded, to);
-            Transform<OutputTransform<F>>(from, adds ? staged : to, columns);
-            for (var i = 0; adds && i < Tile * Tile; i++)
-            {
-                if (to[i] != discarded)
-                    Channels<F>.Add(staged[i], to[i], columns);
-            }
+            var strip = FindStrip(map, tiles.First + row, Math.Min(longest, tiles.Count - row));
+            for (var c = 0; c < products.Columns; c += Chunk)
+                WriteStrip(products, products.Row(0, row) + c, strip, Math.Min(Chunk, products.Columns - c), map, maps + channel + c, adds);
+            row += strip.Tiles;
         }
     }
 
     public override Planes FromTaps(bool isBackward, in Planes taps, ScratchArray memory)
     {
         var weights = new Planes(memory, Points, taps.Rows, taps.Columns, isDense: true);
-        float** from = stackalloc float*[Taps], to = stackalloc float*[Points];
-        PointAt(taps, 0, Taps, from);
-        PointAt(weights, 0, Points, to);
         if (isBackward)
-            new Span<nint>(from, Taps).Reverse();
-        Transform<FilterTransform<F>>(from, to, taps.Rows * taps.Columns);
+            TransformFilters<FilterTransform<F>>(taps.Row((Side * Side) - 1, 0), -taps.PlaneStride, weights);
+        else
+            TransformFilters<FilterTransform<F>>(taps.Row(0, 0), taps.PlaneStride, weights);
         return weights;
     }
 
     public override Planes ToTaps(in Planes gradients, ScratchArray memory)
     {
-        var taps = new Planes(memory, Taps, gradients.Rows, gradients.Columns, isDense: true);
-        float** from = stackalloc float*[Points], to = stackalloc float*[Taps];
-        PointAt(gradients, 0, Points, from);
-        PointAt(taps, 0, Taps, to);
-        Transform<FilterGradientTransform<F>>(from, to, taps.Rows * taps.Columns);
+        var taps = new Planes(memory, Side * Side, gradients.Rows, gradients.Columns, isDense: true);
+        TransformFilters<FilterGradientTransform<F>>(gradients.Row(0, 0), gradients.PlaneStride, taps);
         return taps;
     }
 
+    private static int CountTiles(int length) => (length + Tile - 1) / Tile;
+
+    // The tiles from one on that are in the same row of tiles.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void PointAt(in Planes planes, int row, int count, float** into)
+    private static Strip FindStrip(MapShape tiled, int tile, int most)
     {
-        var start = planes.Row(0, row);
-        for (var plane = 0; plane < count; plane++, start += planes.PlaneStride)
-            into[plane] = start;
+        var across = CountTiles(tiled.Width);
+        var (line, column) = Math.DivRem(tile, across);
+        var (sample, row) = Math.DivRem(line, CountTiles(tiled.Height));
+        return new(sample, row * Tile, column * Tile, Math.Min(most, across - column));
     }
 
-    // The positions of a square around a tile: the tile itself, or its window with one more on every side.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void PointAt(float* maps, MapShape map, int tile, int side, float* outside, float** into)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Clear(float* from, float* end)
     {
-        var (sample, place) = Math.DivRem(tile, _across * _down);
-        var (top, left) = ((place / _across * Tile) - ((side - Tile) / 2), (place % _across * Tile) - ((side - Tile) / 2));
-        for (var y = top; y < top + side; y++)
-        {
-            var position = maps + map.IndexOf(sample, y, left);
-            for (var x = left; x < left + side; x++, position += map.Channels)
-                *into++ = map.Contains(y, x) ? position : outside;
-        }
+        for (; from < end; from += F.Count)
+            F.Store(0, ref *from);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Read<T>(float* maps, MapShape map, TileRange tiles, in Planes into)
+    private void Read<T>(float* maps, in Source source, TileRange tiles, in Planes into)
         where T : struct, IWinogradTransform
     {
-        float** from = stackalloc float*[Points], to = stackalloc float*[Points];
-        var zeros = _outside.Pin(into.Columns);
-        _outside.Span.Clear();
-        for (var row = 0; row < tiles.Count; row++)
+        var longest = ((StripRow / Math.Min(Chunk, into.Columns)) - (Window - Tile)) / Tile;
+        for (var row = 0; row < tiles.Count;)
         {
-            PointAt(maps, map, tiles.First + row, T.Inputs, zeros, from);
-            PointAt(into, row, Points, to);
-            Transform<T>(from, to, into.Columns);
+            var strip = FindStrip(source.Tiled, tiles.First + row, Math.Min(longest, tiles.Count - row));
+            var windows = strip with { Top = strip.Top - source.Above, Left = strip.Left - source.Before };
+            for (var c = 0; c < into.Columns; c += Chunk)
+                ReadStrip<T>(maps + c, source.Map, windows, Math.Min(Chunk, into.Columns - c), into, into.Row(0, row) + c);
+            row += strip.Tiles;
         }
     }
 
-    // to ← T·from·Tᵀ for each channel, where both are square matrices of pointers to channels.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     [SkipLocalsInit]
-    private void Transform<T>(float** from, float** to, int channels)
+    private void ReadStrip<T>(float* maps, MapShape map, in Strip strip, nint channels, in Planes planes, float* to)
         where T : struct, IWinogradTransform
     {
-        var (inputs, outputs) = (T.Inputs, T.Outputs);
-        float** half = stackalloc float*[Points];
-        var memory = _half.Pin(Points * Chunk);
-        for (var i = 0; i < inputs * outputs; i++)
-            half[i] = memory + (i * Chunk);
-        for (var start = 0; start < channels; start += Chunk)
+        var width = (strip.Tiles * Tile) + T.Inputs - Tile;
+        var first = Math.Max(0, -strip.Left);
+        var end = Math.Min(width, map.Width - strip.Left);
+        var zeros = GetZeros(((end - first - 1) * map.Channels) + Chunk);
+        var rows = stackalloc float*[Window];
+        for (var i = 0; i < Window; i++)
+            rows[i] = (uint)(strip.Top + i) < (uint)map.Height ? maps + map.IndexOf(strip.Sample, strip.Top + i, strip.Left + first) : zeros;
+
+        var half = _half.Pin(Window * StripRow);
+        var columns = channels == map.Channels ? new Runs(1, (end - first) * channels, 0, 0) : new(end - first, channels, map.Channels, channels);
+        WinogradLoop<F, T>.Apply(new(rows), new(half + (first * channels), StripRow), columns);
+
+        var tiles = new Runs(strip.Tiles, channels, Tile * channels, planes.Stride);
+        for (var i = 0; i < Window; i++, half += StripRow, to += Window * (nint)planes.PlaneStride)
         {
-            var count = Math.Min(Chunk, channels - start);
-            for (var column = 0; column < inputs; column++)
-                T.Apply(new(from + column, inputs, start, inputs), new(half + column, inputs, 0, outputs), count);
-            for (var row = 0; row < outputs; row++)
-                T.Apply(new(half + (row * inputs), 1, 0, inputs), new(to + (row * outputs), 1, start, outputs), count);
+            Clear(half, half + (first * channels));
+            Clear(half + (end * channels), half + (width * channels));
+            WinogradLoop<F, T>.Apply(new(half, channels), new(to, planes.PlaneStride), tiles);
         }
     }
+
+    // A row of the padding. Nothing else writes to this array.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private float* GetZeros(int length)
+    {
+        if (_zeros.Span.Length < length)
+            _zeros.Take(length).Clear();
+        return _zeros.Pin(_zeros.Span.Length);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void WriteStrip(in Planes planes, float* from, in Strip strip, nint channels, MapShape map, float* maps, bool adds)
+    {
+        // The intermediate values have the shape (4 rows, 6 columns, tiles, channels).
+        var half = _half.Pin(Window * StripRow);
+        var size = strip.Tiles * channels;
+        nint plane = planes.PlaneStride;
+        var columns = new Line(half, Window * size);
+        if (channels == planes.Stride)
+        {
+            WinogradLoop<F, OutputTransform<F>>.Apply(new(from, Window * plane), columns, new(Window, size, plane, size));
+        }
+        else
+        {
+            for (var tile = 0; tile < strip.Tiles; tile++, from += planes.Stride)
+            {
+                columns = new(half + (tile * channels), Window * size);
+                WinogradLoop<F, OutputTransform<F>>.Apply(new(from, Window * plane), columns, new(Window, channels, plane, size));
+            }
+        }
+
+        var width = Math.Min(strip.Tiles * Tile, map.Width - strip.Left);
+        var isStaged = adds || width < strip.Tiles * Tile;
+        var staged = _staged.Pin(StripRow);
+        var step = isStaged ? channels : map.Channels;
+        var tiles = new Runs(strip.Tiles, channels, channels, Tile * step);
+        for (var y = strip.Top; y < Math.Min(strip.Top + Tile, map.Height); y++, half += Window * size)
+        {
+            var to = maps + map.IndexOf(strip.Sample, y, strip.Left);
+            WinogradLoop<F, OutputTransform<F>>.Apply(new(half, size), new(isStaged ? staged : to, step), tiles);
+            for (var x = 0; isStaged && x < width; x++, to += map.Channels)
+            {
+                if (adds)
+                    Channels<F>.Add(staged + (x * channels), to, channels);
+                else
+                    Channels<F>.Copy(staged + (x * channels), to, channels);
+            }
+        }
+    }
+
+    // into ← T·from·Tᵀ for each number of the planes, which form a square matrix.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void TransformFilters<T>(float* from, nint plane, in Planes into)
+        where T : struct, IWinogradTransform
+    {
+        const int chunk = 2 * Chunk;
+        var half = _half.Pin(Window * StripRow);
+        var length = into.Rows * into.Columns;
+        for (var start = 0; start < length; start += chunk)
+        {
+            var count = Math.Min(chunk, length - start);
+            var columns = new Runs(T.Inputs, count, plane, chunk);
+            var rows = new Runs(T.Outputs, count, T.Inputs * chunk, T.Outputs * (nint)into.PlaneStride);
+            WinogradLoop<F, T>.Apply(new(from + start, T.Inputs * plane), new(half, T.Inputs * chunk), columns);
+            WinogradLoop<F, T>.Apply(new(half, chunk), new(into.Row(0, 0) + start, into.PlaneStride), rows);
+        }
+    }
+
+    /// <summary>A map that is read, the map whose tiles decide the windows, and the padding above and before the former.</summary>
+    private readonly record struct Source(MapShape Map, MapShape Tiled, int Above, int Before);
+
+    /// <summary>Neighbouring tiles in a row, and the position of their first number.</summary>
+    private readonly record struct Strip(int Sample, int Top, int Left, int Tiles);
 }

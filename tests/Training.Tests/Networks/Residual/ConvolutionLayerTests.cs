@@ -1,70 +1,103 @@
 using Starling.Training.Networks.Residual;
+using static Starling.Training.Tests.Networks.Residual.ConvolutionReference;
 
 namespace Starling.Training.Tests.Networks.Residual;
 
-/// <summary>Both convolution schemes against the definition in double.</summary>
+/// <summary>All convolution kernels against the definition in double, and with equal bits for every vector width.</summary>
+[Integration]
 public sealed class ConvolutionLayerTests
 {
     [Theory]
     [InlineData(9, 14, 16, 32, 3, 1, 11, true)]       // ragged tiles, several blocks of them
     [InlineData(4, 4, 144, 128, 3, 1, 2, true)]       // blocks of channels
+    [InlineData(4, 52, 16, 16, 3, 1, 2, true)]        // several strips in a row of tiles
     [InlineData(7, 6, 16, 32, 3, 2, 30, false)]
     [InlineData(7, 5, 32, 16, 1, 2, 3, false)]
-    [InlineData(5, 5, 27, 16, 1, 1, 3, false)]        // the patches of a stem
+    [InlineData(5, 5, 27, 16, 1, 1, 20, false)]       // no copies
     [InlineData(2, 2, 272, 256, 3, 1, 2, false)]
     [InlineData(2, 2, 16, 32, 3, 2, 3, false)]        // four taps meet the image
     [InlineData(1, 1, 32, 32, 3, 1, 3, false)]        // only the centre does
     [InlineData(3, 1, 16, 16, 3, 1, 3, false)]        // unused taps between used ones
-    public void AllThreePasses_AgreeWithTheDefinition(int height, int width, int channels, int outputs, int side, int stride, int samples, bool isWinograd)
+    [InlineData(3, 2, 64, 57, 13, 1, 1, false)]       // blocks of a patch's numbers
+    public void AllThreePasses_AgreeWithTheDefinition(
+        int height, int width, int channels, int outputs, int side, int stride, int samples, bool isWinograd)
     {
-        var (shape, random) = (new ConvolutionShape(new(height, width, channels), outputs, side, stride), new Random(height + channels));
-        var scheme = ConvolutionScheme.For<Floats4>(shape);
-        var layer = new ConvolutionLayer(shape, scheme, new());
-        float[] w = Numbers(shape.WeightCount), x = Numbers(samples * shape.Input.Size), dy = Numbers(samples * shape.Output.Size);
-        float[] y = Undefined(dy.Length), dx = Undefined(x.Length), dw = Undefined(w.Length), addedDx = [.. x], stepped = [.. w];
+        var axis = new FilterAxis(side, stride, side / 2);
+        var shape = new ConvolutionShape(new(height, width, channels), outputs, axis, axis);
 
-        layer.Forward(w, x, y);
-        layer.Backward(w, dy, dx, adds: false);
-        layer.Backward(w, dy, addedDx, adds: true);
-        layer.AddGradient(x, dy, 1, 0, dw);
-        layer.AddGradient(x, dy, -0.5f, 1, stepped);
-
-        var expected = Definition(shape, samples, w, x, dy);
-        Assert.Equal(isWinograd, scheme is WinogradScheme<Floats4>);
-        AssertClose(expected.Y, y);
-        AssertClose(expected.Dx, dx);
-        AssertClose(expected.Dw, dw);
-        AssertClose([.. expected.Dx.Zip(x, (d, v) => v + d)], addedDx);
-        AssertClose([.. expected.Dw.Zip(w, (d, v) => v - (0.5 * d))], stepped);
-
-        float[] Numbers(int count) => [.. Enumerable.Range(0, count).Select(_ => random.NextSingle() - 0.5f)];
+        Assert.Equal(isWinograd, ConvolutionScheme.For<Floats4>(shape) is WinogradScheme<Floats4>);
+        CheckPasses(shape, samples, new(height + channels));
     }
 
-    private static float[] Undefined(int count) => [.. Enumerable.Repeat(float.NaN, count)];
-
-    private static void AssertClose(double[] expected, float[] actual) => Assert.InRange(
-        Math.Sqrt(expected.Zip(actual, (e, a) => (e - a) * (e - a)).Sum() / expected.Sum(e => e * e)), 0, 1e-5);
-
-    private static (double[] Y, double[] Dx, double[] Dw) Definition(ConvolutionShape s, int samples, float[] w, float[] x, float[] dy)
+    [Theory]
+    [InlineData(0, 0, 1)]
+    [InlineData(2, 0, 1)]
+    [InlineData(1, 2, 2)]
+    public void Winograd_SupportsEveryPaddingAndGroups(int above, int before, int groups)
     {
-        var (y, dx, dw, channels) = (new double[dy.Length], new double[x.Length], new double[w.Length], s.Input.Channels);
-        for (var at = 0; at < samples * s.Output.Size; at++)
-        {
-            var (sample, position, output) = (at / s.Output.Size, at / s.Outputs % s.Output.Positions, at % s.Outputs);
-            for (var tap = 0; tap < s.Taps; tap++)
-            {
-                var row = (position / s.Output.Width * s.Stride) + (tap / s.Side) - (s.Side / 2);
-                var column = (position % s.Output.Width * s.Stride) + (tap % s.Side) - (s.Side / 2);
-                for (var c = 0; s.Input.Contains(row, column) && c < channels; c++)
-                {
-                    var (i, j) = ((int)s.Input.IndexOf(sample, row, column) + c, (((output * channels) + c) * s.Taps) + tap);
-                    y[at] += (double)w[j] * x[i];
-                    dx[i] += (double)w[j] * dy[at];
-                    dw[j] += (double)x[i] * dy[at];
-                }
-            }
-        }
+        var shape = new ConvolutionShape(new(10, 13, 32), 32, new(3, Padding: above), new(3, Padding: before), groups);
 
-        return (y, dx, dw);
+        Assert.IsType<WinogradScheme<Floats4>>(ConvolutionScheme.For<Floats4>(shape));
+        CheckPasses(shape, samples: 2, new(above));
     }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Depthwise_AgreesWithTheDefinition_ForManyChannelsAndPositions(int stride)
+    {
+        var axis = new FilterAxis(3, stride, Padding: 1);
+        CheckPasses(new(new(23, 25, 83), 83, axis, axis, Groups: 83), samples: 2, new(stride));
+    }
+
+    [Fact]
+    public void RandomAttributes_AgreeWithTheDefinition()
+    {
+        var random = new Random(1);
+        for (var trial = 0; trial < 150; trial++)
+            CheckPasses(DrawShape(random), random.Next(1, 4), random);
+    }
+
+    [Fact]
+    public void AFilterThatOnlyMeetsPadding_GivesZeros()
+    {
+        var axis = new FilterAxis(1, Stride: 1 << 24, Padding: 1 << 23);
+        CheckPasses(new(new(3, 3, 9), 4, axis, axis), samples: 2, new(1));
+        CheckPasses(new(new(3, 3, 2), 4, axis, axis), samples: 2, new(1));
+        CheckPasses(new(new(3, 3, 4), 4, axis, axis, Groups: 4), samples: 2, new(1));
+    }
+
+    private static void CheckPasses(ConvolutionShape shape, int samples, Random random)
+    {
+        var w = DrawNumbers(random, shape.WeightCount);
+        var x = DrawNumbers(random, samples * shape.Input.Size);
+        var dy = DrawNumbers(random, samples * shape.Output.Size);
+        var reference = new ConvolutionReference(shape, w, x);
+        var (dx, dw) = reference.ComputeGradients([.. dy]);
+
+        var results = RunPasses<Floats4>(shape, w, x, dy);
+
+        AssertClose(reference.ComputeOutputs(), results[0]);
+        AssertClose(dx, results[1]);
+        AssertClose(dx.Zip(x, (delta, value) => value + delta), results[2]);
+        AssertClose(dw, results[3]);
+        AssertClose(dw.Zip(w, (delta, value) => value - (0.5 * delta)), results[4]);
+        float[][][] others = [RunPasses<Floats1>(shape, w, x, dy), RunPasses<Floats8>(shape, w, x, dy), RunPasses<Floats16>(shape, w, x, dy)];
+        Assert.All(others, other => AssertSameBits([.. results.SelectMany(part => part)], [.. other.SelectMany(part => part)]));
+    }
+
+    private static float[][] RunPasses<F>(ConvolutionShape shape, float[] w, float[] x, float[] dy)
+        where F : struct, IFloats<F>
+    {
+        var layer = IConvolution.For<F>(shape, new());
+        float[][] results = [CreateUndefined(dy.Length), CreateUndefined(x.Length), [.. x], CreateUndefined(w.Length), [.. w]];
+        layer.Forward(w, x, results[0]);
+        layer.Backward(w, dy, results[1], adds: false);
+        layer.Backward(w, dy, results[2], adds: true);
+        layer.AddGradient(x, dy, 1, 0, results[3]);
+        layer.AddGradient(x, dy, -0.5f, 1, results[4]);
+        return results;
+    }
+
+    private static float[] CreateUndefined(int count) => [.. Enumerable.Repeat(float.NaN, count)];
 }

@@ -1,0 +1,114 @@
+namespace Starling.Training.Networks.Pooled;
+
+/// <summary>A nonzero delta, and the offset of the numbers that it multiplies.</summary>
+internal readonly record struct SparseTerm(int Offset, float Factor);
+
+/// <summary>Rows of numbers that are <paramref name="stride"/> apart.</summary>
+internal readonly unsafe struct StridedRows(float* start, nint stride)
+{
+    public float* Start { get; } = start;
+
+    public nint Stride { get; } = stride;
+}
+
+/// <summary>Sums of a few terms, each of which is a factor times the numbers under a filter.</summary>
+internal static unsafe class SparseSums<F>
+    where F : struct, IFloats<F>
+{
+    private const int MaxRows = 5;
+
+    /// <summary>The numbers of a row that one call handles at most.</summary>
+    public static int Strip => 2 * F.Count;
+
+    /// <summary>Rounds a length up to whole vectors.</summary>
+    public static int RoundUp(int length) => (length + F.Count - 1) / F.Count * F.Count;
+
+    /// <summary>
+    /// to ← to + Σ factor·from[offset] for each row, as one chain of fused multiply-adds for each number. It handles two vectors of each
+    /// row, or one if <paramref name="length"/> does not exceed that.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static void Add(SparseTerm* terms, SparseTerm* end, StridedRows from, StridedRows to, int rows, int length)
+    {
+        if (terms == end)
+            return;
+        if (length > F.Count)
+            AddRows<N2>(terms, end, from, to, rows);
+        else
+            AddRows<N1>(terms, end, from, to, rows);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddRows<TWide>(SparseTerm* terms, SparseTerm* end, StridedRows from, StridedRows to, int rows)
+        where TWide : unmanaged
+    {
+        for (; rows > MaxRows; rows -= MaxRows)
+        {
+            AddTile<N5, TWide>(terms, end, from, to);
+            from = new(from.Start + (MaxRows * from.Stride), from.Stride);
+            to = new(to.Start + (MaxRows * to.Stride), to.Stride);
+        }
+
+        switch (rows)
+        {
+            case 1: AddTile<N1, TWide>(terms, end, from, to); break;
+            case 2: AddTile<N2, TWide>(terms, end, from, to); break;
+            case 3: AddTile<N3, TWide>(terms, end, from, to); break;
+            case 4: AddTile<N4, TWide>(terms, end, from, to); break;
+            default: AddTile<N5, TWide>(terms, end, from, to); break;
+        }
+    }
+
+    // The sizes of TRows and TWide are the numbers of rows and of vectors in a row. The compiler removes the branches on them.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static void AddTile<TRows, TWide>(SparseTerm* term, SparseTerm* end, StridedRows from, StridedRows to)
+        where TRows : unmanaged
+        where TWide : unmanaged
+    {
+        Sums<TWide> r0 = default, r1 = default, r2 = default, r3 = default, r4 = default;
+        var start = from.Start;
+        nint row = from.Stride, row2 = 2 * row, row3 = 3 * row, row4 = 4 * row;
+        do
+        {
+            F factor = term->Factor;
+            var x = start + term->Offset;
+            r0.Add(factor, x);
+            if (sizeof(TRows) > 1) r1.Add(factor, x + row);
+            if (sizeof(TRows) > 2) r2.Add(factor, x + row2);
+            if (sizeof(TRows) > 3) r3.Add(factor, x + row3);
+            if (sizeof(TRows) > 4) r4.Add(factor, x + row4);
+        }
+        while (++term < end);
+
+        var y = to.Start;
+        r0.AddTo(y);
+        if (sizeof(TRows) > 1) r1.AddTo(y += to.Stride);
+        if (sizeof(TRows) > 2) r2.AddTo(y += to.Stride);
+        if (sizeof(TRows) > 3) r3.AddTo(y += to.Stride);
+        if (sizeof(TRows) > 4) r4.AddTo(y + to.Stride);
+    }
+
+    /// <summary>The sums of one row.</summary>
+    private struct Sums<TWide>
+        where TWide : unmanaged
+    {
+        private F _first;
+        private F _second;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void Add(F factor, float* x)
+        {
+            _first = F.Fma(factor, F.Load(x[0]), _first);
+            if (sizeof(TWide) > 1)
+                _second = F.Fma(factor, F.Load(x[F.Count]), _second);
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public readonly void AddTo(float* y)
+        {
+            F.Store(F.Load(y[0]) + _first, ref y[0]);
+            if (sizeof(TWide) > 1)
+                F.Store(F.Load(y[F.Count]) + _second, ref y[F.Count]);
+        }
+    }
+}
