@@ -105,7 +105,7 @@ internal static class PythonBenchmark
         var text = $$"""
             rounds: 1
             data: { source: digits, clients: 1 }
-            model: { kind: Mlp, hidden: [{{string.Join(", ", hidden)}}] }
+            model: { kind: Mlp, hidden: [{{string.Join(", ", hidden)}}], cpu_backend: python }
             local: { steps: {{Steps}}, batch_size: {{Batch}}, learning_rate: 0.01 }
             algorithm: { name: {{algorithm}} }
             """;

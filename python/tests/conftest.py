@@ -21,6 +21,8 @@ DIGITS = {
     "algorithm": {"name": "fedavg"},
     "participation": {"kind": "uniform", "count": 4},
 }
+# Options that keep a module in its workers.
+IN_PYTHON = ["--set", "model.cpu_backend=python"]
 # The PYTHONPATH of scripts that import the package.
 SEARCH_PATH = f"{ROOT}/python:{ROOT}/tests/forking"
 # With these variables, workers are the processes that the engine starts, and not forks of tests/forking. Signals and process trees need that.

@@ -92,8 +92,8 @@ KEYS = {
 }
 
 
-def starting(kind, file=None, **keys):
-    return {**KEYS, "model": {"kind": kind, "init": {"path": file or f"{kind}.pt"}}, **keys}
+def starting(kind, file=None, backend=None, **keys):
+    return {**KEYS, "model": {"kind": kind, "init": {"path": file or f"{kind}.pt"}, "cpu_backend": backend}, **keys}
 
 
 @pytest.fixture(scope="module")
@@ -129,6 +129,7 @@ def runs(home):
     return run_all(home, "net.py", {
         "noisy": noisy,
         **{kind: starting(kind) for kind in [*TRAINED, "Plain"]},
+        **{f"{kind}-python": starting(kind, backend="python") for kind in ("normed", "Whole")},
         **{f"loop-{how}": starting("Plain", algorithm={"name": "Loop", "how": how}) for how in ("to", "data")},
         **{name: starting("Whole", name) for name in ("wrapped.pt", "one-name.safetensors")},
         "spare": {**KEYS, "model": {"kind": "Spare"}, "local": {**KEYS["local"], "weight_decay": 0.1}},
@@ -137,7 +138,9 @@ def runs(home):
     })
 
 
-@pytest.mark.parametrize(("name", "kind"), [*zip(TRAINED, TRAINED), ("loop-to", "Plain"), ("loop-data", "Plain")])
+@pytest.mark.parametrize(("name", "kind"), [
+    *zip(TRAINED, TRAINED), ("normed-python", "normed"), ("Whole-python", "Whole"), ("loop-to", "Plain"), ("loop-data", "Plain"),
+])
 def test_the_saved_model_and_the_losses_are_those_of_sgd_in_pytorch(home, runs, name, kind):
     module, data = create(home, kind), {key: torch.tensor(array) for key, array in np.load(home / "data.npz").items()}
     module.load_state_dict(torch.load(home / f"{kind}.pt"))

@@ -87,10 +87,10 @@ def home(tmp_path_factory):
     return folder
 
 
-@pytest.fixture(scope="module")
-def runs(home):
+@pytest.fixture(scope="module", params=[None, "python"], ids=["default", "python"])
+def runs(home, request):
     l2 = {"regulariser": {"kind": "l2", "lambda": 0.1}}
-    return run_all(home, "net.py", {
+    experiments = {
         "plain": experiment(),
         "smoothed": experiment("Smoothed"),
         "l2": experiment(model=l2),
@@ -111,7 +111,12 @@ def runs(home):
         "mean": experiment(rounds=1, data=TWO, algorithm={"name": "fedavg", "weighting": "uniform"}),
         "push": experiment(rounds=1, data=TWO, algorithm={"name": "sgp", "gossip_steps": 20}, topology={"kind": "matrix", "path": "W.npz"}),
         "edge-servers": experiment(data=TWO, hierarchy={"edge_servers": 2, "cloud_every": 2}),
-    })
+    }
+    for keys in experiments.values():
+        keys["model"]["cpu_backend"] = request.param
+    found = run_all(home, "net.py", experiments)
+    assert ("native kernels" in found["plain"].notes) == (request.param is None)
+    return found
 
 
 def samples(home, name="client0", file="data.npz"):
@@ -215,10 +220,12 @@ def test_what_cannot_be_computed_correctly_is_rejected_with_its_key(home):
     assert [message for message in rejected if message not in " ".join(output.split())] == [], output
 
 
+@pytest.mark.parametrize("backend", ["native", "python"])
 @pytest.mark.parametrize("names", [["b1-fedavg-weighted"], ["b1-dfedavg", "b1-fedbn", "b1-fedsam", "b1-silobn"]], ids=["cnn", "mlp"])
-def test_recorded_trajectories_are_met(folder, names):
+def test_recorded_trajectories_are_met(folder, names, backend):
     assert len({(RECORDED / name / "net.py").read_text() for name in names}) == 1
-    code, output = call("run", RECORDED / names[0] / "net.py", *(RECORDED / name / "experiment.yaml" for name in names), "--out", folder)
+    files = [RECORDED / name / "experiment.yaml" for name in names]
+    code, output = call("run", RECORDED / names[0] / "net.py", *files, "--out", folder, "--set", f"model.cpu_backend={backend}")
     assert code == 0, output
     for name in names:
         run, expected = starling.load(next((folder / name).iterdir())), np.load(RECORDED / name / "expected.npz")

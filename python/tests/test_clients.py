@@ -10,7 +10,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from conftest import SEARCH_PATH, blocks
+from conftest import IN_PYTHON, SEARCH_PATH, blocks
 
 import starling as package
 
@@ -80,10 +80,10 @@ def write(folder, name, data, algorithm):
 
 def test_a_server_without_python_adds_up(folder, program, serve, starling):
     write(folder, "simulated.yaml", "{ source: federated-npz, path: until1.npz }", "scaffold")
-    simulated = package.run("simulated.yaml", model={"kind": importlib.import_module("net").Net})
+    simulated = package.run("simulated.yaml", model={"kind": importlib.import_module("net").Net, "cpu_backend": "python"})
     outside = write(folder, "outside.yaml", "{ source: external, features: 64, classes: 8, image: [1, 8, 8], external_clients: 2 }", "scaffold")
     server = serve()
-    code, text = starling("submit", "net.py", outside, "--set", "model.kind=Net", "--server", server)
+    code, text = starling("submit", "net.py", outside, "--set", "model.kind=Net", *IN_PYTHON, "--server", server)
     assert code == 0, text
     experiment = text.split()[0]
     (folder / "client.py").write_text(blocks("python")[4].replace("http://127.0.0.1:5080", server))

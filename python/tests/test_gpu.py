@@ -112,6 +112,8 @@ SETTINGS = {
 
 def experiment(kind, model={}, **keys):
     data = {"source": "digits", "train_samples": 60} if kind in ("Net", "Dropping") else {"source": kind}
+    if kind == "Net":
+        model = {"cpu_backend": "python", **model}
     return {
         "rounds": 2, "parallelism": "auto", "data": {**data, "clients": 3}, "model": {"kind": kind, **model}, "participation": {"kind": "full"},
         "local": LOCAL, **keys,

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from conftest import DIGITS, ORDINARY_WORKERS, SEARCH_PATH, call, probe, run_all, write_all
+from conftest import DIGITS, IN_PYTHON, ORDINARY_WORKERS, SEARCH_PATH, call, probe, run_all, write_all
 
 import starling as package
 
@@ -60,7 +60,7 @@ def test_a_module_is_trained_and_its_results_are_arrays(folder):
     assert run["test_accuracy"][-1] > 0.7
     assert run.parameters["0.weight"].shape == (16, 1, 3, 3)
     assert package.load(run.path).hash == run.hash
-    assert [file.name for file in (run.path / "inputs").iterdir()] == ["net.py"]
+    assert sorted(file.name for file in (run.path / "inputs").iterdir()) == ["net.py", "starling-graph.safetensors"]
 
 
 VARIANTS = """
@@ -93,12 +93,14 @@ def runs(tmp_path_factory):
     folder = tmp_path_factory.mktemp("models")
     (folder / "net.py").write_text(NET + VARIANTS + TWO.replace("class Net", "class Two"))
     np.savez(folder / "start.npz", params=np.random.default_rng(1).normal(0, 0.2, 65 * 24 + 250).astype("f"))
-    experiments = {f"{kind}{n}".lower(): {"model": {"kind": kind}, "parallelism": n} for kind in ("Net", "Noisy", "Drawing") for n in (1, 3)}
-    experiments["long"] = {"rounds": 20}
+    in_python = {"cpu_backend": "python"}
+    experiments = {
+        f"{kind}{n}".lower(): {"model": {"kind": kind, **in_python}, "parallelism": n} for kind in ("Net", "Noisy", "Drawing") for n in (1, 3)}
+    experiments["long"] = {"rounds": 20, "model": {"kind": "Net", **in_python}}
     experiments["smooth"] = {"model": {"kind": "Smooth"}}
     experiments["nodes"] = {"algorithm": {"name": "dfedsam"}, "topology": {"kind": "ring"}, "participation": {"kind": "full"}}
     for name, keys in LAYERS.items():
-        for own, model in enumerate([{"kind": "mlp", "hidden": [24]}, {"kind": "Two"}]):
+        for own, model in enumerate([{"kind": "mlp", "hidden": [24]}, {"kind": "Two", **in_python}, {"kind": "Two", "cpu_backend": "native"}]):
             experiments[f"{name}{own}"] = {"model": {**model, "init": {"path": "start.npz"}}, **keys}
     return run_all(folder, "net.py", experiments)
 
@@ -134,15 +136,15 @@ LAYERS = {
 
 
 def test_layers_and_moved_inputs_are_those_of_the_built_in_model(runs):
-    losses = np.array([[runs[f"{name}{own}"]["train_loss"][-1] for name in LAYERS] for own in (0, 1)])
-    assert np.allclose(*losses, rtol=1e-4)
+    losses = np.array([[runs[f"{name}{own}"]["train_loss"][-1] for name in LAYERS] for own in (0, 1, 2)])
+    assert np.allclose(losses[0], losses[1:], rtol=1e-4)
     assert np.abs(losses[1, 1:] - losses[1, 0]).min() > 1e-3
 
 
 def test_modules_of_two_sizes_share_the_processes_of_a_study(folder, starling):
     write(folder, TWO)
     (folder / "wide.yaml").write_text((folder / "digits.yaml").read_text().replace("Net", "Net, width: 40"))
-    code, text = starling("run", "net.py", "digits.yaml", "wide.yaml", "--seeds", 3, "--out", "study")
+    code, text = starling("run", "net.py", "digits.yaml", "wide.yaml", *IN_PYTHON, "--seeds", 3, "--out", "study")
     assert code == 0, text
     code, text = starling("verify", "net.py", "study")
     assert code == 0, text
@@ -151,7 +153,7 @@ def test_modules_of_two_sizes_share_the_processes_of_a_study(folder, starling):
 def test_a_killed_run_is_taken_up(folder, starling, runs):
     write(folder, NET)
     line = shlex.split(os.environ["STARLING"]) + ["run", "net.py", "digits.yaml", "--set", "rounds=20", "--out", "killed"]
-    line += ["--set", "output.checkpoint_seconds=0.01", "--quiet"]
+    line += ["--set", "output.checkpoint_seconds=0.01", "--quiet", *IN_PYTHON]
     process = subprocess.Popen(line, env={**os.environ, **ORDINARY_WORKERS})
     while not [file for file in folder.glob("killed/*/*/metrics.csv") if file.read_text().count("\n") > 4]:
         assert process.poll() is None, "The run ended before it could be killed."
@@ -219,7 +221,7 @@ def test_failures_in_a_round_are_said_with_their_lines(folder, starling):
 
 def test_an_argument_named_error_changes_no_bit(folder, runs):
     (folder / "net.py").write_text(NET + "\n\ndef huber(error, width):\n    return min(error, width)\n")
-    code, output = call("run", "net.py", "digits.yaml")
+    code, output = call("run", "net.py", "digits.yaml", *IN_PYTHON)
     assert code == 0 and runs["net1"].hash in output, output
 
 
@@ -237,7 +239,7 @@ if pathlib.Path("first").exists():
     starling.shared_memory._in_memory = lambda: print("temporary file")
 pathlib.Path("first").touch()
 """)
-    code, output = call("run", "net.py", "digits.yaml", "--set", "parallelism=2", python=folder / "python")
+    code, output = call("run", "net.py", "digits.yaml", "--set", "parallelism=2", *IN_PYTHON, python=folder / "python")
     assert code == 0 and runs["net1"].hash in output and "activating" in output and "temporary file" in output, output
     assert list(folder.glob("temporary/starling-*")) == []
 
@@ -246,14 +248,15 @@ pathlib.Path("first").touch()
 def test_shared_memory_that_cannot_be_created_is_reported(folder, starling, init):
     (folder / "net.py").write_text("import resource\nresource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))\n" + TWO)
     np.savez("start.npz", params=np.zeros(65 * 24 + 250, "f"))
-    code, output = starling("run", "net.py", "digits.yaml", "--set", f"model={{ kind: Net{init} }}")
+    code, output = starling("run", "net.py", "digits.yaml", "--set", f"model={{ kind: Net{init} }}", *IN_PYTHON)
     assert code in (1, 2) and "cannot create shared memory: File too large" in output, output
     assert "Internal error" not in output
 
 
-def test_an_infinite_loss_is_a_divergence(folder, starling):
+@pytest.mark.parametrize("backend", ["native", "python"])
+def test_an_infinite_loss_is_a_divergence(folder, starling, backend):
     (folder / "net.py").write_text(NET)
-    code, output = starling("run", "net.py", "digits.yaml", "--set", "local.learning_rate=1e30")
+    code, output = starling("run", "net.py", "digits.yaml", "--set", "local.learning_rate=1e30", "--set", f"model.cpu_backend={backend}")
     assert code == 3, output
 
 

@@ -15,7 +15,10 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     /// <exception cref="InputException">The model cannot be made.</exception>
     public async Task<ResolvedFile> Resolve(Experiment experiment, CancellationToken cancellation)
     {
-        experiment = await SubmittedModule.AdaptAsync(experiment, server, cancellation);
+        var adapted = await SubmittedModule.AdaptAsync(experiment, server, cancellation);
+        if (adapted.KeepsPython && !experiment.KeepsPython)
+            Report($"{experiment.Model.Kind} runs in Python, because {server.Address} runs an earlier version.");
+        experiment = adapted;
         if (await Task.Run(() => SubmittedModule.Translate(experiment, Report), cancellation) is { } translated)
             return translated;
         experiment = experiment with { KeepsPython = true };
