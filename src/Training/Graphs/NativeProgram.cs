@@ -43,7 +43,7 @@ internal sealed class NativeProgram
     {
         get
         {
-            if (Vector512.IsHardwareAccelerated)
+            if (MatMul.HasWideVectors)
                 return 16;
             if (Vector256.IsHardwareAccelerated)
                 return 8;

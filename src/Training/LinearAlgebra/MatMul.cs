@@ -9,6 +9,12 @@ internal static unsafe class MatMul
     /// <summary>Whether the processor has fused multiply-add; else each one is a call.</summary>
     public static bool IsFast => Fma.IsSupported || AdvSimd.Arm64.IsSupported;
 
+    /// <summary>
+    /// Whether to compute with 512-bit vectors. .NET advises against them on Skylake and Cascade Lake, where they lower the clock rate, but
+    /// matrix multiplications and convolutions gain much more than they lose.
+    /// </summary>
+    public static bool HasWideVectors => Avx512F.IsSupported;
+
     /// <summary>What a user should know of a processor that is not <see cref="IsFast"/>; else empty.</summary>
     public static IReadOnlyList<string> Notes => IsFast ? [] :
         ["This CPU or .NET runtime does not support fused multiply-add: training is many times slower, but the result is the same."];
@@ -28,7 +34,7 @@ internal static unsafe class MatMul
         {
             if (!IsFast)
                 ScalarMatMul.Multiply(s, alpha, pa, pb, beta, pc);
-            else if (Vector512.IsHardwareAccelerated)
+            else if (HasWideVectors)
                 TiledMatMul<Float512, Vector512<float>, float>.Multiply(s, alpha, pa, pb, beta, pc);
             else if (Vector256.IsHardwareAccelerated)
                 TiledMatMul<Float256, Vector256<float>, float>.Multiply(s, alpha, pa, pb, beta, pc);
@@ -46,7 +52,7 @@ internal static unsafe class MatMul
         {
             if (!IsFast)
                 ScalarMatMul.Multiply(s, alpha, pa, pb, beta, pc);
-            else if (Vector512.IsHardwareAccelerated)
+            else if (HasWideVectors)
                 TiledMatMul<Double512, Vector512<double>, double>.Multiply(s, alpha, pa, pb, beta, pc);
             else if (Vector256.IsHardwareAccelerated)
                 TiledMatMul<Double256, Vector256<double>, double>.Multiply(s, alpha, pa, pb, beta, pc);

@@ -175,14 +175,17 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
     private void SumChain<TPanels>(float** corners, in Chain chain, float* filters, float* sums, bool adds)
         where TPanels : unmanaged
     {
+        // A call after the sums are declared would move them to the stack.
+        float* a = corners[0] + chain.Start, b = corners[1] + chain.Start, c = corners[2] + chain.Start;
+        nint right = shape.Channels, below = shape.Line, both = right + below;
+        nint next = _panelSize, length = chain.Length, rows = chain.Rows;
         Sums<TPanels> a0 = default, a1 = default, a2 = default, a3 = default;
         Sums<TPanels> b0 = default, b1 = default, b2 = default, b3 = default;
         Sums<TPanels> c0 = default, c1 = default, c2 = default, c3 = default;
-        float* a = corners[0] + chain.Start, b = corners[1] + chain.Start, c = corners[2] + chain.Start;
-        nint right = shape.Channels, below = shape.Line, both = right + below, next = _panelSize, skip = below - chain.Length;
-        for (var row = chain.Rows; row > 0; row--, a += skip, b += skip, c += skip)
+        for (; rows > 0; rows--, a += below - length, b += below - length, c += below - length)
         {
-            for (var end = a + chain.Length; a < end; a++, b++, c++, filters += F.Count)
+            var end = a + length;
+            do
             {
                 var first = F.Load(*filters);
                 var second = sizeof(TPanels) > 1 ? F.Load(filters[next]) : default;
@@ -198,7 +201,11 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
                 c1.Add(c[right], first, second);
                 c2.Add(c[below], first, second);
                 c3.Add(c[both], first, second);
+                filters += F.Count;
+                b++;
+                c++;
             }
+            while (++a < end);
         }
 
         a0.Store(sums, adds);

@@ -34,10 +34,10 @@ internal sealed class PooledShape(ConvolutionShape convolution)
     public int Taps { get; } = convolution.Taps;
 
     /// <summary>The numbers under one row of a filter, which are contiguous in the input.</summary>
-    public int Run => FilterColumns * Channels;
+    public int Run { get; } = convolution.Columns.Size * convolution.Input.Channels;
 
     /// <summary>The numbers in a row of the padded input.</summary>
-    public int Line => Padded.Width * Channels;
+    public int Line { get; } = (convolution.Input.Width + (2 * convolution.Columns.Padding)) * convolution.Input.Channels;
 
     /// <summary>Whether each row of a filter has a sum of its own. This is part of the definition of the bits.</summary>
     public bool SumsByRow => Channels >= 16;
