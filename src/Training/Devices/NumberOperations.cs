@@ -49,6 +49,9 @@ internal static class NumberOperations
         return x.add(held, _one);
     }
 
+    /// <summary>x + y with broadcasting, a new tensor.</summary>
+    public static Tensor Plus(this Tensor x, Tensor y) => x.add(y, _one);
+
     /// <summary>x ← x + b.</summary>
     public static Tensor PlusInPlace(this Tensor x, float b)
     {
@@ -71,6 +74,28 @@ internal static class NumberOperations
     {
         using Scalar held = b;
         return x.ge(held);
+    }
+
+    /// <summary>Clamps x, with a derivative of 0 at both bounds.</summary>
+    public static Tensor ApplyHardtanh(this Tensor x, float low, float high)
+    {
+        using Scalar heldLow = low;
+        using Scalar heldHigh = high;
+        return x.hardtanh(heldLow, heldHigh);
+    }
+
+    /// <summary>x for x &gt; 0, and slope·x otherwise.</summary>
+    public static Tensor ApplyLeakyRelu(this Tensor x, float slope)
+    {
+        using Scalar held = slope;
+        return x.leaky_relu(held);
+    }
+
+    /// <summary>x for x &gt; 0, and α·(exp(x) − 1) otherwise.</summary>
+    public static Tensor ApplyElu(this Tensor x, float alpha)
+    {
+        using Scalar held = alpha;
+        return x.elu(held, _one, _one);
     }
 #pragma warning restore RS0030
 }

@@ -32,6 +32,9 @@ internal interface IFloats<F>
     /// <summary>x &lt; y ? then : otherwise.</summary>
     static abstract F IfLess(F x, F y, F then, F otherwise);
 
+    /// <summary>x = y ? then : otherwise. NaN equals nothing, not even itself.</summary>
+    static abstract F IfEqual(F x, F y, F then, F otherwise);
+
     /// <summary>The numbers whose exponent and sign are the lowest nine bits of x.</summary>
     static abstract F AsExponent(F x);
 }
@@ -54,6 +57,7 @@ internal readonly struct Floats1(float value) : IFloats<Floats1>
     public static Floats1 Max(Floats1 x, Floats1 y) => new(MathF.Max(x._v, y._v));
     public static Floats1 AsExponent(Floats1 x) => new(BitConverter.Int32BitsToSingle(BitConverter.SingleToInt32Bits(x._v) << 23));
     public static Floats1 IfLess(Floats1 x, Floats1 y, Floats1 then, Floats1 otherwise) => x._v < y._v ? then : otherwise;
+    public static Floats1 IfEqual(Floats1 x, Floats1 y, Floats1 then, Floats1 otherwise) => x._v == y._v ? then : otherwise;
 }
 
 /// <summary>4 floats: ARM64.</summary>
@@ -75,6 +79,8 @@ internal readonly struct Floats4(Vector128<float> value) : IFloats<Floats4>
     public static Floats4 AsExponent(Floats4 x) => new((x._v.AsInt32() << 23).AsSingle());
     public static Floats4 IfLess(Floats4 x, Floats4 y, Floats4 then, Floats4 otherwise) =>
         new(Vector128.ConditionalSelect(Vector128.LessThan(x._v, y._v), then._v, otherwise._v));
+    public static Floats4 IfEqual(Floats4 x, Floats4 y, Floats4 then, Floats4 otherwise) =>
+        new(Vector128.ConditionalSelect(Vector128.Equals(x._v, y._v), then._v, otherwise._v));
 }
 
 /// <summary>8 floats: AVX2 with FMA.</summary>
@@ -96,6 +102,8 @@ internal readonly struct Floats8(Vector256<float> value) : IFloats<Floats8>
     public static Floats8 AsExponent(Floats8 x) => new((x._v.AsInt32() << 23).AsSingle());
     public static Floats8 IfLess(Floats8 x, Floats8 y, Floats8 then, Floats8 otherwise) =>
         new(Vector256.ConditionalSelect(Vector256.LessThan(x._v, y._v), then._v, otherwise._v));
+    public static Floats8 IfEqual(Floats8 x, Floats8 y, Floats8 then, Floats8 otherwise) =>
+        new(Vector256.ConditionalSelect(Vector256.Equals(x._v, y._v), then._v, otherwise._v));
 }
 
 /// <summary>16 floats: AVX-512.</summary>
@@ -117,4 +125,6 @@ internal readonly struct Floats16(Vector512<float> value) : IFloats<Floats16>
     public static Floats16 AsExponent(Floats16 x) => new((x._v.AsInt32() << 23).AsSingle());
     public static Floats16 IfLess(Floats16 x, Floats16 y, Floats16 then, Floats16 otherwise) =>
         new(Vector512.ConditionalSelect(Vector512.LessThan(x._v, y._v), then._v, otherwise._v));
+    public static Floats16 IfEqual(Floats16 x, Floats16 y, Floats16 then, Floats16 otherwise) =>
+        new(Vector512.ConditionalSelect(Vector512.Equals(x._v, y._v), then._v, otherwise._v));
 }

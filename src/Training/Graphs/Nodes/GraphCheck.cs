@@ -45,6 +45,13 @@ internal static class GraphCheck
         RequireSizes(operand, sizes);
     }
 
+    /// <summary>Checks that a shape has an axis, and that it is not the batch axis.</summary>
+    public static void RequireAxis(ValueShape shape, int axis)
+    {
+        Require(axis < shape.Rank, $"the shape {shape} has no axis {axis}");
+        Require(axis > 0 || !shape.IsBatched, "it must not work along the batch axis");
+    }
+
     public static void RequireSizes(Operand operand, params int[] sizes) => Require(
         operand.Shape.Sizes.SequenceEqual(sizes),
         $"{operand.Name} has the shape {operand.Shape}, but must have [{string.Join(", ", sizes)}]");

@@ -76,6 +76,12 @@ internal sealed class Lowering
         return _converted[operand.Index] ??= Convert(value, layout);
     }
 
+    /// <summary>Returns a common layout for some operands: channels last if one of them needs a conversion to be plain.</summary>
+    public ValueLayout ChooseLayout(IEnumerable<Operand?> operands) =>
+        operands.Any(operand => IsComputed(operand!) && !Read(operand!).HasLayout(ValueLayout.Plain))
+            ? ValueLayout.ChannelsLast
+            : ValueLayout.Plain;
+
     /// <summary>Returns the node that reads a result, or null if the result is read more than once or is an output.</summary>
     public Node? FindOnlyReader(Node node) => _readerCounts[node.Number] == 1 ? _lastReaders[node.Number] : null;
 
@@ -92,6 +98,18 @@ internal sealed class Lowering
 
     /// <summary>Makes the result of a node a view of another value, with the same elements in the same order in memory.</summary>
     public void CreateView(Node node, Value source, ValueLayout layout) => _values[node.Number] = new(source.Storage, node.Shape, layout);
+
+    /// <summary>Adds a layer that copies a value into the other layout, and returns the copy.</summary>
+    public Value Convert(Value value, ValueLayout layout)
+    {
+        var converted = CreateValue(value.Shape, layout, value.Storage.Sources);
+        Add(new LayoutLayer(converted, value));
+        return converted;
+    }
+
+    /// <summary>Creates a value that is not the result of a node, such as a dropout mask.</summary>
+    public Value CreateValue(ValueShape shape, ValueLayout layout, DeltaSources sources) =>
+        new(new(shape, Memory.FindPool(shape), sources), shape, layout);
 
     public void Add(GraphLayer layer) => _layers.Add(layer);
 
@@ -129,14 +147,4 @@ internal sealed class Lowering
         else
             op.Lower<Floats1>(node, this);
     }
-
-    private Value Convert(Value value, ValueLayout layout)
-    {
-        var converted = CreateValue(value.Shape, layout, value.Storage.Sources);
-        Add(new LayoutLayer(converted, value));
-        return converted;
-    }
-
-    private Value CreateValue(ValueShape shape, ValueLayout layout, DeltaSources sources) =>
-        new(new(shape, Memory.FindPool(shape), sources), shape, layout);
 }

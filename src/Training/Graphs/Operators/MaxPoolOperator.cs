@@ -4,9 +4,15 @@ using static TorchSharp.torch;
 
 namespace Starling.Training.Graphs.Operators;
 
-/// <summary>Max pooling along one or two spatial axes. The kernel, stride and padding have one entry for each.</summary>
-internal sealed class MaxPoolOperator(int[] kernel, int[] stride, int[] padding, bool roundsUp) : Operator
+/// <summary>Max pooling, with sliding or adaptive windows.</summary>
+internal sealed class MaxPoolOperator(PoolingRule windows) : PoolingOperator(windows)
 {
+    /// <summary>Creates a pooling whose kernel, stride and padding have one entry for each spatial axis.</summary>
+    public MaxPoolOperator(int[] kernel, int[] stride, int[] padding, bool roundsUp)
+        : this(new SlidingWindows(kernel, stride, padding, roundsUp))
+    {
+    }
+
     /// <summary>Creates a pooling with a square window.</summary>
     public MaxPoolOperator(int side, int stride, int padding)
         : this([side, side], [stride, stride], [padding, padding], roundsUp: false)
@@ -14,43 +20,76 @@ internal sealed class MaxPoolOperator(int[] kernel, int[] stride, int[] padding,
     }
 
     /// <summary>Whether it has 2×2 windows that do not overlap, and drops an odd last row or column.</summary>
-    public bool IsHalving => kernel is [2, 2] && stride is [2, 2] && padding is [0, 0] && !roundsUp;
-
-    public static MaxPoolOperator Read(Attributes attributes) => new(
-        attributes.ReadIntegers("kernel", min: 1),
-        attributes.ReadIntegers("stride", min: 1),
-        attributes.ReadIntegers("padding", min: 0),
-        attributes.ReadBoolean("ceil"));
-
-    public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
-    {
-        GraphCheck.RequireCount(inputs, 1);
-        var x = GraphCheck.RequireFloats(inputs[0]);
-        var isStem = kernel is [3, 3] && stride is [2, 2] && padding is [1, 1] && !roundsUp && x.Channels % 16 == 0;
-        GraphCheck.Require(x.IsBatched && x.Rank == 4 && (IsHalving || isStem), "this pooling has no native kernel yet");
-        var positions = x.Sizes[2..].Select(length => ((length + (2 * padding[0]) - kernel[0]) / 2) + 1);
-        return x.WithSizes([x.Sizes[0], x.Channels, .. positions]);
-    }
+    public bool IsHalving => Windows is SlidingWindows { Kernel: [2, 2], Stride: [2, 2], Padding: [0, 0], RoundsUp: false };
 
     public override void Lower<F>(Node node, Lowering lowering)
     {
-        if (IsHalving)
-            throw new NotSupportedException("This pooling has no native kernel yet.");
         var input = lowering.Read(node.Input, ValueLayout.ChannelsLast);
-        lowering.Add(new StemPoolingLayer<F>(lowering.CreateResult(node, ValueLayout.ChannelsLast), input));
+        lowering.Add(new MaxPoolLayer<F>(lowering.CreateResult(node, ValueLayout.ChannelsLast), input, FindGrid(node)));
     }
 
-    public override Tensor ApplyTorch(Node node, TorchCall call) =>
-        nn.functional.max_pool2d(call.Input, kernel[0], stride: stride[0], padding: padding[0]);
+    protected override Tensor PoolImages(Tensor x, PoolingGrid grid) => grid.IsAdaptive
+        ? nn.functional.adaptive_max_pool2d(x, grid.Counts)
+        : nn.functional.max_pool2d(x, grid.Kernel, grid.Stride, grid.Padding, ceil_mode: RoundsUp);
 }
 
-/// <summary>3×3 max pooling with stride 2 and padding 1.</summary>
-internal sealed class StemPoolingLayer<F>(Value output, Value input) : GraphLayer(output, input)
+/// <summary>As in PyTorch, the first of several equal inputs gets the gradient, and a window with NaN gives its last NaN.</summary>
+internal sealed unsafe class MaxPoolLayer<F>(Value output, Value input, PoolingGrid grid)
+    : PoolingLayer<F>(output, input, grid, countsPadding: false)
     where F : struct, IFloats<F>
 {
-    private readonly MaxPoolingLayer<F> _pooling = new(new(input.Shape.Sizes[2], input.Shape.Sizes[3], input.Shape.Channels));
+    // The position of each result in its map. A value has at most 2²⁴ elements per sample, so float32 holds it exactly.
+    private readonly ScratchArray _choices = new();
 
-    public override void Forward(in Pass pass) => _pooling.Forward(Input.Data).CopyTo(Output.Data);
+    public override void Forward(in Pass pass) =>
+        VisitWindows<FindLargest>(Input.Data, Output.Data, _choices.Take(Output.Data.Length), clears: false);
 
-    public override void Backward(in Pass pass) => _pooling.Backward(Output.Deltas, Input.Storage.TakeDeltasToAdd());
+    public override void Backward(in Pass pass)
+    {
+        var deltas = Input.Storage.TakeDeltas(out var adds);
+        VisitWindows<AddToChosen>(deltas, Output.Deltas, _choices.Span, clears: !adds);
+    }
+
+    private readonly struct FindLargest : IPoolingKernel
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        static void IPoolingKernel.Apply<V>(in PoolingWindow window, float* map, float* result, float* choice)
+        {
+            V largest = float.NegativeInfinity;
+            V chosen = window.First;
+            for (var row = 0; row < window.Rows; row++)
+            {
+                var first = window.First + (row * window.Width);
+                V position = first;
+                var x = map + (first * window.Channels);
+                for (var column = 0; column < window.Columns; column++, x += window.Channels, position += 1)
+                {
+                    var value = V.Load(*x);
+                    chosen = V.IfEqual(value, value, V.IfLess(largest, value, position, chosen), position);
+                    largest = V.IfEqual(value, value, V.IfLess(largest, value, value, largest), value);
+                }
+            }
+
+            V.Store(largest, ref *result);
+            V.Store(chosen, ref *choice);
+        }
+    }
+
+    private readonly struct AddToChosen : IPoolingKernel
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        static void IPoolingKernel.Apply<V>(in PoolingWindow window, float* map, float* result, float* choice)
+        {
+            var delta = V.Load(*result);
+            var chosen = V.Load(*choice);
+            for (var row = 0; row < window.Rows; row++)
+            {
+                var first = window.First + (row * window.Width);
+                V position = first;
+                var x = map + (first * window.Channels);
+                for (var column = 0; column < window.Columns; column++, x += window.Channels, position += 1)
+                    V.Store(V.Load(*x) + V.IfEqual(chosen, position, delta, 0), ref *x);
+            }
+        }
+    }
 }
