@@ -118,6 +118,11 @@ def _negate(input: Any) -> Node:
     return Node("mul", [input, -1])
 
 
+@translates("abs", "abs_", "absolute", "Tensor.__abs__")
+def _absolute(input: Tensor) -> Node:
+    return Node("add", [Node("relu", [input]), Node("relu", [_negate(input)])])
+
+
 @translates("square", "square_")
 def _square(input: Tensor) -> Node:
     return Node("mul", [input, input])

@@ -65,6 +65,7 @@ class Builder:
         self._indices: Set[int] = set()
         self._bindings: Dict[int, _Binding] = {}
         self._unusable: Dict[int, str] = {}
+        self._addresses = {tensor.data_ptr() for tensor in [*tensors.parameters.values(), *tensors.buffers.values()]}
         self.bind(x, 0)
 
     def is_variable(self, tensor: Tensor) -> bool:
@@ -87,12 +88,16 @@ class Builder:
             raise Unsupported("forward reads a tensor that an earlier call has stored")
         if tensor.requires_grad:
             raise Unsupported("forward uses a tensor that requires a gradient, but is not one of the module's parameters")
+        # nn.Parameter(x) and DLPack make such a tensor without a call that the recorder sees.
+        if tensor.layout == torch.strided and tensor.numel() > 0 and tensor.data_ptr() in self._addresses:
+            raise Unsupported("forward bypasses autograd with a tensor that shares the memory of another")
 
     def bind(self, tensor: Tensor, operand: Union[int, str]) -> None:
         """Note that a tensor holds a value from now on."""
         if id(tensor) not in self._tensors.names:
             self._bindings[id(tensor)] = _Binding(operand, tensor._version, tensor)
             self._tensors.activations[id(tensor)] = tensor
+            self._addresses.add(tensor.data_ptr())
 
     def forbid(self, tensor: Tensor, reason: str) -> None:
         """Note a result that the graph does not compute."""

@@ -156,6 +156,7 @@ REASONS = {
     "for a batch of 1$": lambda m, h: h[:, :, :4, 0].squeeze().mean(1),
     "bypasses autograd with .detach": lambda m, h: h + h.detach(),
     "bypasses autograd with .data": lambda m, h: h * m.scale.data,
+    "shares the memory of another": lambda m, h: h / 2 if nn.Parameter(h, requires_grad=False).max() > 1e9 else h,
     "switches autograd": without_autograd,
     "custom autograd function Reverse": lambda m, h: Reverse.apply(h),
     "custom autograd function": lambda m, h: Invisible.apply(h),
@@ -234,8 +235,8 @@ def test_a_parameter_outside_the_module_is_noticed():
 
 
 def test_a_constant_that_shares_its_memory_with_a_parameter_is_noticed():
-    module = Around(lambda m, h: h * m.alias)
-    module.alias = module.scale.detach()
+    module = Around(lambda m, h: h[..., 1:] * m.alias)
+    module.alias = module.scale.detach()[1:]
     assert "differ from its own" in find_reason(module)
 
 

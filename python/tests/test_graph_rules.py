@@ -35,6 +35,7 @@ FUNCTIONS = {
     "numbers": lambda m, h: (1 - 2 * h) / 3 + 2 / (h.sigmoid() + np.float32(1)) - True * -h,
     "alpha": lambda m, h: torch.add(h, m.scale, alpha=2).sub(h.tanh(), alpha=0.5).add(3, alpha=2),
     "powers": lambda m, h: h ** 2 + h.pow(3) + h.square(),
+    "abs": lambda m, h: abs(h) + (h - h.relu()).abs(),
     "sum of a list": lambda m, h: sum([h, h.relu()]),
     "in place": lambda m, h: F.leaky_relu(h.mul_(2).add_(m.scale), 0.2, True).clone().neg_(),
     "in place on a view": lambda m, h: h.flatten(1).relu_(),
