@@ -3,7 +3,10 @@
 from conftest import run_all, write_all
 
 PLUG_IN = """
+import copy
+
 import starling
+import torch
 from torch import nn
 
 class Net(nn.Sequential):
@@ -24,6 +27,27 @@ class OwnLoop(starling.Algorithm):
             for inputs, labels in self.repeats * list(zip(batch.inputs.chunk(self.parts), batch.labels.chunk(self.parts))):
                 nn.functional.cross_entropy(net(inputs), labels.long()).backward()
         return dict(dx=f.vector() - x)
+
+class OnCopy(starling.Algorithm):
+    passes = 2
+
+    def client(self, f, x):
+        net = copy.deepcopy(f.model(x))
+        dx = 0 * x
+        for batch in f.batches():
+            dx -= f.rate * f.gradient(x, batch)
+            nn.functional.cross_entropy(net(batch.inputs), batch.labels.long()).backward()
+        return dict(dx=dx)
+
+class WithTeacher(starling.Algorithm):
+    def client(self, f, x):
+        teacher = copy.deepcopy(f.model(x))
+        dx = 0 * x
+        for batch in f.batches():
+            dx -= f.rate * (f.gradient(x, batch) + f.gradient(x, batch))
+            with torch.no_grad():
+                teacher(batch.inputs)
+        return dict(dx=dx)
 """
 
 
@@ -41,8 +65,15 @@ def test_the_column_has_the_counted_gradients(folder):
         "worker": experiment("Net", name="Twice"),
         "loop": experiment("Net", name="OwnLoop", repeats=3),
         "accumulation": experiment("Net", name="OwnLoop", parts=2),
+        "teacher": experiment("Net", name="WithTeacher"),
     })
-    assert [list(run.metrics["gradients"]) for run in runs.values()] == [[120, 120], [120, 120], [180, 180], [60, 60]]
+    assert [list(run.metrics["gradients"]) for run in runs.values()] == [[120, 120], [120, 120], [180, 180], [60, 60], [120, 120]]
+
+
+def test_the_declaration_counts_if_gradients_are_taken_on_a_copy_of_the_module(folder):
+    (folder / "counted.py").write_text(PLUG_IN)
+    timed = {**experiment("Net", name="OnCopy"), "devices": {"kind": "constant", "per_sample": "1ms"}}
+    assert list(run_all(folder, "counted.py", {"timed": timed})["timed"].metrics["gradients"]) == [120, 120]
 
 
 def test_a_wrong_declaration_stops_a_run_with_simulated_time(folder, starling):

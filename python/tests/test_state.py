@@ -227,6 +227,29 @@ class Copying(starling.Algorithm):
         train(Plain(), model, (batch.inputs for batch in f.batches()), torch.optim.SGD(model.parameters(), f.rate))
         return dict(dx=nn.utils.parameters_to_vector(model.parameters()) - x)
 
+class Referring(Plain):
+    # A worker keeps an equal model, and its findings, for the next experiment.
+    variant: int = 0
+
+    def model(self):
+        return Pair()
+
+    def loss(self, model, batch):
+        return super().loss(model.student, batch)
+
+    def outputs(self, model, batch):
+        return model.student(batch[0])
+
+class Refreshing(starling.Algorithm):
+    first_round: int = 1
+
+    def client(self, f, x):
+        if f.round >= self.first_round:
+            model = f.model(x)
+            for reference, trained in zip(model.teacher.parameters(), model.student.parameters()):
+                reference.data.copy_(trained.data + 1)
+        return super().client(f, x)
+
 class Misnamed(starling.Algorithm):
     def aggregate(self, t, x, *, dx):
         raise RuntimeError
@@ -354,6 +377,15 @@ def test_what_would_make_a_result_wrong_is_an_error(home, cases, expected_code):
 ])
 def test_what_may_be_harmless_gets_a_note(runs, name, text):
     assert text in runs[name].notes
+
+
+# The change is found in call 1, which is repeated, in call 4, which is not, or by the check after the last round.
+def test_a_frozen_reference_model_that_an_algorithm_overwrites_gets_only_a_note(home):
+    refreshing = {f"from{n}": experiment("Referring", {"name": "Refreshing", "first_round": n}, {"variant": n}) for n in (1, 2, 3)}
+    found = run_all(home, "plug.py", {**refreshing, "without": experiment("Plain", "Misnamed")})
+    for name in refreshing:
+        assert "the algorithm overwrites teacher.weight" in "".join(found[name].manifest["observations"]), name
+        assert found[name].hash == found["without"].hash
 
 
 def test_the_checks_leave_correct_programs_alone(runs):
