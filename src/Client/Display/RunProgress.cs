@@ -6,6 +6,8 @@ namespace Starling.Client.Display;
 /// <summary>Totals over the rounds of one run.</summary>
 internal sealed class RunProgress(PlanView plan)
 {
+    private const string TaskPrefix = "test_";
+
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly List<double> _accuracies = [], _losses = [];
     private readonly ChanceLevel _chance = new(plan.ChanceAccuracy, plan.Rounds);
@@ -27,6 +29,9 @@ internal sealed class RunProgress(PlanView plan)
     /// <summary>The last personal accuracy and mean node accuracy, if they are measured.</summary>
     public IReadOnlyList<ClientAccuracy> ClientAccuracies { get; private set; } = [];
 
+    /// <summary>The last values of a Python task's own metrics, such as <c>dice</c>, sorted by name.</summary>
+    public IReadOnlyList<(string Name, double Value)> TaskMetrics { get; private set; } = [];
+
     /// <summary>A warning that arose in the last round, or null.</summary>
     public string? Warning { get; private set; }
 
@@ -46,6 +51,7 @@ internal sealed class RunProgress(PlanView plan)
     public override string ToString() =>
         $"accuracy {NumberFormat.Percent(Accuracy)}, "
         + string.Concat(ClientAccuracies.Select(one => $"{one.Measure.Title} {NumberFormat.Percent(one.Value)}, "))
+        + string.Concat(TaskMetrics.Take(1).Select(metric => $"{metric.Name} {NumberFormat.Number(metric.Value)}, "))
         + $"loss {NumberFormat.Number(TrainLoss ?? TestLoss)}, "
         + $"{NumberFormat.Bytes((long)Cost.SumBytes(plan.IsDecentralised))}, {Speed}, {NumberFormat.Duration(Left)} left";
 
@@ -60,10 +66,20 @@ internal sealed class RunProgress(PlanView plan)
             _losses.Add(loss);
         if (ClientAccuracy.ReadAll(round).ToArray() is [_, ..] measured)
             ClientAccuracies = measured;
+        if (ReadTaskMetrics(round) is [_, ..] metrics)
+            TaskMetrics = metrics;
         Warning = round.Round > plan.DoneRounds ? _chance.CheckRound(round) : null;
         TrainLoss = round.TrainLoss ?? TrainLoss;
         TestLoss = round.TestLoss ?? TestLoss;
         Accuracy = round.TestAccuracy ?? Accuracy;
         BestAccuracy = BestAccuracy is { } best && !(round.TestAccuracy > best) ? best : round.TestAccuracy ?? BestAccuracy;
+    }
+
+    // No other extra column has this prefix.
+    private static (string Name, double Value)[] ReadTaskMetrics(RoundRecord round)
+    {
+        var columns = round.Extra?.Where(column => column.Key.StartsWith(TaskPrefix, StringComparison.Ordinal)) ?? [];
+        var sorted = columns.OrderBy(column => column.Key, StringComparer.Ordinal);
+        return [.. sorted.Select(column => (column.Key[TaskPrefix.Length..], column.Value))];
     }
 }

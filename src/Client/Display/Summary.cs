@@ -5,18 +5,23 @@ internal static class Summary
 {
     // What a reader takes in at a glance; the report has all.
     private const int Observations = 3;
+    private const int TaskMetrics = 3;
 
     public static void Write(Terminal terminal, RunEnd end, RunProgress progress)
     {
         var links = progress.Cost.ListLinks(progress.Plan.IsDecentralised);
         var ofLinks = links.Select(link => link.Name);
         var ofClients = progress.ClientAccuracies.Select(one => one.Measure.Title);
-        Tables.Write(terminal, ["rounds", "accuracy", "best", .. ofClients, "train loss", "test loss", .. ofLinks, "time"], [(string[])
+        var metrics = progress.TaskMetrics.Take(TaskMetrics).ToArray();
+        var ofTask = metrics.Select(metric => metric.Name);
+        string[] titles = ["rounds", "accuracy", "best", .. ofClients, .. ofTask, "train loss", "test loss", .. ofLinks, "time"];
+        Tables.Write(terminal, titles, [(string[])
         [
             $"{progress.Round}",
             NumberFormat.Percent(progress.Accuracy),
             NumberFormat.Percent(progress.BestAccuracy),
             .. progress.ClientAccuracies.Select(one => NumberFormat.Percent(one.Value)),
+            .. metrics.Select(metric => NumberFormat.Number(metric.Value)),
             NumberFormat.Number(progress.TrainLoss),
             NumberFormat.Number(progress.TestLoss),
             .. links.Select(link => NumberFormat.Bytes((long)link.Bytes.Total)),
