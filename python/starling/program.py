@@ -136,12 +136,11 @@ class Program:
             )
         if isinstance(failure, SyntaxError) and failure.filename and self._is_own(Path(failure.filename)):
             return f"{self._name(failure.filename)}:{failure.lineno}: {type(failure).__name__}: {failure.msg}"
+        context = "".join(f"\n  {vars(failure)[key]}" for key in ("starling_sample", "starling_context") if key in vars(failure))
         if not frames:
-            return f"{self.path.name}: {what}"
+            return f"{self.path.name}: {what}{context}"
         callers = "".join(f"\n  called from {self._name(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-2:-12:-1])
-        if context := vars(failure).get("starling_context"):
-            callers += f"\n  {context}"
-        return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}"
+        return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}{context}"
 
     def _import_file(self) -> ModuleType:
         name = self.path.stem if self.path.stem not in sys.modules else f"program_{self.path.stem}"

@@ -180,7 +180,16 @@ class TaskData:
     def _read(self, sample: Reference) -> Any:
         data = self.dataset(sample.dataset)
         seeds.seed_step(sample.seed, 0)
-        return data[sample.row]
+        try:
+            return data[sample.row]
+        except Exception as failure:
+            # A library's dataset, such as a Subset, has no line of the user's code in the traceback.
+            vars(failure)["starling_sample"] = f"This happened while reading sample {sample.row} of {self._describe_call(sample.dataset)}."
+            raise
+
+    def _describe_call(self, number: int) -> str:
+        client = f", client={number // 2}" if has_client_datasets(self._task) else ""
+        return f"{self._name}.data(train={number % 2 == 0}{client})"
 
     def _verify(self, number: int) -> None:
         expected = self._expected.get(str(number))

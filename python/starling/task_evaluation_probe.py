@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any, Dict, List, Sequence
 
 from .placement import are_equal
@@ -44,6 +45,7 @@ class EvaluationProbe:
             if network.traits.evaluates_loss or network.defines("outputs") or (has_plain_inputs and not network.defines("loss")):
                 self._try_scores()
             self._note_random_collate()
+            self._note_default_loss()
         self.needs_correction |= self._changes_module
         self._set_traits(resets_module=self._changes_module and self._description["task"]["corrects_evaluation"])
         if not (network.traits.evaluates_loss or network.traits.evaluated or network.traits.metrics or network.traits.has_targets):
@@ -127,6 +129,27 @@ class EvaluationProbe:
         self._set_traits(**(corrected if is_corrected else earlier))
         if is_corrected and "accuracy" not in list_metrics(network.traits):
             self.notes.extend(probe.notes)
+
+    # With its own loop, a task need not define a loss. The default one can often be computed for an autoencoder too, but means nothing.
+    def _note_default_loss(self) -> None:
+        network = self._network
+        is_default = not network.defines("loss") and not callable(getattr(network.module, "loss", None))
+        if not ("fit" in network.methods and network.traits.evaluates_loss and is_default and network.task._loss_name == "cross_entropy"):
+            return
+        batch = network.collated(self._samples)
+        if isinstance(batch, Mapping) or self._has_class_scores(batch):
+            return
+        self.notes.append(
+            f"{network.name} has no loss, so the reported loss is the cross-entropy of the module's output and the batch's second element, "
+            "although the output does not look like one score per class. If fit minimises something else, define loss(self, model, batch), "
+            "or return a loss from evaluate(self, model, loader)."
+        )
+
+    def _has_class_scores(self, batch: Any) -> bool:
+        width = self._network.traits.outputs
+        if classes := self._description["told"]["classes"]:
+            return bool(width == classes)
+        return width not in (0, batch[0][0].numel())
 
     def _note_random_collate(self) -> None:
         network = self._network

@@ -107,6 +107,14 @@ class TaskNetwork:
         """The optional methods and arguments that are used."""
         return self.traits.methods
 
+    @property
+    def small_evaluation_size(self) -> Optional[int]:
+        """The training batch size if evaluation follows it, or None if evaluation uses micro-batches."""
+        size = self.traits.evaluation_size
+        if size is None or size >= _MICRO_BATCH or self.task.micro_batch is not None:
+            return None
+        return size
+
     def defines(self, method: str) -> bool:
         """Whether the task overrides a method."""
         return getattr(type(self.task), method) is not getattr(Task, method)
@@ -228,8 +236,8 @@ class TaskNetwork:
 
     def split_evaluation(self, samples: Sequence[Reference]) -> Iterator[Piece]:
         """Read samples in the batches of an evaluation."""
-        size = self.traits.evaluation_size
-        if size is None or size >= _MICRO_BATCH or self.task.micro_batch is not None:
+        size = self.small_evaluation_size
+        if size is None:
             return self.split(samples)
         return (self.piece(samples[part]) for part in split_for_evaluation(len(samples), size))
 

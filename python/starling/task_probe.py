@@ -184,6 +184,8 @@ class TaskProbe:
             is_separable: Optional[bool] = self._is_separable(samples)
         except _RejectedBatch:
             is_separable = None
+        if is_separable is False:
+            self._note_evaluation_batches()
         if self._has_batch_norm or (network.buffers.dim > 0 and not network.buffers.are_frozen):
             reason, remedy = "its model has BatchNorm or other buffers that change", "lower local.batch_size, or freeze model.buffers"
         elif is_separable is None:
@@ -202,6 +204,13 @@ class TaskProbe:
         if network.task.micro_batch is not None and network.task.micro_batch < (self._local["batch_size"] or math.inf):
             raise TypeError(f"model.micro_batch: the batches of {self._name} cannot be split, because {reason}; remove this option, and {remedy}")
         return False
+
+    def _note_evaluation_batches(self) -> None:
+        if (size := self._network.small_evaluation_size) is not None:
+            self._notes.append(
+                f"{self._name}: the reported losses depend on local.batch_size, because they are computed in batches of {size} samples; to "
+                "compare them across batch sizes or with earlier versions of Starling, set model.micro_batch: 64."
+            )
 
     def _is_separable(self, samples: Sequence[Reference]) -> bool:
         network = self._network

@@ -1,10 +1,15 @@
 """The reported metrics of a task are those of its saved model, and ordinary datasets and losses are accepted."""
 
+import json
+import re
 import runpy
+import shutil
 
 import numpy as np
 import pytest
 from conftest import call, run_all, write_all
+
+import starling
 
 TASKS = """
 import starling
@@ -128,12 +133,55 @@ class Percent(ScalingInFit):
     def evaluate(self, model, loader):
         return {"accuracy": 25}
 
+class Classifying(Blobs):
+    def fit(self, model, loader, step):
+        for x, y in loader:
+            model.zero_grad()
+            self.compute_loss(model(x), x, y).backward()
+            torch.optim.SGD(model.parameters(), step.rate).step()
+
+    def compute_loss(self, output, x, y):
+        return F.cross_entropy(output, y)
+
+class Autoencoder(Classifying):
+    def data(self, train):
+        x, y = blobs(int(train))
+        return data.TensorDataset(x, y % 2)
+
+    def compute_loss(self, output, x, y):
+        return F.mse_loss(output, x)
+
+class UnlabelledAutoencoder(Autoencoder):
+    def data(self, train):
+        return list(super().data(train))
+
+class TooLong(Blobs):
+    def data(self, train, client):
+        return data.Subset(list(super().data(train)), [0, 1, 2, 99 * client])
+
+class TooNarrow(Blobs):
+    def model(self):
+        return nn.Linear(3, 4)
+
+class Sized(Blobs):
+    def model(self):
+        return nn.Sequential(nn.BatchNorm1d(4), nn.Linear(4, 4))
+
+    def loss(self, model, batch):
+        return super().loss(model, batch) + len(batch[0])
+
+    def metrics(self, model, batch):
+        return {"size": len(batch[0])}
+
 class Negative(Blobs):
     def sample_weights(self, data):
         return -data.tensors[1]
 """
 ACCURATE = ["Scaling", "MixingInLoss", "Mixing", "TrainingMode", "WithoutLoss", "Flower", "FixedSize", "Pairs", "Loaders", "Central"]
 NOTES = {
+    "Autoencoder": "the output does not look like one score per class",
+    "UnlabelledAutoencoder": "the output does not look like one score per class",
+    "Sized": "computed in batches of 16 samples",
     "ScalingWithNoise": "has no test_accuracy, because its loss transforms the inputs",
     "ScalingInFit": "is not evaluated",
     "WithoutLoss": "has no train_loss or test_loss",
@@ -159,7 +207,9 @@ def home(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def runs(home):
-    return run_all(home, "evaluated.py", {kind: experiment(kind) for kind in [*ACCURATE, *NOTES]})
+    experiments = {kind: experiment(kind) for kind in [*ACCURATE, *NOTES, "Classifying"]}
+    experiments["earlier"] = {**experiment("Sized"), "model": {"kind": "Sized", "micro_batch": 64}}
+    return run_all(home, "evaluated.py", experiments)
 
 
 @pytest.mark.parametrize("kind", ACCURATE)
@@ -171,7 +221,28 @@ def test_the_reported_accuracy_is_that_of_the_saved_model(home, runs, kind):
 def test_notes_explain_metrics_that_are_missing_or_misleading(runs):
     assert [kind for kind, note in NOTES.items() if note not in runs[kind].notes] == []
     assert np.isnan([runs["ScalingWithNoise"]["test_accuracy"], runs["ScalingInFit"]["test_accuracy"], runs["WithoutLoss"]["test_loss"]]).all()
-    assert {runs[kind].notes for kind in ("Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central")} == {""}
+    assert {runs[kind].notes for kind in ("Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central", "Classifying", "earlier")} == {""}
+
+
+def test_micro_batch_restores_evaluation_batches_of_64_and_leaves_training_alone(runs):
+    assert [runs[name]["test_size"][-1] for name in ("Sized", "earlier")] == [16, 64]
+    assert runs["earlier"]["test_loss"] - runs["Sized"]["test_loss"] == pytest.approx([48, 48])
+    assert runs["earlier"].hash == runs["Sized"].hash
+
+
+@pytest.mark.engine_only
+def test_a_run_of_an_earlier_worker_is_still_evaluated_in_batches_of_64(home, runs, tmp_path):
+    stored = shutil.copytree(runs["Sized"].path, tmp_path / "run")
+    manifest = json.loads((stored / "manifest.json").read_text())
+    manifest["packages"]["Starling Python worker"] = "2"
+    (stored / "manifest.json").write_text(json.dumps(manifest))
+
+    code, output = call("resume", "evaluated.py", stored, "--rounds", 3, cwd=home)
+
+    assert code == 0, output
+    assert list(starling.load(stored)["test_size"]) == [16, 16, 64]
+    # The progress and the summary show the task's metric.
+    assert re.search(r"size 64, loss .* best +size +train loss", output, re.DOTALL), output
 
 
 def test_only_runs_with_corrected_metrics_record_the_correction(runs):
@@ -186,6 +257,8 @@ def test_errors_name_their_cause_and_remedy(home):
         "Distributed": "with a DistributedSampler, which Starling cannot follow",
         "Percent": "return a share from 0 to 1",
         "Negative": "sample_weights must give one finite weight >= 0 for each of the 64 samples",
+        "TooLong": "while reading sample 3 of TooLong.data(train=True, client=1)",
+        "TooNarrow": "a trial before round 1, which computes the training loss",
     }
     code, output = call("run", "evaluated.py", *write_all(home, {kind: experiment(kind) for kind in rejected}), cwd=home)
     assert code == 2 and [message for message in rejected.values() if message not in " ".join(output.split())] == [], output
