@@ -36,7 +36,7 @@ benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);
 benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
-string[] known = [.. benchmarks.Keys, CoreBenchmark.Name];
+string[] known = [.. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name];
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
 names.AcceptOnlyFromAmong(known);
 var only = new Option<string[]>("--only")
@@ -45,30 +45,39 @@ var only = new Option<string[]>("--only")
     DefaultValueFactory = _ => CoreBenchmark.Experiments,
 };
 only.AcceptOnlyFromAmong(CoreBenchmark.Experiments);
-var runs = new Option<int>("--runs")
+var modules = new Option<string[]>("--module")
 {
-    Description = "Number of runs of each program, an integer >= 1. The programs run alternately.",
+    Description = "With modules: measure only this module, and leave docs/performance.md unchanged. Can be repeated.",
+    DefaultValueFactory = _ => ModuleBenchmark.Modules,
+};
+modules.AcceptOnlyFromAmong(ModuleBenchmark.Modules);
+var runs = new Option<int?>("--runs")
+{
+    Description = "Number of runs of each program, an integer >= 1. The programs run alternately. The default is 7, or 9 for modules.",
     HelpName = "N",
-    DefaultValueFactory = _ => 7,
 };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md.\n"
-    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only };
+    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules };
 command.SetAction(async (parsed, cancellation) =>
 {
     benchmarks.Add(CoreBenchmark.Name, (_, token) => CoreBenchmark.RunAsync(parsed.GetValue(only)!, token));
+    benchmarks.Add(ModuleBenchmark.Name, (count, token) => ModuleBenchmark.RunAsync(parsed.GetValue(modules)!, count, token));
     foreach (var name in parsed.GetValue(names)!)
     {
+        var count = Math.Max(1, parsed.GetValue(runs) ?? (name == ModuleBenchmark.Name ? ModuleBenchmark.DefaultRuns : 7));
         var kernels = KernelSignature.Here(usesTorch: false, ComputeTarget.Host);
-        var arguments = name == CoreBenchmark.Name ? name : $"{name} --runs {parsed.GetValue(runs)}";
+        var arguments = name == CoreBenchmark.Name ? name : $"{name} --runs {count}";
         var section = $"""
-            {await benchmarks[name](Math.Max(1, parsed.GetValue(runs)), cancellation)}
+            {await benchmarks[name](count, cancellation)}
 
             Measured with `bench/run {arguments}` on {Cores.Machine()}. Kernel signature: `{kernels}`.
             """;
+        Console.WriteLine(section + "\n");
+        if (name == ModuleBenchmark.Name && ModuleBenchmark.Modules.Except(parsed.GetValue(modules)!).Any())
+            continue;
         var page = await File.ReadAllTextAsync(Checkout.Page, cancellation);
         await File.WriteAllTextAsync(Checkout.Page, MarkedPage.With(page, name, section), cancellation);
-        Console.WriteLine(section + "\n");
     }
 });
 try

@@ -16,7 +16,7 @@ internal static class ResNetBenchmark
     /// <exception cref="StarlingException">There is no Python with the current PyTorch and torchvision.</exception>
     public static async Task<string> RunAsync(int runs, CancellationToken cancellation)
     {
-        var (python, images) = (await BaselinePython.FindAsync(cancellation), WriteImages());
+        var (python, images) = (await BaselinePython.FindAsync(cancellation), WriteImages(Features));
         var rows = Cores.OnOne(() => _kinds.SelectMany(kind => _stems.Select(stem => Row(kind, stem.Name, stem.Steps))).ToArray());
         return $"""
             ## ResNet-18
@@ -45,14 +45,15 @@ internal static class ResNetBenchmark
         }
     }
 
-    // Random pixels from 0 to 0.999, for a whole number of batches.
-    private static string WriteImages()
+    /// <summary>Writes a CSV file of images with random pixels from 0 to 0.999, for a whole number of batches. Returns its path.</summary>
+    public static string WriteImages(int features)
     {
-        var (path, random) = (Path.Combine(Directory.CreateDirectory(Checkout.Data).FullName, "images.csv"), new RandomKey(1).Stream(Purpose.Synthetic));
+        var path = Path.Combine(Directory.CreateDirectory(Checkout.Data).FullName, $"images-{features}.csv");
+        var random = new RandomKey(1).Stream(Purpose.Synthetic);
         var images = Enumerable.Range(0, 8 * Batch).Select(image => Line($"{image % Classes}", _ => $"0.{random.NextInt(1000):000}"));
         File.WriteAllLines(path, images.Prepend(Line("label", pixel => $"pixel{pixel}")));
         return path;
 
-        static string Line(string label, Func<int, string> pixel) => string.Join(',', Enumerable.Range(0, Features).Select(pixel).Prepend(label));
+        string Line(string label, Func<int, string> pixel) => string.Join(',', Enumerable.Range(0, features).Select(pixel).Prepend(label));
     }
 }
