@@ -5,7 +5,7 @@ namespace Starling.Training.LinearAlgebra;
 /// </summary>
 /// <typeparam name="V">The vector.</typeparam>
 /// <typeparam name="T">Its numbers, float or double.</typeparam>
-/// <remarks>Six plain structs in place of three generic ones: each kernel is compiled in half the time.</remarks>
+/// <remarks>Plain structs in place of generic ones: each kernel is compiled in half the time.</remarks>
 internal unsafe interface ILanes<V, T>
 {
     /// <summary>Numbers in a vector.</summary>
@@ -21,6 +21,8 @@ internal unsafe interface ILanes<V, T>
     /// <summary>The number in every lane.</summary>
     static abstract V Spread(T x);
 
+    static abstract V Add(V x, V y);
+
     static abstract V Multiply(V x, V y);
 
     /// <summary>x·y + sum, rounded once.</summary>
@@ -35,6 +37,7 @@ internal readonly unsafe struct Float512 : ILanes<Vector512<float>, float>
     public static Vector512<float> Load(byte* from) => *(Vector512<float>*)from;
     public static void Store(Vector512<float> x, byte* to) => *(Vector512<float>*)to = x;
     public static Vector512<float> Spread(float x) => Vector512.Create(x);
+    public static Vector512<float> Add(Vector512<float> x, Vector512<float> y) => x + y;
     public static Vector512<float> Multiply(Vector512<float> x, Vector512<float> y) => x * y;
     public static Vector512<float> MultiplyAdd(Vector512<float> x, Vector512<float> y, Vector512<float> sum) =>
         Vector512.FusedMultiplyAdd(x, y, sum);
@@ -48,6 +51,7 @@ internal readonly unsafe struct Double512 : ILanes<Vector512<double>, double>
     public static Vector512<double> Load(byte* from) => *(Vector512<double>*)from;
     public static void Store(Vector512<double> x, byte* to) => *(Vector512<double>*)to = x;
     public static Vector512<double> Spread(double x) => Vector512.Create(x);
+    public static Vector512<double> Add(Vector512<double> x, Vector512<double> y) => x + y;
     public static Vector512<double> Multiply(Vector512<double> x, Vector512<double> y) => x * y;
     public static Vector512<double> MultiplyAdd(Vector512<double> x, Vector512<double> y, Vector512<double> sum) =>
         Vector512.FusedMultiplyAdd(x, y, sum);
@@ -61,6 +65,7 @@ internal readonly unsafe struct Float256 : ILanes<Vector256<float>, float>
     public static Vector256<float> Load(byte* from) => *(Vector256<float>*)from;
     public static void Store(Vector256<float> x, byte* to) => *(Vector256<float>*)to = x;
     public static Vector256<float> Spread(float x) => Vector256.Create(x);
+    public static Vector256<float> Add(Vector256<float> x, Vector256<float> y) => x + y;
     public static Vector256<float> Multiply(Vector256<float> x, Vector256<float> y) => x * y;
     public static Vector256<float> MultiplyAdd(Vector256<float> x, Vector256<float> y, Vector256<float> sum) =>
         Vector256.FusedMultiplyAdd(x, y, sum);
@@ -74,6 +79,7 @@ internal readonly unsafe struct Double256 : ILanes<Vector256<double>, double>
     public static Vector256<double> Load(byte* from) => *(Vector256<double>*)from;
     public static void Store(Vector256<double> x, byte* to) => *(Vector256<double>*)to = x;
     public static Vector256<double> Spread(double x) => Vector256.Create(x);
+    public static Vector256<double> Add(Vector256<double> x, Vector256<double> y) => x + y;
     public static Vector256<double> Multiply(Vector256<double> x, Vector256<double> y) => x * y;
     public static Vector256<double> MultiplyAdd(Vector256<double> x, Vector256<double> y, Vector256<double> sum) =>
         Vector256.FusedMultiplyAdd(x, y, sum);
@@ -87,6 +93,7 @@ internal readonly unsafe struct Float128 : ILanes<Vector128<float>, float>
     public static Vector128<float> Load(byte* from) => *(Vector128<float>*)from;
     public static void Store(Vector128<float> x, byte* to) => *(Vector128<float>*)to = x;
     public static Vector128<float> Spread(float x) => Vector128.Create(x);
+    public static Vector128<float> Add(Vector128<float> x, Vector128<float> y) => x + y;
     public static Vector128<float> Multiply(Vector128<float> x, Vector128<float> y) => x * y;
     public static Vector128<float> MultiplyAdd(Vector128<float> x, Vector128<float> y, Vector128<float> sum) =>
         Vector128.FusedMultiplyAdd(x, y, sum);
@@ -100,7 +107,21 @@ internal readonly unsafe struct Double128 : ILanes<Vector128<double>, double>
     public static Vector128<double> Load(byte* from) => *(Vector128<double>*)from;
     public static void Store(Vector128<double> x, byte* to) => *(Vector128<double>*)to = x;
     public static Vector128<double> Spread(double x) => Vector128.Create(x);
+    public static Vector128<double> Add(Vector128<double> x, Vector128<double> y) => x + y;
     public static Vector128<double> Multiply(Vector128<double> x, Vector128<double> y) => x * y;
     public static Vector128<double> MultiplyAdd(Vector128<double> x, Vector128<double> y, Vector128<double> sum) =>
         Vector128.FusedMultiplyAdd(x, y, sum);
+}
+
+/// <summary>One float, for processors without fused multiply-add.</summary>
+internal readonly unsafe struct Float32 : ILanes<float, float>
+{
+    public static int Count => 1;
+    public static int Rows => 6;
+    public static float Load(byte* from) => *(float*)from;
+    public static void Store(float x, byte* to) => *(float*)to = x;
+    public static float Spread(float x) => x;
+    public static float Add(float x, float y) => x + y;
+    public static float Multiply(float x, float y) => x * y;
+    public static float MultiplyAdd(float x, float y, float sum) => MathF.FusedMultiplyAdd(x, y, sum);
 }

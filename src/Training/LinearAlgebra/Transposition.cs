@@ -20,6 +20,12 @@ internal static unsafe class Transposition
     public static void Add<T>(T alpha, T* from, nint line, int rows, int columns, T beta, T* to, nint toLine)
         where T : unmanaged, IBinaryFloatingPointIeee754<T>
     {
+        if (rows < 4 && T.IsZero(beta))
+        {
+            WriteFewRows(alpha, from, line, rows, columns, to, toLine);
+            return;
+        }
+
         var (a, b) = (float.CreateTruncating(alpha), float.CreateTruncating(beta));
         var (wholeRows, wholeColumns) = typeof(T) == typeof(float) || Fma.IsSupported ? (rows & ~3, columns & ~3) : (0, 0);
         for (var strip = 0; strip < wholeRows; strip += Strip)
@@ -60,6 +66,19 @@ internal static unsafe class Transposition
     {
         var (ac, bd, ac2, bd2) = (ZipLow(a, c), ZipLow(b, d), ZipHigh(a, c), ZipHigh(b, d));
         return (ZipLow(ac, bd), ZipHigh(ac, bd), ZipLow(ac2, bd2), ZipHigh(ac2, bd2));
+    }
+
+    // Such as the three channels of an image. The long loop is the inner one.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void WriteFewRows<T>(T alpha, T* from, nint line, int rows, nint columns, T* to, nint toLine)
+        where T : unmanaged, IBinaryFloatingPointIeee754<T>
+    {
+        for (; rows > 0; rows--, from += line, to++)
+        {
+            var y = to;
+            for (nint c = 0; c < columns; c++, y += toLine)
+                *y = alpha * from[c];
+        }
     }
 
     // Four rows of the next strip. The processor does not foresee the reads of so many short rows. An address may lie outside the matrix.

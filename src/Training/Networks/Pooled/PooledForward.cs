@@ -152,7 +152,7 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
             // Like a matrix multiplication, a long row is summed in several chains.
             for (var start = 0; start < shape.Run; start += ScalarMatMul.MaxChain)
             {
-                var chain = new Chain((row * shape.Line) + start, 1, Math.Min(ScalarMatMul.MaxChain, shape.Run - start));
+                var chain = new WindowChain((row * shape.Line) + start, 1, Math.Min(ScalarMatMul.MaxChain, shape.Run - start));
                 SumChain(corners, chain, filters + (start * F.Count), panels, row == 0 ? sums : partial, adds: start > 0);
             }
 
@@ -162,7 +162,7 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void SumChain(float** corners, in Chain chain, float* filters, int panels, float* sums, bool adds)
+    private void SumChain(float** corners, in WindowChain chain, float* filters, int panels, float* sums, bool adds)
     {
         if (panels == 2)
             SumChain<N2>(corners, chain, filters, sums, adds);
@@ -170,84 +170,17 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
             SumChain<N1>(corners, chain, filters, sums, adds);
     }
 
-    // The size of TPanels is the number of panels. After a change, check in the disassembly that the loop keeps all sums in registers.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private void SumChain<TPanels>(float** corners, in Chain chain, float* filters, float* sums, bool adds)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void SumChain<TPanels>(float** corners, in WindowChain chain, float* filters, float* sums, bool adds)
         where TPanels : unmanaged
     {
-        // A call after the sums are declared would move them to the stack.
-        float* a = corners[0] + chain.Start, b = corners[1] + chain.Start, c = corners[2] + chain.Start;
-        nint right = shape.Channels, below = shape.Line, both = right + below;
-        nint next = _panelSize, length = chain.Length, rows = chain.Rows;
-        Sums<TPanels> a0 = default, a1 = default, a2 = default, a3 = default;
-        Sums<TPanels> b0 = default, b1 = default, b2 = default, b3 = default;
-        Sums<TPanels> c0 = default, c1 = default, c2 = default, c3 = default;
-        for (; rows > 0; rows--, a += below - length, b += below - length, c += below - length)
-        {
-            var end = a + length;
-            do
-            {
-                var first = F.Load(*filters);
-                var second = sizeof(TPanels) > 1 ? F.Load(filters[next]) : default;
-                a0.Add(a[0], first, second);
-                a1.Add(a[right], first, second);
-                a2.Add(a[below], first, second);
-                a3.Add(a[both], first, second);
-                b0.Add(b[0], first, second);
-                b1.Add(b[right], first, second);
-                b2.Add(b[below], first, second);
-                b3.Add(b[both], first, second);
-                c0.Add(c[0], first, second);
-                c1.Add(c[right], first, second);
-                c2.Add(c[below], first, second);
-                c3.Add(c[both], first, second);
-                filters += F.Count;
-                b++;
-                c++;
-            }
-            while (++a < end);
-        }
-
-        a0.Store(sums, adds);
-        a1.Store(sums + F.Count, adds);
-        a2.Store(sums + (2 * F.Count), adds);
-        a3.Store(sums + (3 * F.Count), adds);
-        b0.Store(sums + (4 * F.Count), adds);
-        b1.Store(sums + (5 * F.Count), adds);
-        b2.Store(sums + (6 * F.Count), adds);
-        b3.Store(sums + (7 * F.Count), adds);
-        c0.Store(sums + (8 * F.Count), adds);
-        c1.Store(sums + (9 * F.Count), adds);
-        c2.Store(sums + (10 * F.Count), adds);
-        c3.Store(sums + (11 * F.Count), adds);
-    }
-
-    /// <summary>The terms of one chain of fused multiply-adds: rows of the input, from an offset to a window's corner on.</summary>
-    private readonly record struct Chain(int Start, int Rows, int Length);
-
-    /// <summary>The sums of one position.</summary>
-    private struct Sums<TPanels>
-        where TPanels : unmanaged
-    {
-        private F _first;
-        private F _second;
-
-        [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        public void Add(float input, F first, F second)
-        {
-            F x = input;
-            _first = F.Fma(x, first, _first);
-            if (sizeof(TPanels) > 1)
-                _second = F.Fma(x, second, _second);
-        }
-
-        [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        public readonly void Store(float* to, bool adds)
-        {
-            F.Store(adds ? F.Load(*to) + _first : _first, ref *to);
-            to += Positions * F.Count;
-            if (sizeof(TPanels) > 1)
-                F.Store(adds ? F.Load(*to) + _second : _second, ref *to);
-        }
+        if (F.Count == 16)
+            WindowTile<Float512, Vector512<float>, TPanels>.Run(shape, corners, chain, filters, sums, adds);
+        else if (F.Count == 8)
+            WindowTile<Float256, Vector256<float>, TPanels>.Run(shape, corners, chain, filters, sums, adds);
+        else if (F.Count == 4)
+            WindowTile<Float128, Vector128<float>, TPanels>.Run(shape, corners, chain, filters, sums, adds);
+        else
+            WindowTile<Float32, float, TPanels>.Run(shape, corners, chain, filters, sums, adds);
     }
 }

@@ -15,8 +15,6 @@ internal readonly unsafe struct StridedRows(float* start, nint stride)
 internal static unsafe class SparseSums<F>
     where F : struct, IFloats<F>
 {
-    private const int MaxRows = 5;
-
     /// <summary>The numbers of a row that one call handles at most.</summary>
     public static int Strip => 2 * F.Count;
 
@@ -33,44 +31,68 @@ internal static unsafe class SparseSums<F>
         if (terms == end)
             return;
         if (length > F.Count)
-            AddRows<N2>(terms, end, from, to, rows);
+            Add<N2>(terms, end, from, to, rows);
         else
-            AddRows<N1>(terms, end, from, to, rows);
+            Add<N1>(terms, end, from, to, rows);
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void AddRows<TWide>(SparseTerm* terms, SparseTerm* end, StridedRows from, StridedRows to, int rows)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Add<TWide>(SparseTerm* terms, SparseTerm* end, StridedRows from, StridedRows to, int rows)
         where TWide : unmanaged
+    {
+        if (F.Count == 16)
+            SparseTile<Float512, Vector512<float>, TWide>.AddRows(terms, end, from, to, rows);
+        else if (F.Count == 8)
+            SparseTile<Float256, Vector256<float>, TWide>.AddRows(terms, end, from, to, rows);
+        else if (F.Count == 4)
+            SparseTile<Float128, Vector128<float>, TWide>.AddRows(terms, end, from, to, rows);
+        else
+            SparseTile<Float32, float, TWide>.AddRows(terms, end, from, to, rows);
+    }
+}
+
+/// <summary>The inner loop of <see cref="SparseSums{F}"/>, whose sums stay in registers.</summary>
+/// <typeparam name="L">The width of the vectors.</typeparam>
+/// <typeparam name="V">The vector.</typeparam>
+/// <typeparam name="TWide">Its size is the number of vectors in a row, 1 or 2.</typeparam>
+internal static unsafe class SparseTile<L, V, TWide>
+    where L : struct, ILanes<V, float>
+    where V : unmanaged
+    where TWide : unmanaged
+{
+    private const int MaxRows = 5;
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void AddRows(SparseTerm* terms, SparseTerm* end, StridedRows from, StridedRows to, int rows)
     {
         for (; rows > MaxRows; rows -= MaxRows)
         {
-            AddTile<N5, TWide>(terms, end, from, to);
+            AddTile<N5>(terms, end, from, to);
             from = new(from.Start + (MaxRows * from.Stride), from.Stride);
             to = new(to.Start + (MaxRows * to.Stride), to.Stride);
         }
 
         switch (rows)
         {
-            case 1: AddTile<N1, TWide>(terms, end, from, to); break;
-            case 2: AddTile<N2, TWide>(terms, end, from, to); break;
-            case 3: AddTile<N3, TWide>(terms, end, from, to); break;
-            case 4: AddTile<N4, TWide>(terms, end, from, to); break;
-            default: AddTile<N5, TWide>(terms, end, from, to); break;
+            case 1: AddTile<N1>(terms, end, from, to); break;
+            case 2: AddTile<N2>(terms, end, from, to); break;
+            case 3: AddTile<N3>(terms, end, from, to); break;
+            case 4: AddTile<N4>(terms, end, from, to); break;
+            default: AddTile<N5>(terms, end, from, to); break;
         }
     }
 
-    // The sizes of TRows and TWide are the numbers of rows and of vectors in a row. The compiler removes the branches on them.
+    // The size of TRows is the number of rows. The compiler removes the branches on it.
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private static void AddTile<TRows, TWide>(SparseTerm* term, SparseTerm* end, StridedRows from, StridedRows to)
+    private static void AddTile<TRows>(SparseTerm* term, SparseTerm* end, StridedRows from, StridedRows to)
         where TRows : unmanaged
-        where TWide : unmanaged
     {
-        Sums<TWide> r0 = default, r1 = default, r2 = default, r3 = default, r4 = default;
+        Sums r0 = default, r1 = default, r2 = default, r3 = default, r4 = default;
         var start = from.Start;
         nint row = from.Stride, row2 = 2 * row, row3 = 3 * row, row4 = 4 * row;
         do
         {
-            F factor = term->Factor;
+            var factor = L.Spread(term->Factor);
             var x = start + term->Offset;
             r0.Add(factor, x);
             if (sizeof(TRows) > 1) r1.Add(factor, x + row);
@@ -89,26 +111,26 @@ internal static unsafe class SparseSums<F>
     }
 
     /// <summary>The sums of one row.</summary>
-    private struct Sums<TWide>
-        where TWide : unmanaged
+    private struct Sums
     {
-        private F _first;
-        private F _second;
+        private V _first;
+        private V _second;
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
-        public void Add(F factor, float* x)
+        public void Add(V factor, float* x)
         {
-            _first = F.Fma(factor, F.Load(x[0]), _first);
+            _first = L.MultiplyAdd(((V*)x)[0], factor, _first);
             if (sizeof(TWide) > 1)
-                _second = F.Fma(factor, F.Load(x[F.Count]), _second);
+                _second = L.MultiplyAdd(((V*)x)[1], factor, _second);
         }
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public readonly void AddTo(float* y)
         {
-            F.Store(F.Load(y[0]) + _first, ref y[0]);
+            var to = (V*)y;
+            to[0] = L.Add(to[0], _first);
             if (sizeof(TWide) > 1)
-                F.Store(F.Load(y[F.Count]) + _second, ref y[F.Count]);
+                to[1] = L.Add(to[1], _second);
         }
     }
 }

@@ -7,20 +7,29 @@ namespace Starling.Training.Networks.Residual;
 internal sealed unsafe class PatchScheme<F> : ConvolutionScheme
     where F : struct, IFloats<F>
 {
+    private const int MaxRun = 8;
+
     private readonly int _rowStride;
     private readonly int _columnStride;
+
+    // Whether the numbers under each row of a filter are neighbours that fit into one vector.
+    private readonly bool _hasShortRuns;
 
     // For each number of a patch, its distance from the first one in the input. Only patches without padding use it.
     private readonly int[] _offsets;
 
     /// <param name="shape">The convolution.</param>
-    /// <param name="isChannelsFirst">Whether the inputs and their deltas have PyTorch's shape (samples, channels, height, width).</param>
+    /// <param name="isChannelsFirst">
+    /// Whether the inputs and their deltas have PyTorch's shape (samples, channels, height, width). The inputs then need a slack of
+    /// eight readable numbers.
+    /// </param>
     public PatchScheme(ConvolutionShape shape, bool isChannelsFirst)
         : base(shape)
     {
         InputChannelStride = isChannelsFirst ? shape.Input.Positions : 1;
         _columnStride = isChannelsFirst ? 1 : shape.Input.Channels;
         _rowStride = shape.Input.Width * _columnStride;
+        _hasShortRuns = isChannelsFirst && shape.Columns is { Dilation: 1, Size: <= MaxRun } && shape.Columns.Padding < shape.Columns.Size;
         _offsets = new int[shape.GroupChannels * shape.Taps];
         for (var i = 0; i < _offsets.Length; i++)
         {
@@ -99,13 +108,16 @@ internal sealed unsafe class PatchScheme<F> : ConvolutionScheme
         var innerRows = FindInnerOutputs(Shape.Rows, input.Height, output.Height);
         var innerColumns = FindInnerOutputs(Shape.Columns, input.Width, output.Width);
         var offsets = _offsets.AsSpan(first, planes.Columns);
+        var copiesRuns = !toMaps && _hasShortRuns;
         var (sample, position) = Math.DivRem(tiles.First, output.Positions);
         var (y, x) = Math.DivRem(position, output.Width);
         maps += input.IndexOf(sample, 0, 0);
         for (var row = 0; row < tiles.Count; row++)
         {
             var patch = planes.Row(0, row);
-            if (innerRows.Contains(y) && innerColumns.Contains(x))
+            if (copiesRuns)
+                CopyRuns(maps, y, x, patch);
+            else if (innerRows.Contains(y) && innerColumns.Contains(x))
                 MoveInnerPatch(maps + FindInput(y, x, 0, 0), offsets, patch, toMaps);
             else
                 MoveBorderPatch(maps, y, x, new(first, first + offsets.Length), patch, toMaps);
@@ -126,6 +138,31 @@ internal sealed unsafe class PatchScheme<F> : ConvolutionScheme
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private long FindInput(int y, int x, int tapRow, int tapColumn) =>
         (Shape.Rows.InputOf(y, tapRow) * _rowStride) + (Shape.Columns.InputOf(x, tapColumn) * _columnStride);
+
+    // Each store spills into the next run, and the last one into the next patch or the gap after the plane.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void CopyRuns(float* map, int y, int x, float* patch)
+    {
+        var input = Shape.Input;
+        var rows = Shape.Rows;
+        nint length = Shape.Columns.Size;
+        var left = (int)Shape.Columns.InputOf(x, 0);
+        nint skipped = Math.Max(0, -left);
+        var start = Math.Max(0, left);
+        var isInside = Vector256.LessThan(Vector256<int>.Indices, Vector256.Create(input.Width - start)).AsSingle();
+        var top = rows.InputOf(y, 0);
+        map += start;
+        for (var channel = Shape.GroupChannels; channel > 0; channel--, map += InputChannelStride)
+        {
+            var row = top;
+            for (var count = rows.Size; count > 0; count--, row += rows.Dilation, patch += length)
+            {
+                Vector256<float>.Zero.Store(patch);
+                if ((ulong)row < (ulong)input.Height)
+                    (Vector256.Load(map + (row * input.Width)) & isInside).Store(patch + skipped);
+            }
+        }
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void MoveBorderPatch(float* map, int y, int x, Interval part, float* patch, bool toMaps)
