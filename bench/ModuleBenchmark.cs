@@ -43,8 +43,8 @@ internal static class ModuleBenchmark
             ## PyTorch modules on native kernels
 
             The table shows the time of one SGD step of the [PyTorch modules](python.md) in `bench/modules.py`, which Starling translates
-            for its native kernels. A batch has {Batch} images of 3×32×32, or of 1×28×28 for `PaddedCnn`. The baseline is the same module in
-            a minimal loop with PyTorch {python.Version}, in the memory format that was faster in a trial. The last column divides
+            for its native kernels. A batch has {Batch} images of 3×32×32, or of 1×28×28 for `PaddedCnn`. The baseline is the same module
+            in a minimal loop with PyTorch {python.Version}, in the memory format that was faster in a trial. The last column divides
             Starling's time without the translation by that of the same baseline. The three run alternately on the same core, and times
             and ratios are medians over {runs} [pairs](#local-steps).
 
@@ -52,7 +52,8 @@ internal static class ModuleBenchmark
             """;
     }
 
-    private static string[] MeasureRow(Workload workload, Catalogue catalogue, PythonLoop baseline, int runs, CancellationToken cancellation)
+    private static string[] MeasureRow(
+        Workload workload, Catalogue catalogue, PythonLoop baseline, int runs, CancellationToken cancellation)
     {
         var format = FindFasterFormat(workload, baseline);
         var images = ResNetBenchmark.WriteImages(workload.Channels * workload.Side * workload.Side);
@@ -60,7 +61,8 @@ internal static class ModuleBenchmark
         var inPython = StepTimes.RoundOfClient(LoadExperiment(workload, images, "python", catalogue), cancellation);
         var times = StepTimes.Alternate(runs, workload.Steps, [native, CreateRound(baseline, workload, format), inPython]);
         var pythonRatio = Score.Median(times.Select(time => time[2] / time[1]));
-        string[] row = [$"`{workload.Module}`", $"{workload.Steps}", $"`{format}`", .. new StepTimes(times).Columns, Cells.Ratio(pythonRatio)];
+        var columns = new StepTimes(times).Columns;
+        string[] row = [$"`{workload.Module}`", $"{workload.Steps}", $"`{format}`", .. columns, Cells.Ratio(pythonRatio)];
         Console.Error.WriteLine(string.Join(", ", row));
         return row;
     }
@@ -68,7 +70,8 @@ internal static class ModuleBenchmark
     private static string FindFasterFormat(Workload workload, PythonLoop baseline)
     {
         var trial = workload with { Steps = (workload.Steps + 1) / 2 };
-        var times = StepTimes.Alternate(FormatRuns, trial.Steps, Array.ConvertAll(_formats, format => CreateRound(baseline, trial, format)));
+        var rounds = Array.ConvertAll(_formats, format => CreateRound(baseline, trial, format));
+        var times = StepTimes.Alternate(FormatRuns, trial.Steps, rounds);
         return times.Min(time => time[0]) < times.Min(time => time[1]) ? _formats[0] : _formats[1];
     }
 

@@ -21,11 +21,9 @@ internal static unsafe partial class ProductBenchmark
         ("w1", 1, new(32, 200, 784, TransposeB: true), 1), ("w1", 1, new(32, 10, 200, TransposeB: true), 1), ("w1", 1, new(32, 200, 10), 0),
         ("w1", 1, new(200, 784, 32, TransposeA: true), 1), ("w1", 1, new(10, 200, 32, TransposeA: true), 1),
         ("w3", 1, new(20, 10, 784, TransposeB: true), 1), ("w3", 1, new(10, 784, 20, TransposeA: true), 1),
-        ("w2", 32, new(576, 32, 25), 0), ("w2", 40, new(256, 64, 160), 1), ("w2", 1, new(32, 512, 1024, TransposeB: true), 1),
-        ("w2", 1, new(32, 10, 512, TransposeB: true), 1), ("w2", 1, new(32, 512, 10), 0), ("w2", 1, new(32, 1024, 512), 0),
-        ("w2", 40, new(160, 64, 256, TransposeA: true), 1), ("w2", 40, new(256, 160, 64, TransposeB: true), 1),
-        ("w2", 32, new(25, 32, 576, TransposeA: true), 1), ("w2", 1, new(512, 1024, 32, TransposeA: true), 1),
-        ("w2", 1, new(10, 512, 32, TransposeA: true), 1),
+        ("w2", 1, new(32, 512, 1024, TransposeB: true), 1), ("w2", 1, new(32, 10, 512, TransposeB: true), 1),
+        ("w2", 1, new(32, 512, 10), 0), ("w2", 1, new(32, 1024, 512), 0),
+        ("w2", 1, new(512, 1024, 32, TransposeA: true), 1), ("w2", 1, new(10, 512, 32, TransposeA: true), 1),
     ];
 
     private static readonly nint _library = NativeLibrary.TryLoad("libopenblas.so.0", out var library) ? library : 0;
@@ -48,7 +46,7 @@ internal static unsafe partial class ProductBenchmark
                 rows.Add(Row(workload.Key, $"{times}", Text(shape), Flops(shape), seconds, best));
             }
 
-            rows.Add(Row(workload.Key, "", "whole step", operations, (own, other), best));
+            rows.Add(Row(workload.Key, "", "all of these", operations, (own, other), best));
         }
 
         return Task.FromResult($"""

@@ -16,7 +16,8 @@ internal sealed unsafe class ConvLayer<F>(Value output, Value input, Node node, 
     private readonly int _channels = output.Shape.Channels;
     private readonly float _low = clamp?.Low ?? float.NegativeInfinity;
     private readonly float _high = clamp?.High ?? float.PositiveInfinity;
-    private readonly ScratchArray _sums = new(), _blockSums = new();
+    private readonly ScratchArray _sums = new();
+    private readonly ScratchArray _blockSums = new();
 
     public override void Forward(in Pass pass)
     {

@@ -47,16 +47,16 @@ internal sealed class ConvOperator(int[] stride, int[] padding, int[] dilation, 
     public override void Lower<F>(Node node, Lowering lowering)
     {
         var shape = FindShape(node);
+        var memory = lowering.Memory.Convolutions;
         if (PooledShape.Suits(shape) && FusePooling(node, lowering) is { } pooled)
         {
             var maps = lowering.Read(node.Input, ValueLayout.ChannelsLast);
-            lowering.Add(new PooledConvLayer<F>(lowering.CreateResult(pooled, ValueLayout.ChannelsLast), maps, node, shape));
+            lowering.Add(new PooledConvLayer<F>(lowering.CreateResult(pooled, ValueLayout.ChannelsLast), maps, node, shape, memory));
             return;
         }
 
         // The first convolution reads the samples in the layout that they have.
         var isFirst = node.Input.Index == 0 && groups == 1;
-        var memory = lowering.Memory.Convolutions;
         var convolution = isFirst
             ? new ConvolutionLayer(shape, new PatchScheme<F>(shape, isChannelsFirst: true), memory)
             : IConvolution.For<F>(shape, memory);

@@ -18,18 +18,19 @@ internal sealed unsafe class PooledConvLayer<F> : GraphLayer
     private readonly PooledForward<F> _forward;
     private readonly PooledGradient<F> _gradient;
     private readonly PooledInputDeltas<F> _inputDeltas;
-    private readonly ScratchArray _padded = new(), _choices = new();
+    private readonly ScratchArray _padded = new();
+    private readonly ScratchArray _choices = new();
 
-    public PooledConvLayer(Value output, Value input, Node node, ConvolutionShape convolution)
+    public PooledConvLayer(Value output, Value input, Node node, ConvolutionShape convolution, ConvolutionMemory memory)
         : base(output, input)
     {
         _weight = node.Inputs[1]!;
         _bias = node.Inputs[2];
         _convolution = convolution;
         _shape = new(convolution);
-        _forward = new(_shape);
-        _gradient = new(_shape);
-        _inputDeltas = new(_shape);
+        _forward = new(_shape, memory);
+        _gradient = new(_shape, memory);
+        _inputDeltas = new(_shape, memory);
     }
 
     public override long ScratchPerSample => (long)_shape.Padded.Size * Input.Shape.Sizes[0];

@@ -1,10 +1,12 @@
+using Starling.Training.Networks.Residual;
+
 namespace Starling.Training.Networks.Pooled;
 
 /// <summary>
 /// The forward pass of a pooled convolution. It reads the input in place, and keeps the sums of three pooling windows in registers. Each
 /// lane is an output channel, so the width of the vectors changes no bit.
 /// </summary>
-internal sealed unsafe class PooledForward<F>(PooledShape shape)
+internal sealed unsafe class PooledForward<F>(PooledShape shape, ConvolutionMemory memory)
     where F : struct, IFloats<F>
 {
     private const int Windows = 3, WindowPositions = 4, Positions = Windows * WindowPositions;
@@ -15,7 +17,9 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
     // The filters are packed in panels of one vector of output channels, with the shape (tap, input channel, lane).
     private readonly int _panels = (shape.Outputs + F.Count - 1) / F.Count;
     private readonly int _panelSize = shape.Taps * shape.Channels * F.Count;
-    private readonly ScratchArray _filters = new(), _bias = new(), _sums = new();
+    private readonly ScratchArray _filters = memory.Weights;
+    private readonly ScratchArray _bias = memory.Strip;
+    private readonly ScratchArray _sums = memory.Results;
 
     // Two panels at a time need 24 sums, and so a processor with 32 vector registers.
     private static int PanelsAtOnce => Avx512F.VL.IsSupported || AdvSimd.Arm64.IsSupported ? 2 : 1;
@@ -157,7 +161,7 @@ internal sealed unsafe class PooledForward<F>(PooledShape shape)
             }
 
             if (row > 0)
-                Residual.Channels<F>.Add(partial, sums, panels * Positions * F.Count);
+                Channels<F>.Add(partial, sums, panels * Positions * F.Count);
         }
     }
 

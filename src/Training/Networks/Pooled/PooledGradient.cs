@@ -6,7 +6,7 @@ namespace Starling.Training.Networks.Pooled;
 /// The gradient of a pooled convolution's weights and bias. Its bits are those of a matrix multiplication for each block of samples, with
 /// the terms in the order (row, sample, column). It skips the terms whose delta is zero, which do not change a sum.
 /// </summary>
-internal sealed unsafe class PooledGradient<F>(PooledShape shape)
+internal sealed unsafe class PooledGradient<F>(PooledShape shape, ConvolutionMemory memory)
     where F : struct, IFloats<F>
 {
     private const int BlockPositions = 256;
@@ -16,7 +16,10 @@ internal sealed unsafe class PooledGradient<F>(PooledShape shape)
 
     // The sums have the shape (outputs, filter rows, _run).
     private readonly int _run = SparseSums<F>.RoundUp(shape.Run);
-    private readonly ScratchArray _sums = new(), _blockSums = new(), _biasSums = new(), _terms = new();
+    private readonly ScratchArray _sums = memory.Weights;
+    private readonly ScratchArray _blockSums = memory.Taps;
+    private readonly ScratchArray _biasSums = memory.Strip;
+    private readonly ScratchArray _terms = memory.Sources;
     private readonly int[] _termCounts = new int[shape.Outputs];
 
     private int Size => checked(shape.Outputs * shape.FilterRows * _run);
@@ -50,7 +53,7 @@ internal sealed unsafe class PooledGradient<F>(PooledShape shape)
         }
     }
 
-    /// <summary>target ← β·target + factor·gradient for β = 0 or 1. Either target may be empty.</summary>
+    /// <summary>Right after <see cref="Compute"/>: target ← β·target + factor·gradient for β = 0 or 1. Either may be empty.</summary>
     public void AddTo(float factor, float beta, Span<float> weights, Span<float> bias)
     {
         if (!weights.IsEmpty)
@@ -86,7 +89,8 @@ internal sealed unsafe class PooledGradient<F>(PooledShape shape)
 
     // Appends the terms of the windows whose choice is `left` or the position after it. It has no branch on the choices, which are random.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static SparseTerm* ListWindows(SparseTerm* end, int* choices, float* deltas, nint length, nint step, int offset, int channels, int left)
+    private static SparseTerm* ListWindows(
+        SparseTerm* end, int* choices, float* deltas, nint length, nint step, int offset, int channels, int left)
     {
         for (nint at = 0; at < length; at += step, offset += 2 * channels)
         {

@@ -7,14 +7,18 @@ namespace Starling.Training.Networks.Pooled;
 /// The deltas of a pooled convolution's inputs. Each position of the convolution's result sums the filters of the output channels that
 /// chose it, and adds that sum to the inputs under it.
 /// </summary>
-internal sealed unsafe class PooledInputDeltas<F>(PooledShape shape)
+internal sealed unsafe class PooledInputDeltas<F>(PooledShape shape, ConvolutionMemory memory)
     where F : struct, IFloats<F>
 {
     // The filters have the shape (outputs, filter rows, _run), and each row ends with zeros.
     private readonly int _run = SparseSums<F>.RoundUp(shape.Run);
     private readonly int _height = 2 * shape.Pooled.Height;
     private readonly int _width = 2 * shape.Pooled.Width;
-    private readonly ScratchArray _filters = new(), _terms = new(), _starts = new(), _runs = new(), _result = new();
+    private readonly ScratchArray _filters = memory.Weights;
+    private readonly ScratchArray _terms = memory.Sources;
+    private readonly ScratchArray _starts = memory.Strip;
+    private readonly ScratchArray _runs = memory.Results;
+    private readonly ScratchArray _result = memory.Taps;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void PackFilters(ReadOnlySpan<float> weights)
@@ -73,7 +77,11 @@ internal sealed unsafe class PooledInputDeltas<F>(PooledShape shape)
                     var length = Math.Min(64, outputs - first);
                     var chosen = 0UL;
                     for (var i = 0; i < length; i += Vector256<int>.Count)
-                        chosen |= (ulong)Vector256.Equals(Vector256.Load(choices + at + first + i), choice).ExtractMostSignificantBits() << i;
+                    {
+                        var isChosen = Vector256.Equals(Vector256.Load(choices + at + first + i), choice);
+                        chosen |= (ulong)isChosen.ExtractMostSignificantBits() << i;
+                    }
+
                     for (chosen &= ulong.MaxValue >> (64 - length); chosen != 0; chosen &= chosen - 1)
                     {
                         var output = first + BitOperations.TrailingZeroCount(chosen);

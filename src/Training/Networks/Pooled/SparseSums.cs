@@ -22,7 +22,7 @@ internal static unsafe class SparseSums<F>
     public static int RoundUp(int length) => (length + F.Count - 1) / F.Count * F.Count;
 
     /// <summary>
-    /// to ← to + Σ factor·from[offset] for each row, as one chain of fused multiply-adds for each number. It handles two vectors of each
+    /// to ← to + Σ factor·from[offset] for each row, with one chain of fused multiply-adds per number. It handles two vectors of each
     /// row, or one if <paramref name="length"/> does not exceed that.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

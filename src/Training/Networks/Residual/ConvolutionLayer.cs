@@ -17,8 +17,9 @@ internal sealed unsafe class ConvolutionLayer(ConvolutionShape shape, Convolutio
     private readonly bool _isSmall = (long)scheme.PlaneCount * scheme.Filters.Channels * scheme.Filters.Outputs <= SmallWeights;
     private readonly FilterTaps _taps = new(scheme.Filters, scheme.UsedTaps, memory);
 
-    private int TileBlock =>
-        Math.Clamp(MaxBlockNumbers / scheme.PlaneCount / Math.Max(_filters.Channels, _filters.Outputs), 1, _isSmall ? SmallBlock : LargeBlock);
+    private int TileBlock => Math.Clamp(MaxTiles, 1, _isSmall ? SmallBlock : LargeBlock);
+
+    private int MaxTiles => MaxBlockNumbers / scheme.PlaneCount / Math.Max(_filters.Channels, _filters.Outputs);
 
     public void Forward(ReadOnlySpan<float> weights, ReadOnlySpan<float> inputs, Span<float> outputs)
     {
@@ -130,7 +131,7 @@ internal sealed unsafe class ConvolutionLayer(ConvolutionShape shape, Convolutio
     }
 }
 
-/// <summary>The working memory that the convolutions of one network share.</summary>
+/// <summary>The working memory that the convolutions of one network share. None of them keeps data in it between two passes.</summary>
 internal sealed class ConvolutionMemory
 {
     public ScratchArray Sources { get; } = new();

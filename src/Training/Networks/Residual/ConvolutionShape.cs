@@ -11,9 +11,6 @@ internal readonly record struct MapShape(int Height, int Width, int Channels)
 
     /// <summary>Returns the index of a position's first channel in the maps of a batch.</summary>
     public nint IndexOf(int sample, int y, int x) => (((((nint)sample * Height) + y) * Width) + x) * Channels;
-
-    /// <summary>Returns the shape after a window with an odd side, and half of that as padding, has moved over the map.</summary>
-    public MapShape Strided(int stride) => new(((Height - 1) / stride) + 1, ((Width - 1) / stride) + 1, Channels);
 }
 
 /// <summary>How a filter moves along one axis of a map, with PyTorch's meaning of each attribute.</summary>

@@ -2,8 +2,8 @@ namespace Starling.Training.Networks.Residual;
 
 /// <summary>
 /// A 3×3 convolution with stride 1 by Winograd's minimal filtering F(4×4, 3×3) (Lavin and Gray 2016). A tile has 4×4 outputs,
-/// Y = Aᵀ[(G w Gᵀ) ⊙ (Bᵀ x B)]A, and takes 36 multiplications instead of 144. The backward pass is the same with the filter rotated by
-/// 180°.
+/// Y = Aᵀ[(G w Gᵀ) ⊙ (Bᵀ x B)]A, and takes 36 multiplications instead of 144. The backward pass is the same with the filter
+/// rotated by 180°.
 /// </summary>
 /// <remarks>
 /// Each transform runs along the columns first, and then along the rows. It works on a strip of neighbouring tiles, which is longer for
@@ -124,11 +124,13 @@ internal sealed unsafe class WinogradScheme<F>(ConvolutionShape shape) : Convolu
         var end = Math.Min(width, map.Width - strip.Left);
         var zeros = GetZeros(((end - first - 1) * map.Channels) + Chunk);
         var rows = stackalloc float*[Window];
-        for (var i = 0; i < Window; i++)
-            rows[i] = (uint)(strip.Top + i) < (uint)map.Height ? maps + map.IndexOf(strip.Sample, strip.Top + i, strip.Left + first) : zeros;
+        for (var y = strip.Top; y < strip.Top + Window; y++)
+            rows[y - strip.Top] = (uint)y < (uint)map.Height ? maps + map.IndexOf(strip.Sample, y, strip.Left + first) : zeros;
 
         var half = _half.Pin(Window * StripRow);
-        var columns = channels == map.Channels ? new Runs(1, (end - first) * channels, 0, 0) : new(end - first, channels, map.Channels, channels);
+        var columns = channels == map.Channels
+            ? new Runs(1, (end - first) * channels, 0, 0)
+            : new Runs(end - first, channels, map.Channels, channels);
         WinogradLoop<F, T>.Apply(new(rows), new(half + (first * channels), StripRow), columns);
 
         var tiles = new Runs(strip.Tiles, channels, Tile * channels, planes.Stride);

@@ -37,8 +37,8 @@ internal readonly unsafe struct Line
 internal readonly record struct Runs(nint Count, nint Length, nint FromStep, nint ToStep);
 
 /// <summary>
-/// One matrix of Winograd's F(4, 3) with the points 0, ±1, ±2 and ∞ (Lavin and Gray 2016), applied to a vector of channels. The order of
-/// its operations defines the bits, which are those of <see cref="Floats1"/> for every width.
+/// One matrix of Winograd's F(4, 3) with the points 0, ±1, ±2 and ∞ (Lavin and Gray 2016), applied to a vector of channels. The order
+/// of its operations defines the bits, which are those of <see cref="Floats1"/> for every width.
 /// </summary>
 internal interface IWinogradTransform
 {
