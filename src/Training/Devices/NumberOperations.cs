@@ -81,7 +81,10 @@ internal static class NumberOperations
     {
         using Scalar heldLow = low;
         using Scalar heldHigh = high;
-        return x.hardtanh(heldLow, heldHigh);
+
+        // TorchSharp's hardtanh does not clamp, and the derivative of clamp is 1 at the bounds.
+        var isInside = x.gt(heldLow).logical_and(x.lt(heldHigh));
+        return where(isInside, x, x.detach().clamp(heldLow, heldHigh));
     }
 
     /// <summary>x for x &gt; 0, and slope·x otherwise.</summary>

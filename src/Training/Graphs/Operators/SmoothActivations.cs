@@ -99,8 +99,9 @@ internal readonly struct TanhGelu : IActivation
     {
         var bounded = VectorMath<F>.Clamp(x, -Saturation, Saturation);
         var square = bounded * bounded;
-        var gate = VectorMath<F>.Sigmoid(bounded * F.Fma(square, Cubic, Linear));
-        return delta * F.Fma(bounded * gate * (1 - gate), F.Fma(square, 3 * Cubic, Linear), gate);
+        var tail = VectorMath<F>.Sigmoid((0 - F.Abs(bounded)) * F.Fma(square, Cubic, Linear));
+        var gate = F.IfLess(x, 0, tail, 1 - tail);
+        return delta * F.Fma(bounded * tail * (1 - tail), F.Fma(square, 3 * Cubic, Linear), gate);
     }
 
     // TorchSharp's gelu has no argument for the approximation.
