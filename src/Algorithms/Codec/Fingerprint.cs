@@ -19,12 +19,15 @@ public sealed class Fingerprint
     private const ulong Factor = 0x9E3779B97F4A7C15;
 
     private readonly byte[] _begun = new byte[Length];
-    private Vector512<ulong> _h0 = Vector512.Create(1UL);
-    private Vector512<ulong> _h1 = Vector512.Create(2UL);
-    private Vector512<ulong> _h2 = Vector512.Create(3UL);
-    private Vector512<ulong> _h3 = Vector512.Create(4UL);
+    private Vector512<ulong> _h0;
+    private Vector512<ulong> _h1;
+    private Vector512<ulong> _h2;
+    private Vector512<ulong> _h3;
     private int _filled;
     private long _taken;
+
+    /// <summary>Starts the fingerprint of a state.</summary>
+    public Fingerprint() => Reset();
 
     /// <summary>The fingerprint of some bytes: <see cref="Length"/> bytes, the same on every CPU.</summary>
     public static byte[] Of(ReadOnlySpan<byte> bytes)
@@ -58,16 +61,33 @@ public sealed class Fingerprint
     /// <summary>The fingerprint of all that was taken in.</summary>
     public byte[] Finish()
     {
+        var fingerprint = new byte[Length];
+        Finish(fingerprint);
+        return fingerprint;
+    }
+
+    /// <summary>Like <see cref="Finish()"/>, but writes the <see cref="Length"/> bytes to the caller's memory.</summary>
+    internal void Finish(Span<byte> fingerprint)
+    {
         // The rest is padded with zeros; the length tells it from bytes that are zero.
         _begun.AsSpan(_filled).Clear();
         AbsorbWhole(_begun);
         _h3 = Absorb(_h3, Vector512.Create((ulong)_taken).AsByte());
-        var fingerprint = new byte[Length];
-        _h0.AsByte().CopyTo(fingerprint, 0);
-        _h1.AsByte().CopyTo(fingerprint, Lane);
-        _h2.AsByte().CopyTo(fingerprint, 2 * Lane);
-        _h3.AsByte().CopyTo(fingerprint, 3 * Lane);
-        return fingerprint;
+        _h0.AsByte().CopyTo(fingerprint);
+        _h1.AsByte().CopyTo(fingerprint[Lane..]);
+        _h2.AsByte().CopyTo(fingerprint[(2 * Lane)..]);
+        _h3.AsByte().CopyTo(fingerprint[(3 * Lane)..]);
+    }
+
+    /// <summary>Starts another state, without allocating.</summary>
+    internal void Reset()
+    {
+        _h0 = Vector512.Create(1UL);
+        _h1 = Vector512.Create(2UL);
+        _h2 = Vector512.Create(3UL);
+        _h3 = Vector512.Create(4UL);
+        _filled = 0;
+        _taken = 0;
     }
 
     private static Vector512<ulong> Absorb(Vector512<ulong> h, Vector512<byte> x)

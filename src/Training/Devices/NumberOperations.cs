@@ -82,7 +82,7 @@ internal static class NumberOperations
         using Scalar heldLow = low;
         using Scalar heldHigh = high;
 
-        // TorchSharp's hardtanh does not clamp, and the derivative of clamp is 1 at the bounds.
+        // In TorchSharp 0.107, Tensor.hardtanh leaves values outside the bounds, and the derivative of clamp is 1 at the bounds.
         var isInside = x.gt(heldLow).logical_and(x.lt(heldHigh));
         return where(isInside, x, x.detach().clamp(heldLow, heldHigh));
     }

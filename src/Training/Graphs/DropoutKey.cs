@@ -8,12 +8,20 @@ internal static class DropoutKey
     // The bytes of a longer span of float32 numbers cannot be counted in 32 bits.
     private const int MaxPiece = 1 << 28;
 
+    [ThreadStatic]
+    private static Fingerprint? _fingerprint;
+
     public static ulong Compute(ReadOnlySpan<float> parameters, ReadOnlySpan<float> inputs)
     {
-        var fingerprint = new Fingerprint();
+        var fingerprint = _fingerprint ??= new();
+        fingerprint.Reset();
         Append(fingerprint, parameters);
         Append(fingerprint, inputs);
-        return BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(fingerprint.Finish()));
+        Span<byte> state = stackalloc byte[Fingerprint.Length];
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        fingerprint.Finish(state);
+        SHA256.HashData(state, hash);
+        return BinaryPrimitives.ReadUInt64LittleEndian(hash);
     }
 
     private static void Append(Fingerprint fingerprint, ReadOnlySpan<float> numbers)

@@ -24,6 +24,13 @@ internal sealed class GroupNormOperator(int groups, double epsilon) : Operator
     public override void Lower<F>(Node node, Lowering lowering) =>
         new Normalisation(node.Inputs[1], node.Inputs[2], node.Shape.Channels / groups, epsilon).Lower<F>(node, lowering);
 
-    public override Tensor ApplyTorch(Node node, TorchCall call) =>
-        nn.functional.group_norm(call.Input, groups, call.Inputs[1], call.Inputs[2], epsilon);
+    public override Tensor ApplyTorch(Node node, TorchCall call)
+    {
+        // libtorch's backward pass fails for a bias without a weight.
+        var weight = call.Inputs[1];
+        var bias = call.Inputs[2];
+        if (weight is null && bias is not null)
+            weight = ones_like(bias);
+        return nn.functional.group_norm(call.Input, groups, weight, bias, epsilon);
+    }
 }

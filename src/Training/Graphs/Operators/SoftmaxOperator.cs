@@ -23,7 +23,8 @@ internal sealed class SoftmaxOperator(int axis, bool takesLogarithm) : Operator
         lowering.Add(new SoftmaxLayer<F>(lowering.CreateResult(node, layout), input, axis, takesLogarithm));
     }
 
-    public override Tensor ApplyTorch(Node node, TorchCall call) => takesLogarithm ? call.Input.log_softmax(axis) : call.Input.softmax(axis);
+    public override Tensor ApplyTorch(Node node, TorchCall call) =>
+        takesLogarithm ? call.Input.log_softmax(axis) : call.Input.softmax(axis);
 }
 
 /// <summary>Computes one line along the axis at a time, in a contiguous copy.</summary>

@@ -67,7 +67,8 @@ public sealed class ActivationOperatorTests
     public void Softmax_OfExtremeScores_AgreesWithLibtorch(string op)
     {
         var graph = new TestGraph(new(1), 3);
-        float[] inputs = [1e6f, 1e6f + 1, 1e6f - 2, -200, 0, 1, float.NegativeInfinity, 1, 2, 1, float.NaN, 2, float.PositiveInfinity, 0, 0];
+        const float infinity = float.PositiveInfinity;
+        float[] inputs = [1e6f, 1e6f + 1, 1e6f - 2, -200, 0, 1, -infinity, 1, 2, 1, float.NaN, 2, infinity, 0, 0];
         OperatorCheck.Check(graph, graph.Add(op, new { axis = 1 }, graph.Input), inputs);
     }
 

@@ -80,11 +80,11 @@ internal static class OperatorCheck
     {
         var program = new NativeProgram(graph, graph.Training, new(), lanes: 4);
         var result = new GraphTrial(new float[deltas.Length], new float[model.Length], new float[inputs.Length]);
-        var pass = program.CreatePass(model, inputs) with { Target = result.Gradient, Factor = 1 };
         var allocated = 0L;
         for (var step = 0; step < 2; step++)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
+            var pass = program.CreatePass(model, inputs) with { Target = result.Gradient, Factor = 1 };
             program.Forward(pass, inputs, keepsValues: true);
             program.Scores.Data.CopyTo(result.Outputs);
             deltas.CopyTo(program.Scores.Storage.TakeDeltas(out _));
