@@ -37,6 +37,9 @@ SPLIT = "train"
 # A required argument of this name gives each client its own dataset.
 CLIENT = "client"
 
+# The engine's name for a built-in model, which any worker can compute.
+GRAPH_KIND = "starling.graph"
+
 # These are only ever classes, not functions that create them.
 _BASES = (Algorithm, Task, Client)
 
@@ -62,6 +65,9 @@ class Program:
 
     def definition(self, kind: str) -> Any:
         """Return the class or function named `kind`."""
+        if kind == GRAPH_KIND:
+            from .graph_module import GraphModule
+            return GraphModule
         return getattr(self._module, kind)
 
     def module(self, kind: str, values: Dict[str, Any], told: Dict[str, Any]) -> nn.Module:

@@ -17,7 +17,8 @@ internal static partial class CommandLine
             return ExitCode.BadInput;
         }
 
-        var parsed = Create(terminal, catalogue ?? Catalogue.BuiltIn)
+        using var graphWorkers = Python.PythonGraphModel.CreateWorkers();
+        var parsed = Create(terminal, (catalogue ?? Catalogue.BuiltIn) with { GraphWorkers = graphWorkers })
             .Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Action is not HelpWithExamples)
         {

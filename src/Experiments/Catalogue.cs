@@ -29,6 +29,12 @@ public sealed record Catalogue
     /// </summary>
     internal Func<string, PlugInCode, IPlugInWorkers>? CodeLoader { get; init; }
 
+    /// <summary>The Python workers that compute built-in models on GPUs. Null, the default, outside of the command line.</summary>
+    internal IPlugInWorkers? GraphWorkers { get; init; }
+
+    /// <summary>Cancels one experiment's calls to the <see cref="GraphWorkers"/> of a server.</summary>
+    internal CancellationToken GraphCancellation { get; init; }
+
     /// <summary>The algorithms for <c>algorithm.name</c>.</summary>
     public IReadOnlyList<AlgorithmEntry> Algorithms { get; init => field = WithoutReplaced(value); } = AlgorithmCatalogue.All;
 
@@ -145,6 +151,9 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
 
     /// <summary>Throws an <see cref="InputException"/> unless its Python workers can use these GPUs. Null if it has no workers.</summary>
     internal Action<IReadOnlyList<int>>? RequireGpus { get; init; }
+
+    /// <summary>Creates a built-in model on the GPUs of its Python workers. Null if it has no workers.</summary>
+    internal GraphModelFactory? CreateGraphModel { get; init; }
 
     /// <summary>The version of the behaviour of its Python workers, for the manifest. Null if there is none to record.</summary>
     internal int? WorkerVersion { get; init; }

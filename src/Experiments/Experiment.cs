@@ -70,6 +70,9 @@ public sealed record Experiment(
     /// <summary>The rules and findings of its Python workers. Null without a Python plug-in, and until it is loaded.</summary>
     internal PlugInRun? PlugInRun { get; init; }
 
+    /// <summary>What computes a built-in model on a GPU, if a stored run has fixed that. Otherwise null.</summary>
+    internal GpuBackend? GpuBackend { get; init; }
+
     /// <summary>The catalogue in which the names in the file are looked up.</summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 

@@ -50,6 +50,7 @@ internal sealed class PythonProgram : IDisposable
             Classes = _kinds.Classes,
             Shadowed = _kinds.Shadowed,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
+            CreateGraphModel = (graph, task, initial) => PythonGraphModel.Create(this, graph, task, initial),
             RequireGpus = gpus => _gpus.Describe(gpus),
         };
         Source = source with

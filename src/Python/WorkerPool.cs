@@ -36,6 +36,9 @@ internal sealed class WorkerPool : IPlugInWorkers
 
     public string Path { get; }
 
+    /// <summary>Whether a worker without a GPU waits for further calls. The default is true.</summary>
+    public bool KeepsCpuWorkers { get; init; } = true;
+
     /// <summary>What the workers have imported. A server records none, because submitters can download a run's files.</summary>
     public ImportedFiles Imported { get; } = new();
 
@@ -143,7 +146,7 @@ internal sealed class WorkerPool : IPlugInWorkers
     {
         lock (_lock)
         {
-            if (process.IsReusable)
+            if (process.IsReusable && KeepsCpuWorkers)
                 _idle.Add(process);
             else
                 process.Dispose();

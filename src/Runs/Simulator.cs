@@ -164,7 +164,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             + "start `starling serve` and submit the file with `starling submit FILE`.");
 
     private static Experiment ExperimentOf(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
-        ? ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue))
+        ? GpuRoutes.RestoreBackend(ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue)), folder)
         : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
 
     // A verification may translate the module again, because it compares every round. A resumed run would not notice a difference.

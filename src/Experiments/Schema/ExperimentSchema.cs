@@ -56,7 +56,7 @@ internal static class ExperimentSchema
             Default = 0UL, DefinesProblem = true,
         },
         new("rounds", OptionKind.Integer, "Number of communication rounds.") { Required = true, Min = 1, DefinesProblem = true },
-        new("device", OptionKind.Text, "The device for training: the CPU or a CUDA GPU. A Python model can use several GPUs.")
+        new("device", OptionKind.Text, "The device for training: the CPU or a CUDA GPU. Python workers can use several GPUs.")
         {
             Pattern = "^(auto|cpu|cuda|cuda:[0-9]{1,3}(,cuda:[0-9]{1,3})*)$",
             PatternText = "auto, cpu, cuda, cuda:N or a list such as cuda:0,cuda:1",

@@ -39,7 +39,7 @@ internal static class ModelSchema
             v.Reject("model.init", $"Starling cannot initialise the layers of {name}; use stored, which loads them from the model file");
         if (start == ResNetModel.TorchvisionInit && kind != ResNetModel.Kind && kind != ResNetModel.WithBatchNorm)
             v.Reject("model.init", $"torchvision's initialisation is for resnet18 and resnet18-gn, not for {name}; remove this key");
-        if (!kind.IsInPython && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
+        if (!kind.IsInPython && !kind.IsBuiltInGraph && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
             v.Reject("device", $"{name} runs on one GPU here; name one, or give several to a server with `serve --device`");
         if (!kind.IsInPython && !kind.IsTranslated && kind != ExternalModel.Kind && kind != ResNetModel.WithBatchNorm)
         {

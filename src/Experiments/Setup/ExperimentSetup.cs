@@ -54,6 +54,7 @@ public static class ExperimentSetup
     private static RunSetup Make(Experiment experiment, ComputeTarget? target)
     {
         target = DeviceSetup.TargetOf(experiment, target);
+        var deviceNote = DeviceNote.Create(experiment, target, GpuChoice.HasDriver);
         var threads = experiment.Parallelism ?? DeviceSetup.ThreadsOf(experiment, target);
         experiment = PlugInChecks.StartRun(experiment with { Device = target.Device, Parallelism = threads });
         var stored = StoredModel.From(experiment);
@@ -129,6 +130,7 @@ public static class ExperimentSetup
             Time = TimeSetup.Create(experiment, population, participation, data.Partition.Count, secure, problem),
             Mixing = runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, clients, gossip.Phases) : null,
             Kernels = KernelSignature.From(architecture, target),
+            DeviceNotes = deviceNote is null ? [] : [deviceNote],
         };
         experiment.PlugInRun?.DescribeUnused = names => PlugInChecks.DescribeUnused(setup, names);
         ProbabilityCheck.Check(setup);
@@ -158,9 +160,13 @@ public static class ExperimentSetup
             "half_squared_error" => LossKind.HalfSquaredError,
             _ => LossKind.CrossEntropy,
         };
-        var context = PlugInSetup.ContextOf(experiment, largestClient);
-        var architecture = new ModelTask(input, loss, target, model.Bias) { Context = context, Width = width }
-            .Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
+        var task = new ModelTask(input, loss, target, model.Bias)
+        {
+            Context = PlugInSetup.ContextOf(experiment, largestClient),
+            Width = width,
+            CreateInWorkers = GpuRoutes.FindFactory(experiment, target),
+        };
+        var architecture = task.Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
         LayerCheck.Check(experiment, architecture);
         if (model.Regulariser is not { } section)
             return architecture;

@@ -94,10 +94,13 @@ public sealed record RunSetup
     public IReadOnlyList<string> Notes =>
     [
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
-        .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere,
+        .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
         .. BookkeepingSetup.CollectNotes(this), .. AggregationNotes.Collect(this),
     ];
+
+    /// <summary>Why a GPU of this machine is not used.</summary>
+    internal IReadOnlyList<string> DeviceNotes { get; init; } = [];
 
     private static string Mixed =>
         "The run started with different kernels. It continues, but its result cannot be reproduced bit for bit; "

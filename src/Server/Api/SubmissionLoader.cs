@@ -92,10 +92,13 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         // A module that comes as a graph has nothing to do with the server's plug-in.
         if (files.PlugIn is null && experiment.Catalogue.Program is not null && !PlugInUse.IsNeeded(experiment))
             experiment = Parse(files, Catalogue.BuiltIn);
+        experiment = experiment with { Catalogue = experiment.Catalogue with { GraphWorkers = served.GraphWorkers } };
         var target = silo.Trainers.First.Target;
         SubmissionRules.Check(experiment, target);
         var device = DeviceSetup.TargetOf(experiment, target);
-        var hasGpuWorkers = files.Lease is not null && device is { UsesTensors: false, Gpus.Count: > 0 };
+        var hasGpuWorkers = device.UsesWorkers;
+        if (hasGpuWorkers && PlugInUse.FindProgram(experiment)?.Workers is null)
+            experiment = LeaseGraphWorkers(files, experiment);
 
         // While another plug-in has the GPU, the experiment is validated on the CPU. It then waits in the queue.
         var isGpuBusy = hasGpuWorkers && !silo.Experiments.PlugIns.TryClaimGpus(files.Lease!);
@@ -111,6 +114,14 @@ internal sealed class SubmissionLoader(SiloResources silo, Catalogue served) : I
         if (files.PlugIn is null && setup.File.Program is { } program)
             notes.Add($"The submission names no plug-in, so it uses the server's plug-in {OtherProgramException.Describe(program)}.");
         return new(setup, resolved, notes, hasGpuWorkers, isGpuBusy ? null : setup.Kernels.ToString());
+    }
+
+    // The experiment may have come with a Python plug-in that it does not use.
+    private Experiment LeaseGraphWorkers(IncomingFiles files, Experiment experiment)
+    {
+        files.Lease?.Dispose();
+        files.Lease = silo.Experiments.PlugIns.AcquireGraphWorkers();
+        return experiment with { Catalogue = experiment.Catalogue with { GraphCancellation = files.Lease.Cancellation } };
     }
 
     private static Experiment Parse(IncomingFiles files, Catalogue catalogue) =>

@@ -40,9 +40,16 @@ internal static class SubmissionRules
     {
         List<string> faults = [];
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
-        var device = model.IsInPython || model.IsTranslated ? DeviceSetup.TargetOf(experiment, target).Device : target.Device;
+        var choosesDevice = model.IsInPython || model.IsTranslated || model.IsBuiltInGraph;
+        var device = choosesDevice ? DeviceSetup.TargetOf(experiment, target).Device : target.Device;
         if (experiment.Device != "auto" && Kind(experiment.Device) != Kind(device))
+        {
             faults.Add($"device: this server runs on {device}; use auto or {Kind(device)}.");
+            var hasOnlyWorkerGpus = !target.UsesTensors && ComputeTarget.GpusOf(target.WorkerDevices ?? "cpu").Length > 0;
+            if (hasOnlyWorkerGpus && !model.IsInPython && GpuRoutes.FindObstacle(experiment) is { } obstacle)
+                faults.Add($"device: {obstacle}.");
+        }
+
         var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
         var hasExternalClients = experiment.Data.ExternalClients > 0;
         if (hasExternalClients && experiment.Output.State && algorithm.Kind != AlgorithmKind.Gossip)

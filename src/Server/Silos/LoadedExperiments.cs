@@ -78,6 +78,7 @@ internal sealed partial class LoadedExperiments(
         // A Python model stays on the kind of device on which it was submitted. Earlier versions ran it on the CPU, whatever it asked for.
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
             experiment = experiment with { Device = submission.IsOnGpu ? "cuda" : "cpu" };
+        experiment = experiment with { GpuBackend = submission.HasGpuWorkers ? GpuBackend.Python : GpuBackend.Libtorch };
         experiment = BackendSetup.AsResolved(experiment, submission.Resolved);
         experiment = TaskMethods.Restore(experiment, submission.Resolved);
         experiment = CorrectionRecord.Restore(experiment, submission.Resolved);

@@ -9,6 +9,8 @@ namespace Starling.Server.Silos;
 /// <param name="stopping">Cancelled when the silo stops.</param>
 internal sealed class PlugInCache(Catalogue served, string folder, CancellationToken stopping) : IDisposable
 {
+    private const string GraphKey = "built-in models";
+
     // An experiment is loaded right after its validation, and then reuses the workers.
     private static readonly TimeSpan _idleTime = TimeSpan.FromSeconds(5);
 
@@ -23,18 +25,12 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
     {
         // The hash does not cover the names of the files.
         var key = code is null ? "" : string.Join('\n', code.Files.Select(file => file.Name).Append(code.Sha256));
-        lock (_lock)
-        {
-            stopping.ThrowIfCancellationRequested();
-            if (!_entries.TryGetValue(key, out var entry))
-                entry = _entries[key] = CreateEntry(key, code);
-            if (isSubmission && entry.Leases.Count == 0)
-                entry.Workers.RetireWorkers();
-            var lease = new PlugInLease(entry.Workers, released => Release(entry, released), stopping);
-            entry.Leases.Add(lease);
-            return lease;
-        }
+        return Acquire(key, () => code is null ? new(key, served.Program!.Workers!, Folder: null) : Unpack(key, code), isSubmission);
     }
+
+    /// <summary>Keeps the workers of built-in models available until the lease is disposed.</summary>
+    public PlugInLease AcquireGraphWorkers() =>
+        Acquire(GraphKey, () => new(GraphKey, served.GraphWorkers!, Folder: null), retiresUnused: false);
 
     /// <summary>Reserves the silo's GPUs for a plug-in, unless another one uses them. A GPU has only one worker.</summary>
     public bool TryClaimGpus(PlugInLease lease)
@@ -45,9 +41,11 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
                 .Where(entry => !entry.Leases.Contains(lease))
                 .All(entry => !entry.Leases.Exists(other => other.UsesGpus) && entry.Workers.TryReleaseGpus());
 
-            // The server's plug-in opens the GPUs at startup, before it has an entry.
+            // The server's own workers open the GPUs at startup, before they have an entry.
             if (lease.UsesGpus && !_entries.ContainsKey(""))
                 served.Program?.Workers?.TryReleaseGpus();
+            if (lease.UsesGpus && !_entries.ContainsKey(GraphKey))
+                served.GraphWorkers?.TryReleaseGpus();
             return lease.UsesGpus;
         }
     }
@@ -61,11 +59,23 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
         }
     }
 
-    private Entry CreateEntry(string key, PlugInCode? code)
+    private PlugInLease Acquire(string key, Func<Entry> createEntry, bool retiresUnused)
     {
-        var entry = code is null ? new(key, served.Program!.Workers!, Folder: null) : Unpack(key, code);
-        entry.Workers.KillingGpuWorker += NotifyGpuUsers;
-        return entry;
+        lock (_lock)
+        {
+            stopping.ThrowIfCancellationRequested();
+            if (!_entries.TryGetValue(key, out var entry))
+            {
+                entry = _entries[key] = createEntry();
+                entry.Workers.KillingGpuWorker += NotifyGpuUsers;
+            }
+
+            if (retiresUnused && entry.Leases.Count == 0)
+                entry.Workers.RetireWorkers();
+            var lease = new PlugInLease(entry.Workers, released => Release(entry, released), stopping);
+            entry.Leases.Add(lease);
+            return lease;
+        }
     }
 
     private Entry Unpack(string key, PlugInCode code)

@@ -17,6 +17,9 @@ internal sealed class PlugInLease : IDisposable
         _cancellation = _calls.Token;
     }
 
+    /// <summary>Cancelled when the lease is disposed or the silo stops.</summary>
+    public CancellationToken Cancellation => _cancellation;
+
     /// <summary>Whether <see cref="PlugInCache.TryClaimGpus"/> has succeeded for it.</summary>
     public bool UsesGpus { get; set; }
 

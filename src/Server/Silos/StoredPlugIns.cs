@@ -16,24 +16,38 @@ internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
     {
         // An application may extend the catalogue without a plug-in file.
         if (submission.Program is null)
-            return served.Program is null ? served : Catalogue.BuiltIn;
+            return AddGraphWorkers(served.Program is null ? served : Catalogue.BuiltIn, submission, unload, unloaded);
         if (!HasCode(submission))
             return IsBuiltIn(submission, home) ? Catalogue.BuiltIn : throw OtherProgramException.ForMissingCode(submission, served.Program);
         if (IsServed(submission) && served.Program!.Workers is null)
-            return served;
+            return AddGraphWorkers(served, submission, unload, unloaded);
 
         var code = IsServed(submission)
             ? null
             : PlugInArchive.Read(Path.Combine(home, "inputs", InputName.Require(submission.ProgramArchive!)), submission.Program);
         var lease = cache.Acquire(code, isSubmission: false);
-        lease.OnVectorsLost = unload;
-        unloaded.Register(lease.Dispose);
 
         // Earlier versions did not record whether the GPU is that of a Python worker.
         var usesGpus = submission.ProgramName is null ? submission.IsOnGpu : submission.HasGpuWorkers;
+        Hold(lease, usesGpus, unload, unloaded);
+        return PlugInChecks.LimitVersion(lease.OpenCatalogue(), submission.WorkerVersion);
+    }
+
+    private Catalogue AddGraphWorkers(Catalogue catalogue, Submission submission, Action unload, CancellationToken unloaded)
+    {
+        if (!submission.HasGpuWorkers || served.GraphWorkers is null)
+            return catalogue;
+        var lease = cache.AcquireGraphWorkers();
+        Hold(lease, usesGpus: true, unload, unloaded);
+        return catalogue with { GraphWorkers = served.GraphWorkers, GraphCancellation = lease.Cancellation };
+    }
+
+    private void Hold(PlugInLease lease, bool usesGpus, Action unload, CancellationToken unloaded)
+    {
+        lease.OnVectorsLost = unload;
+        unloaded.Register(lease.Dispose);
         if (usesGpus && !cache.TryClaimGpus(lease))
             throw new OtherProgramException("An experiment with another plug-in is using the GPU.");
-        return PlugInChecks.LimitVersion(lease.OpenCatalogue(), submission.WorkerVersion);
     }
 
     private bool IsServed(Submission submission) =>

@@ -1,6 +1,6 @@
 namespace Starling.Server.Silos;
 
-/// <summary>The Python workers of a task, or of a Python model on GPUs. Any further thread would only wait for one of them.</summary>
+/// <summary>The Python workers of a task, or of a model on their GPUs. Any further thread would only wait for one of them.</summary>
 /// <param name="Pool">Equal for experiments that share their workers.</param>
 /// <param name="Workers">The number of workers, at least 1.</param>
 internal sealed record WorkerLimit(string Pool, int Workers)
@@ -9,7 +9,7 @@ internal sealed record WorkerLimit(string Pool, int Workers)
     public static WorkerLimit? For(Experiment experiment)
     {
         var model = experiment.Catalogue.Models.Named(experiment.Model.Kind);
-        if (!model.IsInPython)
+        if (!model.IsInPython && experiment.GpuBackend != GpuBackend.Python)
             return null;
         var pool = $"{experiment.Catalogue.Program?.CodeHash} {experiment.Device}";
         if (ComputeTarget.GpusOf(experiment.Device) is { Length: > 0 } gpus)

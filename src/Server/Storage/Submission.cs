@@ -10,7 +10,10 @@ internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 11;
+    public const int Newest = 12;
+
+    /// <summary>The <see cref="Version"/> of a submission whose built-in model is computed by Python workers.</summary>
+    public const int VersionWithGraphWorkers = 12;
 
     /// <summary>The <see cref="Version"/> of a submission with a <see cref="ProgramArchive"/>.</summary>
     public const int VersionWithCode = 9;
@@ -47,7 +50,7 @@ internal sealed partial record Submission(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WorkerVersion { get; init; }
 
-    /// <summary>Whether the Python workers of that plug-in need GPUs.</summary>
+    /// <summary>Whether Python workers compute the model on GPUs: those of that plug-in, or else those of built-in models.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasGpuWorkers { get; init; }
 

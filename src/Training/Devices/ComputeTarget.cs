@@ -18,6 +18,9 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
     /// <summary>The indices of its GPUs. Only the target of a Python model can have several.</summary>
     internal IReadOnlyList<int> Gpus => GpusOf(Device);
 
+    /// <summary>Whether Python workers compute on its GPUs.</summary>
+    internal bool UsesWorkers => !UsesTensors && Gpus.Count > 0;
+
     /// <summary>The CPU with vectors in host memory.</summary>
     public static ComputeTarget Host { get; } = new("cpu", false);
 
@@ -47,6 +50,17 @@ public sealed record ComputeTarget(string Device, bool UsesTensors)
     /// <summary>Returns the indices of the GPUs that a list such as cuda:0,cuda:1 names.</summary>
     internal static int[] GpusOf(string devices) =>
         [.. devices.Split(',', StringSplitOptions.TrimEntries).Except(["auto"]).Select(IndexOf).OfType<int>().Distinct()];
+
+    /// <summary>Returns the target of Python workers on the GPUs in a list, or the CPU if it names none.</summary>
+    internal static ComputeTarget OfWorkers(string devices) => GpusOf(devices) is [_, ..] gpus
+        ? new(string.Join(',', gpus.Select(gpu => $"cuda:{gpu}")), UsesTensors: false)
+        : Host;
+
+    /// <summary>Returns why libtorch cannot use a GPU, with the remedy, or null if it can. A CPU build of libtorch is not loaded.</summary>
+    /// <param name="device">cuda, cuda:N, or a list of GPUs.</param>
+    internal static string? FindGpuFault(string device) => IndexOf(device) is { } index
+        ? Libtorch.CudaFault ?? Libtorch.Fault ?? GpuChoice.Here.FaultOf(index)
+        : "libtorch computes an experiment on one GPU; name one, or give several to a server with `serve --device`";
 
     private static int? IndexOf(string device) =>
         device is "auto" or "cuda" ? 0

@@ -18,6 +18,11 @@ internal sealed class GpuChoice(int count, Func<int, string?> faultOf)
     /// <summary>The GPUs of this machine.</summary>
     public static GpuChoice Here => _here.Value;
 
+    /// <summary>Whether this machine has NVIDIA's driver. /dev/dxg is that of WSL.</summary>
+    public static bool HasDriver => OperatingSystem.IsWindows()
+        ? File.Exists(Path.Combine(Environment.SystemDirectory, "nvcuda.dll"))
+        : File.Exists("/proc/driver/nvidia/version") || Path.Exists("/dev/dxg");
+
     /// <summary>Warnings about the GPUs that were tried and are not used.</summary>
     public IEnumerable<string> Notes => _faults.Where(gpu => gpu.Value is not null).OrderBy(gpu => gpu.Key)
         .Select(gpu => $"cuda:{gpu.Key} is not used, because libtorch cannot run a kernel on it ({gpu.Value}).");
@@ -53,10 +58,6 @@ internal sealed class GpuChoice(int count, Func<int, string?> faultOf)
         : _faults.GetOrAdd(index, faultOf) is { } fault ? $"libtorch cannot run a kernel on it ({fault}); use another GPU, cpu or auto"
         : null;
 
-    // Loading libtorch takes longer than a small experiment, so look for NVIDIA's driver first. /dev/dxg is that of WSL.
-    private static bool HasGpu() =>
-        (OperatingSystem.IsWindows()
-            ? File.Exists(Path.Combine(Environment.SystemDirectory, "nvcuda.dll"))
-            : File.Exists("/proc/driver/nvidia/version") || Path.Exists("/dev/dxg"))
-        && Libtorch.Fault is null && torch.cuda.is_available();
+    // Loading libtorch takes longer than a small experiment, so look for NVIDIA's driver first.
+    private static bool HasGpu() => HasDriver && Libtorch.CudaFault is null && Libtorch.Fault is null && torch.cuda.is_available();
 }

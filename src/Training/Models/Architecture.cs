@@ -156,6 +156,9 @@ public sealed record ModelKind(
     /// <summary>Whether it is a module of a plug-in that is computed from a stored graph. The default is false.</summary>
     internal bool IsTranslated { get; init; }
 
+    /// <summary>Whether it is a built-in layer graph, which Python workers can compute on a GPU. The default is false.</summary>
+    internal bool IsBuiltInGraph { get; init; }
+
     /// <summary>Whether it is a Python task or client, which has its own samples and loss. The default is false.</summary>
     internal bool IsTask { get; init; }
 
@@ -185,6 +188,9 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
 
     /// <summary>What a module from a plug-in needs to know about the experiment. The default is a new experiment.</summary>
     internal ModuleContext Context { get; init; } = new(LaterRules.OfNew, InitialFile: null, HasExternalClients: false);
+
+    /// <summary>Creates the model if it is a layer graph that Python workers compute. Otherwise null.</summary>
+    internal GraphModelFactory? CreateInWorkers { get; init; }
 
     /// <summary>The ratio of hidden units that a sub-model keeps. The default is 1.</summary>
     internal double Width { get; init; } = 1;

@@ -11,7 +11,7 @@ internal static class CnnModel
         "lenet5", "Two 5x5 convolutions with 6 and 16 channels and max pooling, then 120 and 84 hidden units.", (6, 16), 120, 84);
 
     private static ModelKind CreateKind(string name, string summary, (int First, int Second) channels, params int[] hidden) =>
-        new(name, summary, [], (_, task) => Create(name, task, channels, hidden)) { NeedsImages = true };
+        new(name, summary, [], (_, task) => Create(name, task, channels, hidden)) { NeedsImages = true, IsBuiltInGraph = true };
 
     private static Architecture Create(string name, ModelTask task, (int First, int Second) channels, int[] hidden)
     {

@@ -7,7 +7,7 @@ internal static class DenseModel
 {
     /// <summary>One layer: softmax or linear regression.</summary>
     public static ModelKind Linear { get; } = new("linear", "One linear layer.", [], (_, task) => Create([], task, name: _ => ""))
-    { Traits = [Trait.HiddenLayers.RuledOut("has only one").Or("use another model")] };
+    { Traits = [Trait.HiddenLayers.RuledOut("has only one").Or("use another model")], IsBuiltInGraph = true };
 
     /// <summary>Several layers.</summary>
     public static ModelKind Mlp { get; } = new(
@@ -17,7 +17,8 @@ internal static class DenseModel
             new("hidden", OptionKind.Integers, "Widths of the hidden layers.") { Required = true, Min = 1, Max = 1_000_000 },
             ProjectedTargets.Key,
         ],
-        (o, task) => Create(o.List<int>("hidden")!, task, name: layer => $"{2 * layer}.", o["targets"] as string));
+        (o, task) => Create(o.List<int>("hidden")!, task, name: layer => $"{2 * layer}.", o["targets"] as string))
+    { IsBuiltInGraph = true };
 
     // torch.nn.Sequential numbers its modules: linear, ReLU, linear, …
     private static Architecture Create(IReadOnlyList<int> hidden, ModelTask task, Func<int, string> name, string? targets = null)

@@ -2,10 +2,14 @@ using Starling.Training.Graphs;
 
 namespace Starling.Training.Models;
 
+/// <summary>Creates a model whose graph Python workers compute, on the GPUs of the task's target.</summary>
+/// <exception cref="InputException">They cannot use those GPUs.</exception>
+internal delegate Architecture GraphModelFactory(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial);
+
 /// <summary>Creates models from layer graphs.</summary>
 internal static class GraphModel
 {
-    /// <summary>Creates a model on native kernels, or on libtorch if the task's target uses autograd.</summary>
+    /// <summary>Creates a model on native kernels, unless the task has Python workers for it or its target uses autograd.</summary>
     /// <param name="graph">The graph.</param>
     /// <param name="task">The experiment.</param>
     /// <param name="initial">The initialiser of each tensor in the graph's layout.</param>
@@ -13,7 +17,8 @@ internal static class GraphModel
     public static Architecture Create(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
     {
         CheckData(graph, task);
-        var model = task.Target.UsesAutograd ? CreateOnLibtorch(graph, task, initial) : CreateNative(graph, task, initial);
+        var create = task.CreateInWorkers ?? (task.Target.UsesAutograd ? CreateOnLibtorch : CreateNative);
+        var model = create(graph, task, initial);
         return model with
         {
             HasInputGradients = true,

@@ -34,6 +34,7 @@ internal static class ResNetModel
         "resnet18-gn", "ResNet-18 for small images, with group normalisation.", [_stem, CpuBackend], CreateWithGroupNorm)
     {
         NeedsImages = true,
+        IsBuiltInGraph = true,
     };
 
     /// <summary>With BatchNorm, whose running statistics follow the parameters.</summary>
@@ -43,6 +44,7 @@ internal static class ResNetModel
     {
         SubmissionVersion = 8,
         NeedsImages = true,
+        IsBuiltInGraph = true,
         Validate = v => v.Forbid("the BatchNorm layers of resnet18 do not support bilevel problems; use resnet18-gn", "bilevel"),
     };
 

@@ -21,6 +21,9 @@ internal abstract class Operator
     /// <summary>Returns the multiplications or comparisons per sample in a forward pass, or 0 if they are about one per element.</summary>
     public virtual long CountWork(Node node) => 0;
 
+    /// <summary>Returns the name ("op") and the attributes of its nodes in a graph file. Only built-in models are written.</summary>
+    public virtual (string Key, object? Value)[] ListAttributes() => throw new NotSupportedException($"{this} cannot be written.");
+
     /// <summary>Adds the native layers that compute a node. The result must not depend on the vector type F.</summary>
     public abstract void Lower<F>(Node node, Lowering lowering)
         where F : struct, IFloats<F>;

@@ -13,7 +13,10 @@ internal enum Arithmetic
 }
 
 /// <summary>a + b. A normalisation before it may compute it in the same loop.</summary>
-internal sealed class AddOperator() : ArithmeticOperator(Arithmetic.Add);
+internal sealed class AddOperator() : ArithmeticOperator(Arithmetic.Add)
+{
+    public override (string Key, object? Value)[] ListAttributes() => [("op", "add")];
+}
 
 /// <summary>a + b, a − b, a·b or a / b, with broadcasting.</summary>
 internal class ArithmeticOperator(Arithmetic operation) : Operator

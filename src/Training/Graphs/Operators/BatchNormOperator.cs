@@ -32,6 +32,9 @@ internal sealed class BatchNormOperator(bool isTraining, float? momentum, double
         .Select(node => node.Inputs[CounterIndex])
         .OfType<Operand>();
 
+    public override (string Key, object? Value)[] ListAttributes() =>
+        [("op", "batch_norm"), ("training", isTraining), ("momentum", momentum), ("eps", epsilon)];
+
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
         GraphCheck.RequireCount(inputs, 6);

@@ -23,6 +23,9 @@ internal sealed class ConvOperator(int[] stride, int[] padding, int[] dilation, 
         attributes.ReadIntegers("dilation", min: 1),
         attributes.ReadInteger("groups", min: 1));
 
+    public override (string Key, object? Value)[] ListAttributes() =>
+        [("op", "conv"), ("stride", stride), ("padding", padding), ("dilation", dilation), ("groups", groups)];
+
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
         GraphCheck.RequireCount(inputs, 3);

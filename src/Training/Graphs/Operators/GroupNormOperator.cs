@@ -13,6 +13,8 @@ internal sealed class GroupNormOperator(int groups, double epsilon) : Operator
     public static GroupNormOperator Read(Attributes attributes) =>
         new(attributes.ReadInteger("groups", min: 1), attributes.ReadNumber("eps", min: 0));
 
+    public override (string Key, object? Value)[] ListAttributes() => [("op", "group_norm"), ("groups", groups), ("eps", epsilon)];
+
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
         GraphCheck.RequireCount(inputs, 3);

@@ -7,6 +7,8 @@ namespace Starling.Training.Graphs.Operators;
 /// <summary>y = x·Wᵀ + b along the last axis. The inputs are x, W of shape (outputs, inputs), and b or null.</summary>
 internal sealed class LinearOperator : Operator
 {
+    public override (string Key, object? Value)[] ListAttributes() => [("op", "linear")];
+
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
         GraphCheck.RequireCount(inputs, 3);

@@ -22,6 +22,11 @@ internal sealed class MaxPoolOperator(PoolingRule windows) : PoolingOperator(win
     /// <summary>Whether it has 2×2 windows that do not overlap, and drops an odd last row or column.</summary>
     public bool IsHalving => Windows is SlidingWindows { Kernel: [2, 2], Stride: [2, 2], Padding: [0, 0], RoundsUp: false };
 
+    public override (string Key, object? Value)[] ListAttributes() => Windows is SlidingWindows sliding
+        ? [("op", "max_pool"), ("kernel", sliding.Kernel), ("stride", sliding.Stride), ("padding", sliding.Padding),
+            ("ceil", sliding.RoundsUp)]
+        : base.ListAttributes();
+
     public override void Lower<F>(Node node, Lowering lowering)
     {
         var input = lowering.Read(node.Input, ValueLayout.ChannelsLast);

@@ -11,6 +11,8 @@ internal sealed class MeanOperator(int[] axes, bool keepsAxes) : SumOperator(axe
     public static new MeanOperator Read(Attributes attributes) =>
         new(attributes.ReadIntegers("axes", min: 0), attributes.ReadBoolean("keep"));
 
+    public override (string Key, object? Value)[] ListAttributes() => [("op", "mean"), ("axes", Axes), ("keep", KeepsAxes)];
+
     public override void Lower<F>(Node node, Lowering lowering)
     {
         var x = node.Input.Shape;

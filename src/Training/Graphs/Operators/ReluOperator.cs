@@ -13,6 +13,8 @@ internal sealed class ReluOperator : Operator, IClamp
 
     public float High => float.PositiveInfinity;
 
+    public override (string Key, object? Value)[] ListAttributes() => [("op", "relu")];
+
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
         GraphCheck.RequireCount(inputs, 1);

@@ -7,6 +7,8 @@ namespace Starling.Training.Graphs.Operators;
 /// <param name="target">The new axes.</param>
 internal sealed class ReshapeOperator(ValueShape target) : Operator
 {
+    public override (string Key, object? Value)[] ListAttributes() => [("op", "reshape")];
+
     public override ValueShape InferShape(IReadOnlyList<Operand?> inputs)
     {
         GraphCheck.RequireCount(inputs, 1);
