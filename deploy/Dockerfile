@@ -53,20 +53,25 @@ STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD curl --fail --silent --show-error --insecure "$STARLING_HEALTH_URL"
 CMD ["serve", "--json", "--data", "/data", "--urls", "https://0.0.0.0:5080,https://0.0.0.0:5081", "--cert", "/run/secrets/tls_certificate", "--key", "/run/secrets/tls_key"]
 
-# The server with Python and PyTorch, for Python plug-ins. TorchIndex selects the CPU or a CUDA build of PyTorch. Python workloads use
+# The server with Python and PyTorch, for Python plug-ins and for GPUs. TorchIndex selects the CPU or a CUDA build of PyTorch. Workers use
 # PyTorch's own CUDA libraries, so StarlingDevice can stay cpu. PythonPackages lists what else your plug-in imports.
 FROM server AS server-python
 USER root
+# Triton, which PyTorch uses for torch.compile and for some CUDA kernels, needs a compiler and Python's headers.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends python3 python3-venv \
+    && apt-get install -y --no-install-recommends g++ python3 python3-dev python3-venv \
     && rm -rf /var/lib/apt/lists/* \
     && python3 -m venv /opt/python
 ARG TorchIndex=https://download.pytorch.org/whl/cpu
-RUN /opt/python/bin/pip install --no-cache-dir --index-url "$TorchIndex" torch torchvision
+# Results depend on the version, so the images for the CPU and for CUDA have the same one.
+ARG TorchVersion=2.10.0
+RUN /opt/python/bin/pip install --no-cache-dir --index-url "$TorchIndex" "torch==$TorchVersion" torchvision
 ARG PythonPackages=""
 RUN /opt/python/bin/pip install --no-cache-dir numpy $PythonPackages
 # Libraries cache downloads in the home directory, and the root file system is read-only.
 ENV STARLING_PYTHON=/opt/python/bin/python3 HOME=/data
+# Compiled kernels cannot be loaded from /tmp, because Docker mounts a tmpfs with noexec.
+ENV TORCHINDUCTOR_CACHE_DIR=/data/.cache/torchinductor
 USER starling
 
 # Without --target, Docker builds the last stage.

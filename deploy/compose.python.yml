@@ -34,6 +34,7 @@ services:
       target: server-python
       args:
         TorchIndex: ${STARLING_TORCH_INDEX:-https://download.pytorch.org/whl/cpu}
+        TorchVersion: ${STARLING_TORCH_VERSION:-2.10.0}
         PythonPackages: ${STARLING_PYTHON_PACKAGES:-}
 
   silo-2:

@@ -10,6 +10,7 @@ public sealed class CompositionTests : IDisposable
     [InlineData("docker-compose.yml")]
     [InlineData("docker-compose.yml", "deploy/compose.gpu.yml")]
     [InlineData("deploy/compose.single.yml")]
+    [InlineData("deploy/compose.single.yml", "deploy/compose.single.gpu.yml")]
     public async Task Compositions_AreAccepted(params string[] files)
     {
         var options = files.SelectMany(file => (string[])["-f", Copy(file, _folder)]);

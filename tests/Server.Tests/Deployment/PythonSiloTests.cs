@@ -24,7 +24,8 @@ public sealed class PythonSiloTests : IDisposable
         var stage = ImageTests.Stage("server-python");
 
         Assert.Equal("FROM server AS server-python", stage[0]);
-        Assert.Contains(stage, line => line.Contains("/opt/python/bin/pip install") && line.Contains(" torch "));
+        Assert.Contains(stage, line => line.Contains("/opt/python/bin/pip install") && line.Contains("torch==$TorchVersion"));
+        Assert.Contains(stage, line => line.Contains("g++") && line.Contains("python3-dev"));
         Assert.Contains(stage, line => line.Contains("STARLING_PYTHON=/opt/python/bin/python3"));
         Assert.Equal("USER starling", stage[^1]);
     }
@@ -75,8 +76,29 @@ public sealed class PythonSiloTests : IDisposable
         Assert.Equal(Text(plain, "deploy"), Text(python, "deploy"));
     }
 
+    [Fact]
+    public void ASingleSilo_GetsTheImageAndTheGpuOfTheCluster()
+    {
+        var single = Services("deploy/compose.single.gpu.yml")["silo"];
+        var plain = Services("deploy/compose.single.yml")["silo"];
+
+        Assert.Equal([.. Items(plain, "command"), "--device=cuda:0"], Items(single, "command"));
+        Assert.All(["image", "build", "shm_size", "deploy"], key => Assert.Equal(Text(Services(Gpu)["silo-1"], key), Text(single, key)));
+    }
+
+    [Theory]
+    [InlineData(Python)]
+    [InlineData(Gpu)]
+    public void Images_HaveOneVersionOfPyTorch(string file)
+    {
+        var version = ImageTests.Stage("server-python").Single(line => line.StartsWith("ARG TorchVersion=", StringComparison.Ordinal));
+
+        Assert.EndsWith($":-{version.Split('=')[1]}}}", Text(Find(Services(file)["silo-1"], "build", "args")!, "TorchVersion"));
+    }
+
     [ComposeTheory]
     [InlineData(Cluster, Python)]
+    [InlineData(Cluster, Gpu)]
     [InlineData(Cluster, Python, Gpu)]
     public async Task Compositions_AreAccepted(params string[] files)
     {
