@@ -131,7 +131,12 @@ class Program:
         """Format an exception as `net.py:11: TypeError: …`, followed by the lines of the user's code in the traceback, last first."""
         frames = [frame for frame in traceback.extract_tb(failure.__traceback__) if self._is_own(Path(frame.filename))]
         what = f"{type(failure).__name__}: {failure}"
-        if isinstance(failure, MemoryError) or "out of memory" in what or "can't allocate memory" in what:
+        if "CUDA" in what and "out of memory" in what:
+            what += (
+                " The GPU ran out of memory. Lower max_memory, which limits the clients' states, in the run's experiment.yaml, and resume "
+                "the run. If one batch does not fit, start a new run with a lower local.batch_size or a task's model.micro_batch."
+            )
+        elif isinstance(failure, MemoryError) or "out of memory" in what or "can't allocate memory" in what:
             what += " The worker ran out of memory; lower local.batch_size or a task's model.micro_batch, or lower parallelism."
         if "'indices'" in what and "FloatTensor" in what:
             what += ". A plain module gets its inputs as float32; call .long() on them, or use a starling.Task."

@@ -26,13 +26,14 @@ MODELS = {
     "lenet5": {"kind": "lenet5"},
     "resnet18": {"kind": "resnet18", "stem": "pooled"},
     "resnet18-gn": {"kind": "resnet18-gn", "stem": "pooled"},
+    "frozen": {"kind": "resnet18", "buffers": {"kind": "frozen"}},
 }
 LOCAL = {"steps": 2, "batch_size": 8, "learning_rate": 0.1}
 FEATURES = {
     "fedspeed": dict(algorithm={"name": "fedspeed"}),
     "moon": dict(algorithm={"name": "moon"}),
     "personal": dict(model={**MODELS["mlp"], "parts": {"personal": "4.*"}}),
-    "adversarial": dict(local={**LOCAL, "adversarial": {"kind": "fgsm", "epsilon": 0.1}}),
+    "adversarial": dict(local={**LOCAL, "adversarial": {"radius": 0.1, "steps": 1, "step": 0.1}}),
 }
 FILLS_MEMORY = """
 import starling.network
@@ -44,6 +45,16 @@ def fill_memory(*arguments):
         second_device.memory_limit = 0
     return gradient(*arguments)
 starling.network.Network.gradient = fill_memory
+"""
+RECORDS_PEAK = """
+import starling.gpu
+operations = starling.gpu.Gpu.operations
+def record_peak(*arguments):
+    result = operations(*arguments)
+    with open("peak.txt", "w") as file:
+        file.write(str(second_device.counts["peak_bytes"]))
+    return result
+starling.gpu.Gpu.operations = record_peak
 """
 FAULTY_TASK = """
 import os
@@ -102,10 +113,9 @@ def python(home):
 
 @pytest.fixture(scope="module")
 def runs(home, python):
-    frozen = {**MODELS["resnet18"], "buffers": {"kind": "frozen"}}
     experiments = {
-        **{f"{name}-{device}": single_step(model, device) for name, model in {**MODELS, "frozen": frozen}.items() for device in ("cpu", "cuda")},
-        **{f"{name}-twice": single_step(model, "cpu", rate=2) for name, model in {**MODELS, "frozen": frozen}.items()},
+        **{f"{name}-{device}": single_step(model, device) for name, model in MODELS.items() for device in ("cpu", "cuda")},
+        **{f"{name}-twice": single_step(model, "cpu", rate=2) for name, model in MODELS.items()},
         **{f"{name}-{device}": experiment(device, **keys) for name, keys in FEATURES.items() for device in ("cpu", "cuda")},
         "longer": experiment("cuda", rounds=4),
         "two": experiment("cuda:0,cuda:1", rounds=4),
@@ -122,7 +132,7 @@ def flatten(run, are_statistics=False):
     return np.concatenate(arrays or [np.zeros(1)])
 
 
-@pytest.mark.parametrize("name", [*MODELS, "frozen"])
+@pytest.mark.parametrize("name", MODELS)
 def test_the_gradient_is_that_of_the_native_kernels(runs, name):
     native, on_gpu = runs[f"{name}-cpu"], runs[f"{name}-cuda"]
     gradient = flatten(native) - flatten(runs[f"{name}-twice"])
@@ -161,13 +171,22 @@ def test_a_run_without_gpu_memory_names_the_settings_and_resumes_on_its_backend(
     assert code == 2 and "the run started on libtorch" in output, output
 
 
-@pytest.mark.parametrize("code, cause", [
-    ("torch.version.cuda = None", "was built without CUDA; install a CUDA build"),
-    ("torch.version.cuda = '13.0'", "finds no such GPU; check nvidia-smi"),
+def test_max_memory_limits_the_states_of_the_current_round(folder):
+    vector = 4 * (64 * 300 + 300 + 300 * 10 + 10)
+    keys = dict(model={"kind": "mlp", "hidden": [300]}, algorithm={"name": "fedspeed"}, max_memory=f"{4 * vector // 1000}KB")
+    data = {"source": "digits", "train_samples": 200, "clients": 50}
+    file = write_all(folder, {"states": experiment("cuda", data=data, local={**LOCAL, "steps": 1}, **keys)})
+    code, output = call("run", *file, python=create_python(folder, RECORDS_PEAK))
+    assert code == 0, output
+    assert 4 * vector < int((folder / "peak.txt").read_text()) < 45 * vector
+
+
+@pytest.mark.parametrize("version, cause", [
+    (None, "was built without CUDA; install a CUDA build"),
+    ("13.0", "finds no such GPU; check nvidia-smi"),
 ])
-def test_a_gpu_that_cannot_be_used_is_an_error_with_its_cause(folder, code, cause):
-    python = create_python(folder, f"import torch; {code}; torch.cuda.is_available = lambda: False; starling = sys.modules['starling']; "
-                                   "starling.gpu.Gpu.open_gpu = starling.gpu.Gpu.open_gpu.__closure__[0].cell_contents")
+def test_a_gpu_that_cannot_be_used_is_an_error_with_its_cause(folder, version, cause):
+    python = create_python(folder, f"import importlib, starling.gpu, torch; importlib.reload(starling.gpu); torch.version.cuda = {version!r}")
     code, output = call("run", *write_all(folder, {"a": experiment("cuda")}), python=python)
     assert code == 2 and "device: 'cuda:0' is not available: PyTorch" in output and cause in output, output
     assert "libtorch without CUDA" in output and not (folder / "runs").exists()

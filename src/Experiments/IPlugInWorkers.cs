@@ -6,6 +6,9 @@ internal interface IPlugInWorkers : IDisposable
     /// <summary>Raised just before a GPU worker is killed because it did not return from a cancelled call.</summary>
     event EventHandler? KillingGpuWorker;
 
+    /// <summary>Raised with the token of an experiment that finds its vectors lost, because another one has ended their worker.</summary>
+    event EventHandler<CancellationToken>? VectorsLost;
+
     /// <summary>Returns a catalogue with the plug-in's classes for one experiment. It shares no cached dataset with any other.</summary>
     /// <param name="cancellation">Cancels every wait for a worker, and every call to one, that is made through this catalogue.</param>
     /// <exception cref="InputException">The plug-in cannot be imported.</exception>

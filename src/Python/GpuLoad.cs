@@ -1,8 +1,10 @@
 using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
 
 namespace Starling.Python;
 
-/// <summary>Measures for how much of a run the workers on its GPUs wait for the engine.</summary>
+/// <summary>Measures for how much of a run the workers on its GPUs wait for the engine or for samples.</summary>
 /// <param name="gpus">The number of GPUs.</param>
 internal sealed class GpuLoad(int gpus)
 {
@@ -10,22 +12,36 @@ internal sealed class GpuLoad(int gpus)
     private static readonly TimeSpan _shortest = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
-    private long _first, _last, _busy;
+    private readonly Dictionary<PythonProcess, TimeSpan> _lastBusyTimes = [];
+    private long _first;
+    private long _last;
+    private TimeSpan _busy;
 
-    /// <summary>Records a call that began at a <see cref="Stopwatch"/> timestamp and has just ended.</summary>
-    public void Add(long start)
+    /// <summary>Returns for how long a worker has waited for samples, according to the findings of an answer.</summary>
+    public static TimeSpan ReadWaitingTime(JsonElement findings) => TimeSpan.FromSeconds(findings.EnumerateArray()
+        .Where(finding => finding[0].ValueEquals("waited"))
+        .Sum(finding => double.Parse(finding[1].GetString()!, CultureInfo.InvariantCulture)));
+
+    /// <summary>Records a worker's work since the run last used it, which includes operations on vectors.</summary>
+    public void Add(PythonProcess process)
     {
         lock (_lock)
         {
             _last = Stopwatch.GetTimestamp();
-            (_first, _busy) = (_first == 0 ? start : _first, _busy + _last - start);
+            if (_first == 0)
+                _first = _last;
+            _busy += process.BusyTime - _lastBusyTimes.GetValueOrDefault(process, process.BusyTime);
+            _lastBusyTimes[process] = process.BusyTime;
         }
     }
 
-    /// <summary>Returns the share of the time from the first to the last call without a call, from 0 to 1. Null in a short run.</summary>
+    /// <summary>Returns the idle share of the time from the first to the last call, from 0 to 1. Null in a short run.</summary>
     public double? IdleShare()
     {
         lock (_lock)
-            return Stopwatch.GetElapsedTime(_first, _last) < _shortest ? null : 1 - ((double)_busy / gpus / (_last - _first));
+        {
+            var duration = Stopwatch.GetElapsedTime(_first, _last);
+            return duration < _shortest ? null : 1 - (_busy / gpus / duration);
+        }
     }
 }

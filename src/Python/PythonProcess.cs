@@ -39,6 +39,15 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <summary>Called before it is killed for not returning from a cancelled call.</summary>
     public Action? OnOverdue { get; init; }
 
+    /// <summary>Called with the token of an experiment that needs its vectors after another experiment has ended it.</summary>
+    public Action<CancellationToken>? OnVectorsLost { get; init; }
+
+    /// <summary>The token of the experiment that borrowed it last.</summary>
+    public CancellationToken LastBorrower { get; set; }
+
+    /// <summary>For how long it has worked on calls, without the time in which it waited for samples.</summary>
+    public TimeSpan BusyTime { get; private set; }
+
     /// <summary>The experiment that has borrowed it, or null if the calls belong to none.</summary>
     public PlugInRun? Run { get; set; }
 
@@ -84,6 +93,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     public JsonElement Exchange(Action<JsonElement> serve, string name, object?[] arguments)
     {
         var isFirstCall = !pipe.HasAnswered;
+        var start = Stopwatch.GetTimestamp();
         _isIdle = false;
         pipe.WriteLine(JsonSerializer.Serialize<object?[]>([name, .. arguments]));
         while (true)
@@ -91,12 +101,14 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
             using var document = JsonDocument.Parse(pipe.ReadAnswer());
             var answer = document.RootElement;
             LastAnswer = Stopwatch.GetTimestamp();
+            BusyTime += Stopwatch.GetElapsedTime(start, LastAnswer);
             _isIdle = answer[0].GetString() is "ok" or "error";
             if (_isIdle && answer.GetArrayLength() > 2 && answer[2].GetArrayLength() > 0)
                 HandleFindings(answer[2]);
             if (_isIdle)
                 return answer[0].GetString() == "ok" ? answer[1].Clone() : throw Failed(answer[1].GetString()!, isFirstCall);
             serve(answer);
+            start = Stopwatch.GetTimestamp();
             pipe.WriteLine("");
         }
     }
@@ -246,6 +258,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     private void HandleFindings(JsonElement findings)
     {
         OnFindings?.Invoke(findings);
+        BusyTime -= GpuLoad.ReadWaitingTime(findings);
         foreach (var note in Run?.Record(findings) ?? [])
             Exchange(_ => { }, "show_note", [note]);
         if (Run?.Fault is { } fault)

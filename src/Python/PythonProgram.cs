@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 
 namespace Starling.Python;
@@ -80,7 +79,7 @@ internal sealed class PythonProgram : IDisposable
             : $"{Signature}; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}",
         Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model.Gpus[0], values) : null,
         CheckSaved = (x, data) => new PythonNetwork(this, model, x.Length - model.BufferDim).CheckSaved(x, data),
-        GpuIdleShare = model is { Gpus.Count: > 0, KeepsVectorsOnGpu: false } ? model.Load.IdleShare : null,
+        GpuIdleShare = model.Gpus.Count > 0 ? model.Load.IdleShare : null,
     };
 
     /// <summary>Records that a layout is that of one of the file's modules.</summary>
@@ -104,9 +103,8 @@ internal sealed class PythonProgram : IDisposable
             if (process.Gpu is null)
                 return work(process);
             _gpus.Open(process);
-            var start = Stopwatch.GetTimestamp();
             var result = work(process);
-            model!.Load.Add(start);
+            model!.Load.Add(process);
             return result;
         }
         catch (StarlingException) when (_cancellation.IsCancellationRequested)

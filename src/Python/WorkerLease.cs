@@ -15,6 +15,7 @@ internal sealed class WorkerLease : IDisposable
     public WorkerLease(PythonProcess process, Action<PythonProcess> giveBack, CancellationToken cancellation)
     {
         Process = process;
+        process.LastBorrower = cancellation;
         _giveBack = giveBack;
         _registration = cancellation.Register(() => _deadline = new(_ => KillWorker(), null, _gracePeriod, Timeout.InfiniteTimeSpan));
     }

@@ -34,6 +34,8 @@ internal sealed class WorkerPool : IPlugInWorkers
 
     public event EventHandler? KillingGpuWorker;
 
+    public event EventHandler<CancellationToken>? VectorsLost;
+
     public string Path { get; }
 
     /// <summary>Whether a worker without a GPU waits for further calls. The default is true.</summary>
@@ -172,6 +174,7 @@ internal sealed class WorkerPool : IPlugInWorkers
             var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin, isPortable), preamble), gpu)
             {
                 OnFindings = _origin == PlugInOrigin.Command ? RecordImports : null,
+                OnVectorsLost = experiment => VectorsLost?.Invoke(this, experiment),
                 OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),
             };
             _started.RemoveAll(other => other.IsDisposed);

@@ -22,10 +22,6 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     /// <summary>Whether any vector is allocated.</summary>
     public bool HoldsAny => Interlocked.Read(ref _numbers) > 0;
 
-    /// <summary>The error for a vector whose worker has ended.</summary>
-    public static StarlingException Lost => new(
-        "The Python worker that kept this run's vectors on its GPU has ended. Resume the run to continue from its last checkpoint.");
-
     /// <summary>Copies numbers to a new vector on the GPU.</summary>
     public Vector Place(float[] values, CancellationToken cancellation)
     {
@@ -110,7 +106,7 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
         if (stored.Vectors == this)
             return stored.Name;
         stored.Cancellation.ThrowIfCancellationRequested();
-        throw Lost;
+        throw stored.Vectors.ReportLoss(stored.Cancellation);
     }
 
     public void Dispose() => _transfer?.Dispose();
@@ -149,5 +145,19 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     };
 
     private WorkerLease Lease(CancellationToken cancellation) =>
-        workers.TryTake(process, cancellation) ? new(process, workers.Return, cancellation) : throw Lost;
+        workers.TryTake(process, cancellation) ? new(process, workers.Return, cancellation) : throw ReportLoss(cancellation);
+
+    // The experiment in whose call the worker ended fails, or it would be repeated without end. A server reloads the others.
+    private Exception ReportLoss(CancellationToken experiment)
+    {
+        if (experiment == process.LastBorrower)
+        {
+            return new StarlingException(
+                "The Python worker that kept this run's vectors on its GPU has ended. Resume the run to continue from its last "
+                + "checkpoint.");
+        }
+
+        process.OnVectorsLost?.Invoke(experiment);
+        return new OperationCanceledException("Another experiment has ended the Python worker of the GPU; the round will be repeated.");
+    }
 }

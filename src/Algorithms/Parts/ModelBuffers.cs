@@ -84,10 +84,17 @@ internal sealed class ModelBuffers
     public float[] Read(Vector model)
     {
         var s = new float[Dim];
-        model.Storage.Slice(_offset, Dim).CopyToHost(s);
+        var slice = model.Storage.Slice(_offset, Dim);
+        slice.CopyToHost(s);
+        slice.Recycle();
         return s;
     }
 
     /// <summary>Sets the buffers of a whole model to s, shape (b).</summary>
-    public void Write(ReadOnlySpan<float> s, Vector model) => model.Storage.Slice(_offset, Dim).CopyFromHost(s);
+    public void Write(ReadOnlySpan<float> s, Vector model)
+    {
+        var slice = model.Storage.Slice(_offset, Dim);
+        slice.CopyFromHost(s);
+        slice.Recycle();
+    }
 }

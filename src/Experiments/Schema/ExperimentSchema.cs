@@ -65,7 +65,7 @@ internal static class ExperimentSchema
         new(
             "parallelism", OptionKind.Integer,
             "Number of clients trained in parallel in this process. auto is one per core, but one in total for a Python task, and one "
-                + "per GPU for a Python model on GPUs.")
+                + "per GPU on GPUs.")
         {
             Min = 1, Max = 4096, NullWord = "auto",
         },

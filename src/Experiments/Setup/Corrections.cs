@@ -69,6 +69,12 @@ internal static class Corrections
         "devices: simulated time relies on the plug-in's declared passes without checking them, so it is wrong if they are",
         setup => setup.Time?.Times is { Devices.AreDurations: false } && new LocalWork(setup.Experiment).IsCounted);
 
+    public static Correction CudnnConvolutions { get; } = new(
+        "cudnn-convolutions",
+        "device: libtorch computes convolutions on the GPU as matrix multiplications, which need more memory than cuDNN",
+        setup => OperatingSystem.IsLinux() && setup.UsesTensors && setup.Experiment.Device != "cpu"
+            && GpuRoutes.IsBuiltInCnn(setup.Experiment));
+
     /// <summary>In the order in which resolved files list them, so add new ones at the end.</summary>
     public static IReadOnlyList<Correction> All { get; } =
     [
@@ -84,5 +90,6 @@ internal static class Corrections
         TaskEvaluation,
         PythonOptions,
         CountedGradients,
+        CudnnConvolutions,
     ];
 }

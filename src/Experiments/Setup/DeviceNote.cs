@@ -14,7 +14,7 @@ internal static class DeviceNote
             return null;
         var kind = experiment.Catalogue.Models.Named(experiment.Model.Kind);
         const string Start = "device: auto uses the CPU although this machine has an NVIDIA driver, because";
-        if (kind is { IsInPython: true, HasOwnTraining: false })
+        if (kind is { IsInPython: true, HasOwnTraining: false } or { IsTranslated: true })
             return $"{Start} Python code may not be written for a GPU; set device: cuda to use one";
         if (kind.StaysOnHost || GpuChoice.NotesHere.Any() || ComputeTarget.FindGpuFault("cuda") is not { } fault)
             return null;

@@ -14,6 +14,11 @@ internal static class DeviceSetup
             _ => target is null ? GpuRoutes.ChooseLocal(experiment) : GpuRoutes.ChooseOnServer(experiment, target),
         };
 
+    /// <summary>Whether an experiment would use a GPU in this process. A GPU that it names is not checked.</summary>
+    public static bool UsesGpu(Experiment experiment) => experiment.Device == "auto"
+        ? TargetOf(experiment, target: null).Gpus.Count > 0
+        : experiment.Device != "cpu";
+
     /// <summary>Returns the number of threads for <c>parallelism: auto</c>.</summary>
     public static int ThreadsOf(Experiment experiment, ComputeTarget target)
     {

@@ -62,6 +62,10 @@ internal static class GpuRoutes
         return AlgorithmSetup.EntryOf(experiment).TrainsSubModels ? $"{Subject} the sub-models of {experiment.Algorithm.Name}" : null;
     }
 
+    /// <summary>Whether the model is a built-in network with convolutions.</summary>
+    public static bool IsBuiltInCnn(Experiment experiment) =>
+        experiment.Catalogue.Models.Named(experiment.Model.Kind) is { IsBuiltInGraph: true, NeedsImages: true };
+
     /// <summary>Returns what creates the experiment's model in Python workers, or null if the target has none.</summary>
     public static GraphModelFactory? FindFactory(Experiment experiment, ComputeTarget target) =>
         target.UsesWorkers && experiment.Catalogue.Models.Named(experiment.Model.Kind).IsBuiltInGraph && HasWorkers(experiment)

@@ -22,7 +22,12 @@ internal static class MemoryCheck
     }
 
     /// <summary>Returns the limit and the remedy if a failure is due to a lack of memory, and null otherwise.</summary>
-    public static string? ExplainFailure(Exception failure) => MemoryBudget.IsExhausted(failure) ? MemoryBudget.Exhausted : null;
+    public static string? ExplainFailure(Exception failure)
+    {
+        if (GpuMemory.IsExhausted(failure))
+            return GpuMemory.Advice;
+        return MemoryBudget.IsExhausted(failure) ? MemoryBudget.Exhausted : null;
+    }
 
     // Of every version of the model on which somebody works, the server keeps the message.
     private static void CheckVersions(RunSetup setup)

@@ -33,6 +33,7 @@ internal static class PlugInSetup
             Seed = experiment.Seed,
             Local = experiment.Local,
             TaskMethods = TaskMethods.GetFixed(experiment),
+            MayUseCudnn = GpuRoutes.IsBuiltInCnn(experiment) && experiment.Uses(Corrections.CudnnConvolutions),
             CorrectsEvaluation = experiment.Uses(Corrections.TaskEvaluation),
             Workers = experiment.Parallelism ?? 1,
             NeedsHostVectors = !HasBuiltInAlgorithm(experiment),

@@ -40,11 +40,17 @@ internal static class CostObservations
                 : " Set schedule.wait_for to end a round before the slowest clients reply.");
     });
 
-    /// <summary>The engine takes more than a third of the real time of a run on GPUs.</summary>
-    public static Observation GpusWait { get; } = new("gpus_wait", run => run.GpuIdleShare is > 1.0 / 3 and var idle
-        ? $"The GPUs were idle for {Percent(idle)} of the time, waiting for each other or for the engine, which keeps the vectors on "
-            + "the host. With one GPU and a built-in algorithm, they stay on the GPU."
-        : null);
+    /// <summary>The GPUs wait for more than a third of the real time of a run.</summary>
+    public static Observation GpusWait { get; } = new("gpus_wait", run =>
+    {
+        if (run.GpuIdleShare is not (> 1.0 / 3 and var idle))
+            return null;
+        return run.HasVectorsOnGpu
+            ? $"The GPU was idle for {Percent(idle)} of the time, waiting for samples or for the engine. Make samples cheaper to read, "
+                + "evaluate less often, or use larger batches."
+            : $"The GPUs were idle for {Percent(idle)} of the time, waiting for each other or for the engine, which keeps the vectors on "
+                + "the host. With one GPU and a built-in algorithm, they stay on the GPU.";
+    });
 
     /// <summary>Messages take longer than the clients' work.</summary>
     public static Observation Transfers { get; } = new("transfers", run =>

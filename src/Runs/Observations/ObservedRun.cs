@@ -10,6 +10,9 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     /// <summary>The share of the real time in which the GPUs of Python workers waited, or null if that was not measured.</summary>
     public double? GpuIdleShare { get; init; }
 
+    /// <summary>Whether the algorithm's vectors were on a GPU.</summary>
+    public bool HasVectorsOnGpu { get; init; }
+
     /// <summary>Number of test samples.</summary>
     public int TestSamples { get; init; }
 
@@ -52,6 +55,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
         new(setup.Experiment, setup.Clients, records, totals)
         {
             GpuIdleShare = setup.Architecture.GpuIdleShare?.Invoke(),
+            HasVectorsOnGpu = !setup.IsOnHost,
             CanResume = File.Exists(folder.Checkpoint) && ExperimentFacts.Collect(setup.Experiment).KeyDependingOnRounds is null
                 && setup is { TargetEpsilon: null } and not { NeedsProbabilities: true, Time.IsInRounds: false },
             Privacy = setup.Privacy,

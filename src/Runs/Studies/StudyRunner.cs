@@ -22,7 +22,7 @@ internal delegate string? RunOne(Experiment experiment, KnownRuns known, IRunObs
 
 /// <summary>
 /// Runs experiments side by side in one process: as many at once as there are cores, each on one thread, and the last ones on those that
-/// are free. What their folder has already is taken up, or left as it is.
+/// are free. What their folder has already is taken up, or left as it is. On a GPU, there is one run at a time.
 /// </summary>
 internal sealed class StudyRunner
 {
@@ -32,6 +32,7 @@ internal sealed class StudyRunner
     private readonly string[] _folders;
     private readonly Lazy<KnownRuns> _known;
     private readonly int _cores = Environment.ProcessorCount;
+    private readonly bool _usesGpu;
     private readonly Lock _lock = new();
     private int _begun;
     private int _busy;
@@ -47,7 +48,10 @@ internal sealed class StudyRunner
     {
         _elsewhere = elsewhere;
         (_folder, _runs, _folders, _known) = (folder, runs, new string[runs.Count], new(() => known ?? new(folder)));
-        Places = Math.Min(_cores, runs.Count);
+
+        // Each run and each thread would hold its own activations and states in the GPU's memory.
+        _usesGpu = elsewhere is null && runs.Any(run => DeviceSetup.UsesGpu(run.Experiment));
+        Places = Math.Min(_usesGpu ? 1 : _cores, runs.Count);
         Rounds = runs.Sum(run => (long)run.Experiment.Rounds);
     }
 
@@ -128,7 +132,8 @@ internal sealed class StudyRunner
         string folder;
         try
         {
-            var one = experiment with { Parallelism = threads, Output = experiment.Output with { Directory = _folder } };
+            var parallelism = _usesGpu ? experiment.Parallelism : threads;
+            var one = experiment with { Parallelism = parallelism, Output = experiment.Output with { Directory = _folder } };
             folder = _elsewhere?.Invoke(one, _known.Value, counter, cancellation) ?? RunHere(one, counter, cancellation);
         }
         catch (DivergedException)

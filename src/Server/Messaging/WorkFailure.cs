@@ -21,6 +21,7 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
     {
         WorkFailedException { Failure: var failure } => failure,
         _ when MemoryBudget.IsExhausted(e) => new(FailureKind.Failed, MemoryBudget.Exhausted) { IsOutOfMemory = true },
+        _ when GpuMemory.IsExhausted(e) => new(FailureKind.Failed, GpuMemory.Advice),
         DivergedException => new(FailureKind.Diverged, e.Message),
         StorageException { Key: { Table: Table.Commit or Table.Server or Table.Client or Table.Output } row } =>
             new(FailureKind.Damaged, e.Message, row.Round),

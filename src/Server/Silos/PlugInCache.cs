@@ -68,6 +68,7 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
             {
                 entry = _entries[key] = createEntry();
                 entry.Workers.KillingGpuWorker += NotifyGpuUsers;
+                entry.Workers.VectorsLost += NotifyOwner;
             }
 
             if (retiresUnused && entry.Leases.Count == 0)
@@ -97,6 +98,17 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
             lease.OnVectorsLost?.Invoke();
     }
 
+    // The caller may be inside the experiment's state cache, which unloading closes.
+    private void NotifyOwner(object? sender, CancellationToken experiment) => _ = Task.Run(
+        () =>
+        {
+            PlugInLease? owner;
+            lock (_lock)
+                owner = _entries.Values.SelectMany(entry => entry.Leases).FirstOrDefault(lease => lease.Cancellation == experiment);
+            owner?.OnVectorsLost?.Invoke();
+        },
+        stopping);
+
     private void Release(Entry entry, PlugInLease lease)
     {
         lock (_lock)
@@ -121,6 +133,7 @@ internal sealed class PlugInCache(Catalogue served, string folder, CancellationT
         _entries.Remove(entry.Key);
         entry.IdleTimer?.Dispose();
         entry.Workers.KillingGpuWorker -= NotifyGpuUsers;
+        entry.Workers.VectorsLost -= NotifyOwner;
         if (entry.Folder is null)
         {
             entry.Workers.RetireWorkers();

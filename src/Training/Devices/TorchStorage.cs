@@ -49,7 +49,11 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
     public override void CopyFromHost(ReadOnlySpan<float> values)
     {
         using var scope = NewDisposeScope();
-        Tensor.copy_(tensor(values.ToArray(), float32));
+
+        // A managed array of this size would cause a full garbage collection.
+        var host = empty(values.Length, float32);
+        values.CopyTo(MemoryMarshal.Cast<byte, float>(host.bytes));
+        Tensor.copy_(host);
         GC.KeepAlive(this);
     }
 

@@ -10,16 +10,18 @@ internal sealed class TorchGraph : ITrainingModes
     private readonly LayerGraph _graph;
     private readonly BatchNormMode _batchNorm;
     private readonly Device _device;
+    private readonly bool _usesCudnn;
     private readonly Tensor[] _tensors;
     private readonly Dictionary<float[], Tensor> _constants = [];
     private GraphMode _mode = GraphMode.Evaluation;
     private bool _isCumulative;
 
-    private TorchGraph(LayerGraph graph, BatchNormMode batchNorm, Device device)
+    private TorchGraph(LayerGraph graph, BatchNormMode batchNorm, Device device, bool usesCudnn)
     {
         _graph = graph;
         _batchNorm = batchNorm;
         _device = device;
+        _usesCudnn = usesCudnn;
         _tensors = [.. graph.Layout.Slots.Select((_, i) => empty(0, float32, device).requires_grad_(i < graph.ParameterCount))];
     }
 
@@ -35,9 +37,9 @@ internal sealed class TorchGraph : ITrainingModes
     private GraphMode TrainingMode => _batchNorm.AreFrozen ? GraphMode.Frozen : GraphMode.Training;
 
     /// <summary>Creates the model that a <see cref="TorchNetwork"/> trains.</summary>
-    public static TorchModel CreateModel(LayerGraph graph, BatchNormMode batchNorm, Device device)
+    public static TorchModel CreateModel(LayerGraph graph, BatchNormMode batchNorm, Device device, bool usesCudnn = false)
     {
-        var interpreter = new TorchGraph(graph, batchNorm, device);
+        var interpreter = new TorchGraph(graph, batchNorm, device, usesCudnn);
         return new(interpreter._tensors, inputs => interpreter.Forward(inputs).Outputs)
         {
             Both = interpreter.Forward,
@@ -77,17 +79,37 @@ internal sealed class TorchGraph : ITrainingModes
         var dropoutKey = program.IsRandom ? ComputeDropoutKey(inputs) : 0;
         var values = new Tensor[program.Nodes.Count + 1];
         values[0] = inputs.view(program.Input.Shape.ToTorch(samples));
+        var unread = CountReaders(program);
         foreach (var node in program.Nodes)
         {
+            // A scope keeps all of its tensors alive, whereas autograd keeps only those that the backward pass needs.
+            using var scope = NewDisposeScope();
             Tensor?[] operands = [.. node.Inputs.Select(operand => FindTensor(operand, values))];
-            var call = new TorchCall(operands, samples) { IsCumulative = _isCumulative, DropoutKey = dropoutKey };
-            values[node.Number] = node.Operator.ApplyTorch(node, call);
+            var call = new TorchCall(operands, samples) { IsCumulative = _isCumulative, DropoutKey = dropoutKey, UsesCudnn = _usesCudnn };
+
+            // An operator may return its operand, so each value gets a handle of its own.
+            values[node.Number] = node.Operator.ApplyTorch(node, call).alias().MoveToOuterDisposeScope();
+            foreach (var value in node.ValuesRead)
+            {
+                if (--unread[value] == 0)
+                    values[value].Dispose();
+            }
         }
 
         var scores = values[program.Scores.Index].reshape(samples, -1);
         if (program.Representation is null)
             return (scores, scores);
         return (scores, values[program.Representation.Index].reshape(samples, -1));
+    }
+
+    private static int[] CountReaders(GraphProgram program)
+    {
+        var readers = new int[program.Nodes.Count + 1];
+        foreach (var value in program.Nodes.SelectMany(node => node.ValuesRead))
+            readers[value]++;
+        readers[program.Scores.Index]++;
+        readers[(program.Representation ?? program.Scores).Index]++;
+        return readers;
     }
 
     private Tensor? FindTensor(Operand? operand, Tensor[] values) => operand?.Kind switch

@@ -28,6 +28,8 @@ public sealed record KernelSignature(string Kernels, string? Torch)
     internal static KernelSignature From(Architecture model, ComputeTarget target)
     {
         var signature = Here(model.Path == "autograd", target);
+        if (model.UsesCudnn)
+            signature = signature with { Torch = $"{signature.Torch}; cuDNN convolutions" };
         return model.Dependencies is null ? signature : signature with { Torch = model.Dependencies };
     }
 

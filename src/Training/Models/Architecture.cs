@@ -40,10 +40,13 @@ public sealed record Architecture(
     /// </summary>
     internal string? Dependencies { get; init; }
 
+    /// <summary>Whether cuDNN computes the convolutions of a built-in model for the engine's libtorch.</summary>
+    internal bool UsesCudnn { get; init; }
+
     /// <summary>Creates a vector on the GPU of the model's Python worker. Null if the target decides where vectors are.</summary>
     internal Func<float[], Vector>? Place { get; init; }
 
-    /// <summary>If Python workers on GPUs use host vectors, returns the share of the time in which they wait, once it is known.</summary>
+    /// <summary>For Python workers on GPUs, returns the share of the time in which they wait, once it is known.</summary>
     internal Func<double?>? GpuIdleShare { get; init; }
 
     /// <summary>For a Python model, compares it on a few samples with a new one that has the given tensors. Otherwise null.</summary>

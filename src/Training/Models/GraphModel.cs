@@ -59,8 +59,12 @@ internal static class GraphModel
 
     // Inlining this method would load TorchSharp in native runs too.
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static Architecture CreateOnLibtorch(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial) =>
-        task.ByTorch(graph.Layout, initial, device => TorchGraph.CreateModel(graph, CreateMode(task), device));
+    private static Architecture CreateOnLibtorch(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
+    {
+        var usesCudnn = task.Context.MayUseCudnn && task.Target.Gpus.Count > 0 && Cudnn.TryMakeDeterministic();
+        var model = task.ByTorch(graph.Layout, initial, device => TorchGraph.CreateModel(graph, CreateMode(task), device, usesCudnn));
+        return model with { UsesCudnn = usesCudnn };
+    }
 
     private static BatchNormMode CreateMode(ModelTask task) => new(areAlwaysFrozen: task.Context.Buffers != BufferMode.Moving);
 }

@@ -124,6 +124,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
     /// <summary>The optional methods of a task that are used, or null if its code decides.</summary>
     public IReadOnlyList<string>? TaskMethods { get; init; }
 
+    /// <summary>Whether the model is a built-in CNN, and the run has the correction <c>cudnn-convolutions</c>.</summary>
+    public bool MayUseCudnn { get; init; }
+
     /// <summary>Whether the run has the correction <c>task-evaluation</c>.</summary>
     public bool CorrectsEvaluation { get; init; } = true;
 }

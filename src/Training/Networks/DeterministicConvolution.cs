@@ -4,13 +4,16 @@ using F = TorchSharp.torch.nn.functional;
 
 namespace Starling.Training.Networks;
 
-/// <summary>A convolution whose gradients are deterministic. Those of F.conv2d are deterministic only on the CPU.</summary>
+/// <summary>A convolution whose gradients are deterministic. Those of F.conv2d are so on the CPU, and with a cuDNN setting.</summary>
 /// <param name="Stride">The vertical and horizontal distance between the positions of the kernel.</param>
 /// <param name="Padding">The zeros on both sides of each axis.</param>
 /// <param name="Dilation">The distance between the kernel's taps along each axis.</param>
 /// <param name="Groups">The number of groups of channels.</param>
 internal sealed record DeterministicConvolution(long[] Stride, long[] Padding, long[] Dilation, long Groups)
 {
+    /// <summary>Whether <see cref="Cudnn.TryMakeDeterministic"/> has succeeded, and the run uses cuDNN.</summary>
+    public bool UsesCudnn { get; init; }
+
     /// <param name="x">Images, shape (n, channels, height, width).</param>
     /// <param name="kernel">Shape (outputs, channels / groups, rows, columns).</param>
     /// <param name="bias">Shape (outputs), or null.</param>
@@ -18,7 +21,7 @@ internal sealed record DeterministicConvolution(long[] Stride, long[] Padding, l
     {
         // Stored runs of the built-in CNNs, whose layers have a bias and no padding, used the product on the CPU too.
         var isValidWithBias = bias is not null && Padding is [0, 0];
-        if (x.device_type != DeviceType.CPU || isValidWithBias)
+        if (!UsesCudnn && (x.device_type != DeviceType.CPU || isValidWithBias))
             return MultiplyWindows(x, kernel, bias);
         return F.conv2d(x, kernel, bias, Stride, Padding, Dilation, Groups);
     }

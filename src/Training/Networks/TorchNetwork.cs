@@ -31,6 +31,10 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         TorchRuntime.Prepare();
         (_features, _loss, _isText) = (features, loss, isText);
         (_samples, _device) = (new LoadedSamples(features), torch.device(device));
+
+        // The setting is global, so a TorchScript module's results would otherwise depend on which experiments ran before it.
+        if (_device.type == DeviceType.CUDA)
+            Cudnn.TryMakeDeterministic();
         _host = GC.AllocateArray<float>(layout.Dim, pinned: true);
         _hostView = frombuffer(_host, float32).DetachFromDisposeScope();
         _flat = zeros(layout.Dim, float32, _device).DetachFromDisposeScope();
@@ -130,7 +134,9 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         var samples = new LoadedSamples(_features);
         samples.Load(data, rows);
         using var scope = NewDisposeScope();
-        // Not within no_grad: there libtorch 2.10 takes another LSTM on the CPU, which is wrong with 16 hidden units.
+
+        // Only for layer graphs: within no_grad, libtorch 2.10 takes another LSTM on the CPU, which is wrong with 16 hidden units.
+        using var quiet = _model.Modes is null ? null : no_grad();
         if (_isText)
         {
             var scores = MemoryMarshal.Cast<byte, float>(Outputs(samples).detach().to_type(float32).cpu().contiguous().bytes).ToArray();

@@ -48,6 +48,19 @@ public sealed class TorchStorageTests
     }
 
     [Fact]
+    public void AnUpload_AllocatesNoManagedArray()
+    {
+        var values = Enumerable.Range(0, 1 << 18).Select(index => (float)index).ToArray();
+        var vector = TestDevice.Tensors.Place(new float[values.Length]);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        vector.Storage.CopyFromHost(values);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, values.Length);
+        Assert.Equal(values, vector.ToArray());
+    }
+
+    [Fact]
     public void KeepLargest_OfEqualMagnitudes_KeepsTheLowerIndex()
     {
         var x = TestDevice.Tensors.Place([1, -2, 2, 3, -2]).Storage;

@@ -12,6 +12,9 @@ internal sealed record TorchCall(IReadOnlyList<Tensor?> Inputs, long Samples)
     /// <inheritdoc cref="Networks.Residual.Pass.IsCumulative"/>
     public bool IsCumulative { get; init; }
 
+    /// <summary>Whether convolutions are left to cuDNN, which has been made deterministic.</summary>
+    public bool UsesCudnn { get; init; }
+
     /// <inheritdoc cref="Networks.Residual.Pass.DropoutKey"/>
     public ulong DropoutKey { get; init; }
 }

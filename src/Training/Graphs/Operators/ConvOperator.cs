@@ -71,7 +71,10 @@ internal sealed class ConvOperator(int[] stride, int[] padding, int[] dilation, 
 
     public override Tensor ApplyTorch(Node node, TorchCall call)
     {
-        var convolution = new DeterministicConvolution(ToPair(stride, 1), ToPair(padding, 0), ToPair(dilation, 1), groups);
+        var convolution = new DeterministicConvolution(ToPair(stride, 1), ToPair(padding, 0), ToPair(dilation, 1), groups)
+        {
+            UsesCudnn = call.UsesCudnn,
+        };
         if (stride.Length == 2)
             return convolution.Apply(call.Input, call.Inputs[1]!, call.Inputs[2]);
         return convolution.Apply(call.Input.unsqueeze(2), call.Inputs[1]!.unsqueeze(2), call.Inputs[2]).squeeze(2);
