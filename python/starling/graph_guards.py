@@ -14,7 +14,8 @@ from torch.utils._python_dispatch import TorchDispatchMode
 from . import seeds
 from .graph_builder import Tensors
 from .graph_format import Unsupported, list_tensors
-from .graph_recorder import Recorder, explain_missing_autograd, is_library, is_standard_library
+from .graph_reasons import is_library, is_standard_library
+from .graph_recorder import Recorder, explain_missing_autograd
 from .graph_state import PythonState
 
 _IMPURE_MODULES = {"time", "datetime", "_datetime", "posix", "nt", "io", "_io", "_socket", "random", "_random"}

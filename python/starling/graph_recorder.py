@@ -17,15 +17,12 @@ from . import graph_arithmetic_rules, graph_layer_rules, graph_shape_rules  # no
 from .graph_arguments import RULES, UnsupportedArgument
 from .graph_builder import Builder, Tensors
 from .graph_format import Node, Unsupported, list_tensors, resolve_shape
+from .graph_reasons import describe_error, explain_missing_rule, is_library, is_standard_library, name_for_user, name_function
 from .task import logits_of
-
-_LIBRARY_FOLDERS = (os.path.dirname(torch.__file__) + os.sep, os.path.dirname(__file__) + os.sep)
-_STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
 
 _SIZES = {"size", "shape", "__len__", "numel", "nelement"}
 _FACTS = {"dim", "ndim", "ndimension", "dtype", "device", "is_cuda", "is_cpu", "is_nested", "is_floating_point", "layout", "__hash__"}
 _FACTORIES = {"new_tensor", "new_zeros", "new_ones", "new_full"}
-_READS = {"item", "tolist", "numpy", "__array__", "__bool__", "__float__", "__int__", "__index__", "__repr__", "__format__"}
 _NUMPY_KEYWORDS = {"axis": "dim", "keepdims": "keepdim"}
 _CHEAP_OPS = {"reshape", "permute", "slice", "convert"}
 
@@ -114,7 +111,7 @@ class Recorder(TorchFunctionMode):
         if self.is_busy:
             return function(*args, **(kwargs or {}))
         self.is_busy = True
-        name = _name_function(function)
+        name = name_function(function)
         try:
             return self._handle(name, function, args, kwargs or {})
         except Unsupported as error:
@@ -176,7 +173,7 @@ class Recorder(TorchFunctionMode):
 
     def _apply_rule(self, name: str, function: Any, args: Sequence[Any], kwargs: Dict[str, Any]) -> List[Optional[Node]]:
         if function not in RULES:
-            raise Unsupported(_explain_missing_rule(name))
+            raise Unsupported(explain_missing_rule(name))
         keywords = {_NUMPY_KEYWORDS.get(key, key): value for key, value in kwargs.items() if key != "out" or value is not None}
         try:
             if "out" in keywords:
@@ -190,9 +187,9 @@ class Recorder(TorchFunctionMode):
                 self.builder.resolve(node, done)
             return nodes
         except UnsupportedArgument as error:
-            raise Unsupported(f"there is no native kernel for {_name_for_user(name)} with {error}") from None
+            raise Unsupported(f"there is no native kernel for {name_for_user(name)} with {error}") from None
         except TypeError:
-            raise Unsupported(f"there is no native kernel for {_name_for_user(name)} with these arguments") from None
+            raise Unsupported(f"there is no native kernel for {name_for_user(name)} with these arguments") from None
 
     def _attach_counter(self, node: Node) -> None:
         if self._counter is not None and node.attributes["training"] and node.inputs[3] is not None:
@@ -216,12 +213,13 @@ class Recorder(TorchFunctionMode):
         call = earlier[len(self.calls)]
         if call.returns_input:
             return first
-        parts = [torch.zeros((), dtype=dtype).expand(resolve_shape(shape, self.batch_size)) for shape, dtype in zip(call.shapes, call.dtypes)]
+        shapes = [resolve_shape(shape, self.batch_size) for shape in call.shapes]
+        parts = [torch.zeros((), dtype=dtype).expand(shape) for shape, dtype in zip(shapes, call.dtypes)]
         return _Maximum(*parts) if label == "max" else parts[0]
 
     def _add_nodes(self, name: str, nodes: Sequence[Optional[Node]], first: Tensor, results: Sequence[Tensor]) -> None:
         if len(nodes) != len(results):
-            raise Unsupported(f"there is no native kernel for {_name_for_user(name)} with these arguments")
+            raise Unsupported(f"there is no native kernel for {name_for_user(name)} with these arguments")
         added: Dict[int, Any] = {}
         for node, result in zip(nodes, results):
             if node is None:
@@ -230,7 +228,7 @@ class Recorder(TorchFunctionMode):
             if result.device.type != "cpu":
                 raise Unsupported(f"forward moves a tensor to the device {result.device}")
             if result.dtype != torch.float32 and not (result.dtype == torch.int64 and node.op in (*_CHEAP_OPS, "identity")):
-                raise Unsupported(f"{_name_for_user(name)} computes in {result.dtype}")
+                raise Unsupported(f"{name_for_user(name)} computes in {result.dtype}")
             if node.op == "convert":
                 node.op = _choose_conversion(first.dtype, result.dtype)
             self.builder.bind(result, self.builder.append(node, result.shape, added))
@@ -241,24 +239,6 @@ class Recorder(TorchFunctionMode):
 class _Maximum(NamedTuple):
     values: Tensor
     indices: Tensor
-
-
-def describe_error(error: BaseException) -> str:
-    """Return the type of an exception and the first line of its message."""
-    lines = str(error).strip().splitlines()
-    return f"{type(error).__name__}: {lines[0]}" if lines else type(error).__name__
-
-
-def is_library(frame: FrameType) -> bool:
-    """Whether a frame runs code of PyTorch or Starling."""
-    return frame.f_code.co_filename.startswith(_LIBRARY_FOLDERS)
-
-
-def is_standard_library(frame: FrameType) -> bool:
-    """Whether a frame runs code that comes with Python."""
-    file = frame.f_code.co_filename
-    is_installed = "site-packages" in file or "dist-packages" in file
-    return file.startswith("<frozen") or (file.startswith(_STANDARD_LIBRARY) and not is_installed)
 
 
 def _compute_constant(name: str, function: Any, args: Sequence[Any], kwargs: Dict[str, Any]) -> Any:
@@ -275,30 +255,6 @@ def _choose_conversion(source: torch.dtype, target: torch.dtype) -> str:
     if source == target:
         return "identity"
     return "to_index" if target == torch.int64 else "to_float"
-
-
-def _name_function(function: Any) -> str:
-    name = str(getattr(function, "__name__", function))
-    if name == "__get__":
-        return str(getattr(function.__self__, "__name__", "a property"))
-    if name == "__set__":
-        return f"an assignment to .{getattr(function.__self__, '__name__', 'a property')}"
-    return name
-
-
-def _name_for_user(name: str) -> str:
-    special = {"__getitem__": "indexing", "__setitem__": "an assignment to elements"}
-    return special.get(name, name.strip("_"))
-
-
-def _explain_missing_rule(name: str) -> str:
-    if name in _READS:
-        return f"Python reads the value of a tensor with {name}"
-    if name in ("detach", "detach_", "data"):
-        return f"forward bypasses autograd with .{name}"
-    if name in ("register_hook", "retain_grad"):
-        return f"forward calls {name} on a tensor"
-    return f"there is no native kernel for {_name_for_user(name)}"
 
 
 def explain_missing_autograd() -> str:

@@ -18,7 +18,7 @@ from . import graph_checks, graph_guards, seeds
 from .graph_builder import Tensors
 from .graph_checks import Trial, make_trial
 from .graph_format import FORMAT, Json, Translation, Unsupported
-from .graph_recorder import describe_error
+from .graph_reasons import describe_error
 from .graph_state import PythonState
 from .graph_tracing import Trace, Tracer
 
