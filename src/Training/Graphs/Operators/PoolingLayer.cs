@@ -1,5 +1,4 @@
 using Starling.Training.Graphs.Nodes;
-using Starling.Training.Networks.Residual;
 
 namespace Starling.Training.Graphs.Operators;
 

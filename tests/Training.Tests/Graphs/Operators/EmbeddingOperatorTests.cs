@@ -1,5 +1,3 @@
-using Starling.Training.Graphs.Nodes;
-
 namespace Starling.Training.Tests.Graphs.Operators;
 
 /// <summary>Embeddings and their indices.</summary>
