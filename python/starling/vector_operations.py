@@ -90,5 +90,10 @@ def all_finite(x: Tensor) -> Tensor:
     return x.isfinite().all()
 
 
+def peak_bytes(x: Tensor) -> Tensor:
+    """Return the most memory that this process has reserved on the GPU of x, or 0 on another kind of device."""
+    return torch.tensor(torch.cuda.max_memory_reserved(x.device) if x.is_cuda else 0, dtype=torch.float64)
+
+
 def _scaled(a: float, x: Tensor) -> Tensor:
     return x if a == 1 else x * a

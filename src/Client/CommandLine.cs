@@ -75,6 +75,7 @@ internal static partial class CommandLine
             new TokenCommand(terminal).Create(),
             NewCommand.Create(terminal),
             new CheckCommand(terminal, catalogue).Create(),
+            new DoctorCommand(terminal, catalogue).Create(),
             FormerCommands.Bench(),
         };
         root.Options.OfType<HelpOption>().Single().Action = new HelpWithExamples();

@@ -18,6 +18,10 @@ internal static class WorkerStart
         "OTEL_EXPORTER_OTLP_TRACES_HEADERS", "OTEL_EXPORTER_OTLP_LOGS_HEADERS",
     ];
 
+    /// <summary>The Python that runs workers.</summary>
+    public static string Interpreter => Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named
+        : OperatingSystem.IsWindows() ? "python" : "python3";
+
     /// <summary>Returns what start.py reads first: a length of 10 digits, and the plug-in's files as ASCII JSON.</summary>
     public static string CreatePreamble(PlugInCode? code, ImportedFiles imported, PlugInOrigin origin)
     {
@@ -36,8 +40,7 @@ internal static class WorkerStart
     /// <exception cref="InputException">There is no Python.</exception>
     public static Process Run(string path, int? gpu, PlugInOrigin origin, bool isPortable = false)
     {
-        var python = Environment.GetEnvironmentVariable("STARLING_PYTHON") is { Length: > 0 } named ? named
-            : OperatingSystem.IsWindows() ? "python" : "python3";
+        var python = Interpreter;
         var start = new ProcessStartInfo(python, [Path.Combine(AppContext.BaseDirectory, "python", "starling", "start.py"), path])
         {
             RedirectStandardInput = true,
@@ -61,10 +64,7 @@ internal static class WorkerStart
             start.Environment["ATEN_CPU_CAPABILITY"] = "default";
         if (gpu is { } index)
         {
-            // If the user has restricted the GPUs, cuda:N counts within that list.
-            start.Environment[VisibleDevices] = Environment.GetEnvironmentVariable(VisibleDevices) is { } visible
-                ? visible.Split(',', StringSplitOptions.TrimEntries).ElementAtOrDefault(index) ?? "-1"
-                : $"{index}";
+            SelectGpu(start, index);
 
             // cuBLAS is deterministic only with a fixed workspace.
             start.Environment.TryAdd("CUBLAS_WORKSPACE_CONFIG", ":4096:8");
@@ -80,6 +80,12 @@ internal static class WorkerStart
                 $"{path}: cannot start '{python}': {e.Message}. Install Python, or set STARLING_PYTHON to a Python interpreter.");
         }
     }
+
+    /// <summary>Lets a process see only one GPU. If the user has restricted the GPUs, cuda:N counts within that list.</summary>
+    public static void SelectGpu(ProcessStartInfo start, int index) =>
+        start.Environment[VisibleDevices] = Environment.GetEnvironmentVariable(VisibleDevices) is { } visible
+            ? visible.Split(',', StringSplitOptions.TrimEntries).ElementAtOrDefault(index) ?? "-1"
+            : $"{index}";
 
     private static string[] ListHiddenVariables(PlugInOrigin origin) => origin switch
     {

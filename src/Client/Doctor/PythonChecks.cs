@@ -1,0 +1,95 @@
+using System.Text.Json;
+using Starling.Python;
+
+namespace Starling.Client.Doctor;
+
+/// <summary>Describes the Python that runs plug-ins, and trains a task with it.</summary>
+/// <param name="workspace">Has the plug-in.</param>
+internal sealed class PythonChecks(Workspace workspace)
+{
+    private const string PlugIn =
+        $$"""
+        from pathlib import Path
+
+        import numpy as np
+        import starling
+        import torch
+
+        class Images(starling.Task):
+            def model(self):
+                return torch.nn.Linear(3 * 32 * 32, 10)
+
+            def data(self, train):
+                prefix = "" if train else "test_"
+                with np.load(Path(__file__).with_name("{{Workspace.Images}}")) as arrays:
+                    x = torch.from_numpy(arrays[prefix + "X"]).flatten(1)
+                    return torch.utils.data.TensorDataset(x, torch.from_numpy(arrays[prefix + "y"]))
+        """;
+
+    // With full batches and equal shares, the result does not depend on which client has which samples.
+    private const string Training =
+        """
+        rounds: 3
+        local: { steps: 1, batch_size: full, learning_rate: 0.01 }
+        algorithm: { name: fedavg }
+        """;
+
+    private const string WithTask = $$"""
+        {{Training}}
+        data: { source: Images, clients: 2, partition: { kind: iid } }
+        model: { kind: Images, init: zeros }
+        """;
+
+    private const string WithNativeKernels = $$"""
+        {{Training}}
+        data: { source: npz, path: {{Workspace.Images}}, clients: 2, partition: { kind: iid } }
+        model: { kind: linear, init: zeros }
+        """;
+
+    private JsonElement _description;
+
+    public Finding DescribePython()
+    {
+        try
+        {
+            _description = DoctorScript.Run(["describe"], gpu: null, workspace.Folder, workspace.Cancellation);
+        }
+        catch (StarlingException e)
+        {
+            return Finding.Unavailable(e.Message, "For Python plug-ins, install Python, or set STARLING_PYTHON to an interpreter.");
+        }
+
+        return Finding.Ok(_description.GetProperty("python").GetString()!);
+    }
+
+    /// <summary>Call this after <see cref="DescribePython"/> has passed.</summary>
+    public Finding DescribePyTorch() => _description.GetProperty("fault").GetString() is { } fault
+        ? Finding.Unavailable(fault)
+        : Finding.Ok(_description.GetProperty("pytorch").GetString()!);
+
+    /// <summary>Trains a task in a worker, and compares it with the same model on the native kernels.</summary>
+    /// <param name="gpu">The index of the GPU, or null for the CPU.</param>
+    /// <param name="isOptional">Whether built-in models reach the GPU without PyTorch.</param>
+    public Finding CheckTask(int? gpu, bool isOptional)
+    {
+        var path = workspace.GetPath("doctor_task.py");
+        File.WriteAllText(path, PlugIn);
+        using var pool = new WorkerPool(path, PlugInOrigin.Command);
+        var catalogue = pool.OpenCatalogue(workspace.Cancellation);
+        try
+        {
+            if (gpu is { } index)
+                catalogue.Program!.RequireGpus!([index]);
+        }
+        catch (InputException e) when (isOptional)
+        {
+            return Finding.Unavailable(e.Message);
+        }
+
+        var setup = Workspace.Load(workspace.Parse(WithTask, gpu is null ? "cpu" : $"cuda:{gpu}", catalogue));
+        if (gpu is not null && VectorCheck.Run(setup.Start.Storage) is { Status: CheckStatus.Failed } failed)
+            return failed;
+        var native = workspace.Train(Workspace.Load(workspace.Parse(WithNativeKernels, "cpu")));
+        return workspace.Train(setup).CompareWith(native, tolerance: 0.01);
+    }
+}
