@@ -1,4 +1,7 @@
-"""Tasks and modules on a GPU, for which a second device of PyTorch stands in. It has the CPU's arithmetic, so results can be compared."""
+"""
+Tasks and modules on a GPU, for which a second device of PyTorch stands in. It has the CPU's arithmetic, so results can be compared.
+With STARLING_TEST_DEVICE=cuda or cuda:N, they run on that GPU instead.
+"""
 
 import json
 import os
@@ -17,16 +20,22 @@ from conftest import call, run_all, write_all
 import starling
 from starling import vector_operations
 
-if torch.__version__ < (2, 10):
+IS_REAL = os.environ.get("STARLING_TEST_DEVICE", "").startswith("cuda")
+GPU = os.environ["STARLING_TEST_DEVICE"] if IS_REAL else "cuda"
+
+if torch.__version__ < (2, 10) and not IS_REAL:
     pytest.skip("the second device needs PyTorch 2.10 or later", allow_module_level=True)
 
 PLUG_IN = """
 import os
 
-import second_device
 import starling
 import torch
 from torch import nn
+
+IS_REAL = os.environ.get("STARLING_TEST_DEVICE", "").startswith("cuda")
+if not IS_REAL:
+    import second_device
 
 class Net(nn.Module):
     def __init__(self, hidden: int = 5):
@@ -45,7 +54,9 @@ class Dropping(nn.Sequential):
 
 class Points(starling.Task):
     def model(self):
-        return nn.Sequential(nn.Linear(4, 6).requires_grad_(False), nn.Dropout(0.1), nn.Linear(6, 300), nn.Tanh(), nn.Linear(300, 3))
+        # A real GPU draws other masks than the CPU.
+        dropout = nn.Dropout(0 if IS_REAL else 0.1)
+        return nn.Sequential(nn.Linear(4, 6).requires_grad_(False), dropout, nn.Linear(6, 300), nn.Tanh(), nn.Linear(300, 3))
 
     def data(self, train):
         x = torch.randn(40 if train else 8, 4)
@@ -53,6 +64,8 @@ class Points(starling.Task):
 
 class Counted(Points):
     def metrics(self, model, batch):
+        if IS_REAL:
+            return {"on_device": batch[0].device.type != "cpu"}
         # Batches have fewer than 300 numbers, and all layers but the last bias have more.
         moved = sum(size for count, size in second_device.transferred.items() if count >= 300)
         return {"moved": moved, "gpu": int(os.environ["CUDA_VISIBLE_DEVICES"]), "on_device": batch[0].device.type == "second"}
@@ -110,8 +123,14 @@ SETTINGS = {
 }
 
 
+def needs_second_device(what):
+    return pytest.mark.skipif(IS_REAL, reason=f"needs the second device's {what}, but STARLING_TEST_DEVICE names a real GPU")
+
+
 def experiment(kind, model={}, **keys):
     data = {"source": "digits", "train_samples": 60} if kind in ("Net", "Dropping") else {"source": kind}
+    if keys.get("device") == "cuda":
+        keys["device"] = GPU
     if kind == "Net":
         model = {"cpu_backend": "python", **model}
     return {
@@ -130,36 +149,42 @@ def home(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def runs(home):
-    return run_all(home, "net.py", {
+    experiments = {
         **{f"{name}-{device}": experiment(**keys, device=device) for name, keys in SETTINGS.items() for device in ("cpu", "cuda")},
-        **{f"{name}-two": experiment(**SETTINGS[name], device="cuda:0,cuda:1") for name in ("scaffold", "module")},
         "longer": experiment("Points", **LONGER),
         "sites": experiment("Sites", data={"source": "Sites", "clients": 2}, algorithm=SPEED, device="cuda"),
-        "auto": experiment("Points"),
-        "second": experiment("Counted", device="cuda:1"),
         "threads": experiment("Points", device="cuda", parallelism=2, algorithm=SPEED),
         **{name: experiment("Dropping", device="cuda") for name in ("dropping", "dropping-again")},
+    }
+    only_on_second_device = {
+        **{f"{name}-two": experiment(**SETTINGS[name], device="cuda:0,cuda:1") for name in ("scaffold", "module")},
+        "auto": experiment("Points"),
+        "second": experiment("Counted", device="cuda:1"),
         **{
             f"{name}-{steps}": experiment(
                 "Counted", device="cuda", algorithm={"name": name}, local={**LOCAL, "steps": steps}, rounds=3, output=NO_CHECKPOINTS)
             for name in ("fedavg", "fedspeed", "scaffold") for steps in (2, 12)
         },
-    })
+    }
+    return run_all(home, "net.py", experiments if IS_REAL else {**experiments, **only_on_second_device})
 
 
 @pytest.mark.parametrize("name", SETTINGS)
 def test_a_run_on_the_device_gives_the_results_of_the_cpu(runs, name):
     on_cpu, on_gpu = runs[f"{name}-cpu"], runs[f"{name}-cuda"]
     for key, values in on_cpu.parameters.items():
-        assert on_gpu.parameters[key] == pytest.approx(values, abs=1e-6)
-    assert on_gpu["test_loss"] == pytest.approx(on_cpu["test_loss"], rel=1e-5)
-    assert "Second device" in json.dumps(on_gpu.manifest) and "Second device" not in json.dumps(on_cpu.manifest)
+        assert on_gpu.parameters[key] == pytest.approx(values, abs=1e-4 if IS_REAL else 1e-6)
+    assert on_gpu["test_loss"] == pytest.approx(on_cpu["test_loss"], rel=1e-3 if IS_REAL else 1e-5)
+    device = torch.cuda.get_device_name(GPU) if IS_REAL else "Second device"
+    assert device in json.dumps(on_gpu.manifest) and device not in json.dumps(on_cpu.manifest)
 
 
+@needs_second_device("CPU arithmetic")
 def test_elementwise_operations_have_the_bits_of_the_host(runs):
     assert [runs[f"{name}-cuda"].hash for name in ("fedavg", "top-k")] == [runs[f"{name}-cpu"].hash for name in ("fedavg", "top-k")]
 
 
+@needs_second_device("two GPUs with CPU arithmetic")
 def test_two_gpus_train_in_parallel_with_host_vectors(runs):
     for name in "scaffold", "module":
         assert runs[f"{name}-two"].hash == runs[f"{name}-cpu"].hash
@@ -170,11 +195,13 @@ def test_the_hash_depends_neither_on_threads_nor_on_earlier_runs(runs):
     assert (runs["threads"].hash, runs["dropping-again"].hash) == (runs["fedspeed-cuda"].hash, runs["dropping"].hash)
 
 
+@needs_second_device("two GPUs")
 def test_a_worker_sees_only_its_gpu_and_auto_uses_none(runs):
     assert (runs["second"]["test_gpu"][-1], runs["second"]["test_on_device"][-1]) == (1, 1)
     assert "device: cpu\n" in (runs["auto"].path / "experiment.yaml").read_text()
 
 
+@needs_second_device("counters")
 @pytest.mark.parametrize("name", ["fedavg", "fedspeed", "scaffold"])
 def test_the_parameter_bytes_that_move_do_not_grow_with_the_steps(runs, name):
     few, many = (np.diff(runs[f"{name}-{steps}"]["test_moved"]) for steps in (2, 12))
@@ -193,23 +220,25 @@ def test_a_run_whose_worker_is_killed_resumes_to_the_same_hash(home, runs):
 
 
 def test_a_server_gives_its_gpu_to_a_task_and_a_client_joins_with_its_own(home, runs):
-    line = [*shlex.split(os.environ["STARLING"]), "serve", "net.py", "--data", "served", "--device", "cuda:1", "--log-level", "error"]
+    served = GPU if IS_REAL else "cuda:1"
+    line = [*shlex.split(os.environ["STARLING"]), "serve", "net.py", "--data", "served", "--device", served, "--log-level", "error"]
     environment = {**os.environ, "STARLING_PYTHON": sys.executable}
     hybrid = experiment("Sites", data={"source": "Sites", "clients": 1, "external_clients": 1}, algorithm=SPEED)
     with subprocess.Popen([*line, "--urls", "http://127.0.0.1:0,http://127.0.0.1:0"], cwd=home, env=environment, stdout=subprocess.PIPE) as server:
         try:
             address = ["--server", server.stdout.readline().decode().split()[1]]
             with ThreadPoolExecutor() as pool:
-                joined = pool.submit(call, "join", "net.py", *address, "--client-id", 1, "--state", "state", "--device", "cuda", cwd=home)
+                joined = pool.submit(call, "join", "net.py", *address, "--client-id", 1, "--state", "state", "--device", GPU, cwd=home)
                 code, output = call("run", "net.py", *write_all(home, {"hybrid": hybrid}), *address, "--quiet", cwd=home)
         finally:
             server.terminate()
     assert code == 0 and runs["sites"].hash in joined.result()[1], output
-    assert starling.load(home / output.split()[-1])["test_gpu"][-1] == 1
+    assert starling.load(home / output.split()[-1])["test_on_device" if IS_REAL else "test_gpu"][-1] == 1
 
 
 def test_operations_with_ties_zeros_and_subnormal_numbers():
-    x, z = torch.tensor([-3.0, 1e-40, -0.0, 3.0, 0.75, 3.0]), torch.empty(6)
+    x = torch.tensor([-3.0, 1e-40, -0.0, 3.0, 0.75, 3.0]).to(GPU if IS_REAL else "cpu")
+    z = torch.empty_like(x)
     for operation, arguments, expected in [
         ("keep_largest", [2, x], [-3, 0, 0, 3, 0, 0]), ("sign", [2.0, x], [-2, 2, 2, 2, 2, 2]), ("power_of_two", [x], [2, 0, 0, 2, 0.5, 2]),
     ]:

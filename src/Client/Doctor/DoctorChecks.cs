@@ -55,9 +55,12 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
         report.Run("vectors", AvoidGpu, () => VectorCheck.Run(storage));
         foreach (var training in TrainingCase.Algorithms.Append(TrainingCase.BatchNorm))
             report.Run(training.Name, AvoidGpu, () => Compare(training, device));
+        CheckRepeats(device, "Runs on this GPU cannot be reproduced bit for bit. Report this output.");
+
+        // A GPU in exclusive mode admits only one process.
+        workspace.Catalogue.GraphWorkers?.TryReleaseGpus();
         var runsTasks = installation.HasPyTorch
             && report.Run("Python task", AvoidGpu, () => _python.CheckTask(gpu, isOptional: storage is not WorkerStorage));
-        CheckRepeats(device, "Runs on this GPU cannot be reproduced bit for bit. Report this output.");
         report.Run(
             "speed", "Check with nvidia-smi that 4 GB of the GPU's memory are free.", () => new SpeedCheck(workspace, gpu).Run(runsTasks));
     }
