@@ -184,7 +184,8 @@ class TaskProbe:
             is_separable: Optional[bool] = self._is_separable(samples)
         except _RejectedBatch:
             is_separable = None
-        if is_separable is False:
+        uses_batch_statistics = any(isinstance(part, _BatchNorm) and part.running_mean is None for part in network.module.modules())
+        if is_separable is False or uses_batch_statistics:
             self._note_evaluation_batches()
         if self._has_batch_norm or (network.buffers.dim > 0 and not network.buffers.are_frozen):
             reason, remedy = "its model has BatchNorm or other buffers that change", "lower local.batch_size, or freeze model.buffers"
@@ -208,7 +209,7 @@ class TaskProbe:
     def _note_evaluation_batches(self) -> None:
         if (size := self._network.small_evaluation_size) is not None:
             self._notes.append(
-                f"{self._name}: the reported losses depend on local.batch_size, because they are computed in batches of {size} samples; to "
+                f"{self._name}: the reported metrics depend on local.batch_size, because they are computed in batches of {size} samples; to "
                 "compare them across batch sizes or with earlier versions of Starling, set model.micro_batch: 64."
             )
 

@@ -173,6 +173,10 @@ class Sized(Blobs):
     def metrics(self, model, batch):
         return {"size": len(batch[0])}
 
+class WithoutStatistics(Blobs):
+    def model(self):
+        return nn.Sequential(nn.BatchNorm1d(4, track_running_stats=False), nn.Linear(4, 4))
+
 class Negative(Blobs):
     def sample_weights(self, data):
         return -data.tensors[1]
@@ -181,6 +185,7 @@ ACCURATE = ["Scaling", "MixingInLoss", "Mixing", "TrainingMode", "WithoutLoss", 
 NOTES = {
     "Autoencoder": "the output does not look like one score per class",
     "UnlabelledAutoencoder": "the output does not look like one score per class",
+    "WithoutStatistics": "the reported metrics depend on local.batch_size",
     "Sized": "computed in batches of 16 samples",
     "ScalingWithNoise": "has no test_accuracy, because its loss transforms the inputs",
     "ScalingInFit": "is not evaluated",
