@@ -37,7 +37,9 @@ internal static class OwnTraining
         var algorithm = experiment.Algorithm.Name;
         if (!TaskAlgorithms.Contains(algorithm) || !Catalogue.BuiltIn.Algorithms.Contains(AlgorithmSetup.EntryOf(experiment)))
         {
-            yield return $"algorithm.name: {algorithm} needs gradients, but {cause}; use one of {string.Join(", ", TaskAlgorithms)}. "
+            // With more than one cluster, ifca rejects every task.
+            var choices = string.Join(", ", TaskAlgorithms.Except(["ifca"]));
+            yield return $"algorithm.name: {algorithm} needs gradients, but {cause}; use one of {choices}. "
                 + $"For all other algorithms, define loss and remove {method}.";
         }
         else if (FindStepwiseOption(algorithm, name => experiment.Algorithm.Options[name]) is { } option)
