@@ -203,7 +203,11 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         try
         {
             observer.Started(setup, folder.Path, ledger.Records.Count);
+
+            // Set-up and the final files use plain arrays, which cannot share their memory with the vectors of the rounds.
+            MemoryBudget.ReleaseUnused(setup.Architecture.Layout.Dim);
             loop.Run(ledger, Finished, cancellation);
+            MemoryBudget.ReleaseUnused(setup.Architecture.Layout.Dim);
             ledger.Pack();
             return files.Complete(ledger.SoFar(loop.Rounds));
         }

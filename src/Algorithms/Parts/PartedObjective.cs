@@ -39,6 +39,8 @@ internal sealed class PartedObjective : IObjective, ILayers
 
     private PartLayout Layout => _parts.Layout;
 
+    private bool HasOnlyBuffersApart => Layout.Dim == Dim + Layout.Buffers?.Dim;
+
     /// <summary>The problem that an algorithm gets in a call: the same where the model has no parts.</summary>
     /// <param name="f">The problem of the whole model.</param>
     /// <param name="ctx">The call, whose steps move its personal part.</param>
@@ -74,6 +76,12 @@ internal sealed class PartedObjective : IObjective, ILayers
     public void Descend(Vector y, Batch batch, in Step step)
     {
         StepAloneAt(y);
+        if (HasOnlyBuffersApart)
+        {
+            DescendInWholeGradient(y, batch, step);
+            return;
+        }
+
         if (_parts.HasAdapters || _buffers is not null || step is not { Anchor: null, Drift: null } || _personal?.AgreesWith(step) == false)
         {
             using var scope = new VectorScope();
@@ -101,7 +109,15 @@ internal sealed class PartedObjective : IObjective, ILayers
     public double Loss(Vector x, Batch batch) => _f.Loss(Whole(x), batch);
 
     // If only buffers are set apart, a Python algorithm can still compute its gradients from the samples.
-    SampleArrays? IObjective.SamplesOf(Batch batch) => Layout.Dim == Dim + Layout.Buffers?.Dim ? _f.SamplesOf(batch) : null;
+    SampleArrays? IObjective.SamplesOf(Batch batch) => HasOnlyBuffersApart ? _f.SamplesOf(batch) : null;
+
+    // The shared part is the start of the whole model, so its gradient needs no vector of its own.
+    private void DescendInWholeGradient(Vector y, Batch batch, in Step step)
+    {
+        using var scope = new VectorScope();
+        _f.Gradient(Whole(y), ForGradient(batch), _wholeGradient);
+        step.Apply(y, Pulled().Slice(0, Dim));
+    }
 
     // Clients with one sample are rejected earlier. The stand-in that measures messages has one, and computes nothing.
     private Batch ForGradient(Batch batch) => _buffers switch

@@ -12,6 +12,8 @@ internal static class MemoryBudget
     // Large blocks leave this much to the small objects with which a process reports the failure and serves other experiments.
     private const long ReservedBytes = 16 << 20;
 
+    private const int LargeVector = 1 << 22;
+
     private static readonly ConditionalWeakTable<IEvictable, object?> _caches = [];
     private static readonly Lock _gate = new();
     private static long _nextCheck;
@@ -75,6 +77,15 @@ internal static class MemoryBudget
             ReleaseAll();
             return allocate();
         }
+    }
+
+    /// <summary>Returns garbage and pooled vectors to the operating system, if vectors of this length are worth a full collection.</summary>
+    public static void ReleaseUnused(int vectorLength)
+    {
+        if (vectorLength < LargeVector)
+            return;
+        FloatPool.Trim();
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
     /// <summary>Allocates an uninitialised array that the garbage collector does not move.</summary>
