@@ -24,6 +24,7 @@ from .packages import find_package
 from .sources import Sources
 from .task import Task, Workload, require_module
 from .task_data import has_client_datasets
+from .task_methods import find_python_reason
 
 if TYPE_CHECKING:
     from torch import nn
@@ -112,7 +113,7 @@ class Program:
             "algorithms": self._kinds(
                 Algorithm, lambda name, kind: dict(options=options.of_attributes(name, kind), vectors=vectors(kind), passes=int(kind.passes))
             ),
-            "tasks": self._kinds(Task, lambda name, kind: dict(options=options.of_attributes(name, kind))),
+            "tasks": self._kinds(Task, lambda name, kind: dict(options=options.of_attributes(name, kind), python_reason=find_python_reason(kind))),
             "clients": [*self._kinds(Client, lambda name, kind: dict(options=options.of_attributes(name, kind))), *self._flower_clients()],
         }
 

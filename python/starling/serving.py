@@ -83,6 +83,7 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena) -> 
     if sys.modules.get("torch") is None:
         return [clients, StateCheck(connection, arena, clients)]
     from .algorithm_worker import AlgorithmWorker
+    from .native_task import NativeTask
     from .native_worker import NativeWorker
     from .saved_check import SavedCheck
     from .worker import Worker
@@ -91,4 +92,4 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena) -> 
     arena.on_resize = worker.place
     algorithms = AlgorithmWorker(program, connection, worker)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
-    return [clients, worker, worker.gpu, algorithms, NativeWorker(worker), *checks]
+    return [clients, worker, worker.gpu, algorithms, NativeWorker(worker), NativeTask(worker), *checks]

@@ -87,6 +87,19 @@ class TaskMethods:
         return False
 
 
+def find_python_reason(kind: type) -> Optional[str]:
+    """Return why the class of a task rules out the native kernels, or None if its model and data decide."""
+    for name in "collate", "loss", "weight", "outputs", "metrics":
+        if getattr(kind, name) is not getattr(Task, name):
+            return f"it defines {name}"
+    for name in _ARGUMENTS:
+        if inspect.isfunction(getattr(kind, name, None)):
+            return f"it defines {name}"
+    if isinstance(getattr(kind, "state", None), (list, tuple)):
+        return "it declares a state"
+    return None
+
+
 # A property is not evaluated, and a class such as torch.optim.Adam is not a method.
 def _is_method(task: Task, name: str) -> bool:
     value = inspect.getattr_static(task, name, None)

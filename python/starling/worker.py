@@ -225,6 +225,13 @@ class Worker:
             network.buffers.write(self._buffers())
         return self._samples(rows)[:2]
 
+    def find_sample_buffers(self, rows: int, shape: List[int]) -> Tuple[Tensor, Tensor, Tensor]:
+        """Returns a task's references in shared memory, and the room after them for the inputs and the int32 labels."""
+        fields = self._samples(rows)[0]
+        at = self._arena.vectors * self.dim + self.own.buffers.dim + fields.numel()
+        inputs = self._part(at, rows * math.prod(shape)).view(rows, *shape)
+        return fields, inputs, self._part(at + inputs.numel(), rows, torch.int32)
+
     def load(self, name: Optional[List[int]]) -> None:
         """On a GPU, sets the parameters to the named vector, which ends with the buffers, or else to those in shared memory."""
         x = self.vector(0) if name is None else self.gpu.view(name)

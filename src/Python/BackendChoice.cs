@@ -8,7 +8,7 @@ namespace Starling.Python;
 /// <param name="definition">The class or function.</param>
 internal sealed class BackendChoice(PythonProgram program, PythonDefinition definition)
 {
-    // The runs of a study share one translation, because it does not depend on the seed.
+    // The runs of a study share the translation of a module, because it does not depend on the seed.
     private readonly ConcurrentDictionary<Request, Lazy<Translation>> _translations = [];
 
     /// <summary><c>cpu_backend</c>, unless the class has its own argument of that name.</summary>
@@ -26,11 +26,15 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         var wanted = Keys.Count > 0 ? module.Options.TextOrNull(ModuleKeys.CpuBackend.Name) : null;
         if (wanted is null && task.Context.KeepsPython)
             return inPython;
+
+        // The key says what computes a task on the CPU. A server with GPUs still trains it there.
+        if (task.Context.StoredGraph is { } stored)
+            return model.Gpus.Count > 0 ? inPython : AddNotes(TranslatedTask.Create(program, model, inPython, stored, task), module);
         var reason = wanted == ModuleKeys.Python ? "model.cpu_backend is python" : FindObstacle(model, task);
         if (reason is null && TryTranslate(model, inPython, task, out reason) is { } native)
         {
             program.Pool.EndIdleWorkersSoon();
-            return native with { Module = native.Module! with { Notes = [.. native.Module.Notes, .. module.Notes] } };
+            return AddNotes(native, module);
         }
 
         if (wanted == ModuleKeys.Native)
@@ -42,12 +46,17 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         return inPython with { Module = module with { Fallback = $"{definition.Name} runs in Python, because {reason}." } };
     }
 
+    private static Architecture AddNotes(Architecture native, PlugInModule inPython) =>
+        native with { Module = native.Module! with { Notes = [.. native.Module.Notes, .. inPython.Notes] } };
+
     private string? FindObstacle(PythonModel model, ModelTask task)
     {
         if (Keys.Count == 0)
             return "its own argument cpu_backend hides the key with which a run records the translation";
-        if (task.Context.PythonReason is { } reason)
+        if ((definition.PythonReason ?? task.Context.PythonReason) is { } reason)
             return reason;
+        if (model.IsTask && (task.Context.HasExternalClients || task.Input.Task is not { IsEvaluated: true }))
+            return "it is trained by external clients";
         if (task.Context.IsSubmitted)
             return "the submission lacks its graph, which `starling submit` sends";
         if (model.Gpus.Count > 0)
@@ -61,7 +70,10 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
     {
         var smallestBatch = inPython.HasBatchNorm ? 2 : 1;
         var largestBatch = Math.Max(smallestBatch, task.Context.LargestBatch);
-        var request = new Request(model, smallestBatch, largestBatch, task.Context.FreezesBuffers);
+        var request = new Request(model, inPython.Parameters.Dim, smallestBatch, largestBatch, task.Context.FreezesBuffers)
+        {
+            Seed = model.IsTask ? task.Context.Seed : null,
+        };
         var cached = _translations.GetOrAdd(request, _ => new(() => Translate(request)));
         if (cached.IsValueCreated && cached.Value.Reason is not null)
         {
@@ -70,7 +82,8 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         }
 
         // The second worker imports PyTorch while the first one translates. After a fallback, its result is not awaited.
-        var start = Task.Run(() => DrawInitialValues(model, inPython, task.Context.Seed));
+        // The model of a task may be large, so it is created a second time only if it has been translated.
+        var start = model.IsTask ? null : Task.Run(() => DrawInitialValues(model, inPython, task.Context.Seed));
         try
         {
             var translation = cached.Value;
@@ -78,9 +91,10 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
             if (reason is not null)
                 return null;
             var options = inPython.Module!.Options;
-            var origin = DescribeOrigin(inPython.Module, task.Context);
-            var file = GraphFile.Create(origin, translation.Graph, translation.Constants, inPython, start.GetAwaiter().GetResult());
-            return TranslatedModel.Create(file, options, task);
+            var origin = DescribeOrigin(inPython.Module, task.Context) with { IsTask = model.IsTask };
+            var initial = start?.GetAwaiter().GetResult() ?? DrawInitialValues(model, inPython, task.Context.Seed);
+            var file = GraphFile.Create(origin, translation.Graph, translation.Constants, inPython, initial);
+            return model.IsTask ? TranslatedTask.Create(program, model, inPython, file, task) : TranslatedModel.Create(file, options, task);
         }
         catch (StarlingException e)
         {
@@ -100,8 +114,13 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
                 SafeTensorsWriter.Write(buffers.Path, model.GivenBuffers);
             var given = model.GivenBuffers.Count > 0 ? buffers.Path : null;
             int[] sizes = [request.SmallestBatch, request.LargestBatch];
-            var report = program.With(
-                null, process => process.Ask("translate", model.Description, model.Traits, given, sizes, request.Freezes, results.Path));
+            var report = program.With(model.IsTask ? model : null, process =>
+            {
+                if (!model.IsTask)
+                    return process.Ask("translate", model.Description, model.Traits, given, sizes, request.Freezes, results.Path);
+                process.Prepare(model, request.Dim, vectors: 2, others: 0);
+                return process.Ask("translate_task", model.Description, sizes, request.Freezes, results.Path);
+            });
             return Translation.Check(report, results.Path);
         }
         catch (Exception e) when (e is not OperationCanceledException)
@@ -133,5 +152,9 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
     private static string DescribeFailure(Exception failure) =>
         $"the translation failed ({failure.Message.Split('\n')[0].TrimEnd('.')})";
 
-    private sealed record Request(PythonModel Model, int SmallestBatch, int LargestBatch, bool Freezes);
+    private sealed record Request(PythonModel Model, int Dim, int SmallestBatch, int LargestBatch, bool Freezes)
+    {
+        /// <summary>The seed with which a task creates its module, or null for a plain module.</summary>
+        public ulong? Seed { get; init; }
+    }
 }

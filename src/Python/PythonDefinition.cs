@@ -42,6 +42,9 @@ internal sealed class PythonDefinition
     /// <summary>Whether it is a class that the file itself defines, rather than a function or an imported class.</summary>
     public bool IsOwnClass => Content.GetProperty("is_own_class").GetBoolean();
 
+    /// <summary>Why the class of a task rules out the native kernels, or null.</summary>
+    public string? PythonReason => Content.TryGetProperty("python_reason", out var reason) ? reason.GetString() : null;
+
     /// <summary>Reads a JSON list of strings.</summary>
     public static string[] Texts(JsonElement list) => [.. list.EnumerateArray().Select(item => item.GetString()!)];
 

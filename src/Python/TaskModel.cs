@@ -10,6 +10,8 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
 {
     private const string InPython = "keeps its samples in Python";
 
+    private readonly BackendChoice _backend = new(program, definition);
+
     /// <summary>The key with which a resolved experiment records the tensors that the run does not store.</summary>
     public static Option BaseHash { get; } = new(
         "base_sha256", OptionKind.Text, "Expected SHA-256 of the task's frozen tensors. A model with a different hash is rejected.")
@@ -22,7 +24,10 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
     /// <summary>The keys that every task has beside its own options.</summary>
     public static IReadOnlyList<Option> CommonKeys { get; } = [BaseHash, TaskMethods.Key];
 
-    public ModelKind Kind => KindOf(definition, [.. definition.Options, .. CommonKeys], Create, _ => { });
+    public ModelKind Kind => KindOf(definition, [.. definition.Options, .. CommonKeys, .. _backend.Keys], Create, _ => { }) with
+    {
+        PythonReason = definition.PythonReason,
+    };
 
     /// <summary>Returns the kind of a class that has its own samples.</summary>
     public static ModelKind KindOf(
@@ -64,7 +69,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         if (model.Methods.Length > 0)
             options = options.With(TaskMethods.Key.Name, new ValueList<string>(model.Methods));
         var start = PythonModule.Start(program, model, layout);
-        return program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
+        var inPython = program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
         {
             Layers = [.. model.Width > 0 ? [Layer.Representation] : (Layer[])[], .. report.ScoresClasses ? [Layer.Outputs] : (Layer[])[]],
             Buffers = [.. changing.Select(buffer => buffer with { IsSaved = true })],
@@ -78,6 +83,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
                 Recipe = model.Recipe,
             },
         });
+        return _backend.Choose(model, inPython, task);
     }
 
     private static TaskReport ReadReport(JsonElement found, int classes)

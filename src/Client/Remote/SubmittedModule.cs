@@ -35,6 +35,12 @@ internal static class SubmittedModule
             return null;
         }
 
+        if (backend is null && experiment.Catalogue.Models.Named(name).PythonReason is { } reason)
+        {
+            report($"{name} runs in Python, because {reason}.");
+            return null;
+        }
+
         try
         {
             var model = ExperimentSetup.LoadModel(experiment);

@@ -17,6 +17,8 @@ internal static class TranslatedModel
         var name = file.Origin.Kind;
         if (ModelDescription.IsBuiltIn(name) || file.Origin.Options.Any(option => IsBuiltInKey(option.Name)))
             throw new InputException($"{file.Source}: the module or one of its options has a built-in name; the file is damaged.");
+        if (file.Origin.IsTask)
+            return catalogue with { Models = [.. catalogue.Models.Select(kind => AddToTask(kind, file))] };
         Option[] keys = [.. file.Origin.Options.Select(option => option.ToOption()), ModuleKeys.Semantics, ModuleKeys.CpuBackend];
         var kind = new ModelKind(name, "A translated module.", keys, (options, task) => Create(file, options, task))
         {
@@ -49,6 +51,16 @@ internal static class TranslatedModel
                 Unused = file.Origin.Unused,
                 Recipe = file.Origin.Recipe,
             },
+        };
+    }
+
+    private static ModelKind AddToTask(ModelKind kind, GraphFile file)
+    {
+        if (!kind.IsTask || kind.Name != file.Origin.Kind)
+            return kind;
+        return kind with
+        {
+            Create = (options, task) => kind.Create(options, task with { Context = task.Context with { StoredGraph = file } }),
         };
     }
 

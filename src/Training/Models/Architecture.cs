@@ -162,6 +162,9 @@ public sealed record ModelKind(
     /// <summary>Whether it is a built-in layer graph, which Python workers can compute on a GPU. The default is false.</summary>
     internal bool IsBuiltInGraph { get; init; }
 
+    /// <summary>Why a class of a plug-in cannot be translated in any experiment, or null.</summary>
+    internal string? PythonReason { get; init; }
+
     /// <summary>Whether it is a Python task or client, which has its own samples and loss. The default is false.</summary>
     internal bool IsTask { get; init; }
 

@@ -94,17 +94,27 @@ internal sealed class GraphFile
         }
 
         var content = _content.Value;
-        if (content.Tensors.DistinctBy(tensor => tensor.Name).Count() != content.Tensors.Count)
-            throw new InputException($"{Source}: two tensors have the same name; the file is damaged.");
-        var byKind = content.Tensors.ToLookup(tensor => tensor.Name.StartsWith('#'));
-        var constants = byKind[true].ToDictionary(tensor => tensor.Name, tensor => tensor.Data.ToArray());
-        var graph = GraphReader.Read(content.Graph, constants, Source);
-        var model = GraphModel.Create(graph, task, MatchInitialValues([.. byKind[false]], graph.Layout));
+        var graph = ReadGraph();
+        SafeTensor[] initial = [.. content.Tensors.Where(tensor => !IsConstant(tensor))];
+        var model = GraphModel.Create(graph, task, MatchInitialValues(initial, graph.Layout));
         model = ModuleMetadata.AddTo(model, content.StateDict, Source, options);
         if (model.Buffers.Count != graph.BufferCount)
             throw new InputException($"{Source}: the graph and the state dict list different buffers; the file is damaged.");
         return model with { Graph = this };
     }
+
+    /// <summary>Reads and checks the graph with its constants.</summary>
+    /// <exception cref="InputException">The file is damaged.</exception>
+    public LayerGraph ReadGraph()
+    {
+        var content = _content.Value;
+        if (content.Tensors.DistinctBy(tensor => tensor.Name).Count() != content.Tensors.Count)
+            throw new InputException($"{Source}: two tensors have the same name; the file is damaged.");
+        var constants = content.Tensors.Where(IsConstant).ToDictionary(tensor => tensor.Name, tensor => tensor.Data.ToArray());
+        return GraphReader.Read(content.Graph, constants, Source);
+    }
+
+    private static bool IsConstant(SafeTensor tensor) => tensor.Name.StartsWith('#');
 
     private static Content ReadContent(string path) => new(
         SafeTensorsReader.ReadMetadata(path, GraphKey) ?? throw new InputException($"{path}: there is no graph; the file is damaged."),

@@ -16,7 +16,9 @@ internal static class GraphModel
     /// <exception cref="InputException">The graph does not fit the data.</exception>
     public static Architecture Create(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
     {
-        CheckData(graph, task);
+        // The worker of a task checks each sample when it reads it.
+        if (task.Input.Task is null)
+            CheckData(graph, task);
         var create = task.CreateInWorkers ?? (task.Target.UsesAutograd ? CreateOnLibtorch : CreateNative);
         var model = create(graph, task, initial);
         return model with

@@ -25,6 +25,9 @@ internal sealed partial record GraphOrigin(
     [System.Text.Json.Serialization.JsonPropertyOrder(-1)]
     public int Format { get; init; } = 1;
 
+    /// <summary>Whether the module belongs to a task, whose plug-in is still needed for the samples.</summary>
+    public bool IsTask { get; init; }
+
     /// <summary>Returns all settings of an experiment that the graph and the initial values depend on, except the data's shape.</summary>
     public static string DescribeSettings(IEnumerable<GraphOption> options, OptionValues values, ModuleContext context)
     {

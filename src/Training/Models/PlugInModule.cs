@@ -106,6 +106,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
     /// <summary>The value of <c>model.init</c>, or null if it names a file.</summary>
     public string? Initialisation { get; init; }
 
+    /// <summary>The graph file of a task that was translated when its run began, or null.</summary>
+    public GraphFile? StoredGraph { get; init; }
+
     /// <summary>The rules and findings of the experiment's workers.</summary>
     public Algorithms.Runtime.PlugInRun Run { get; init; } = new();
 

@@ -1,0 +1,119 @@
+"""The calls for a task whose module runs on the native kernels. The worker then only reads samples."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any, Dict, List, Optional, Tuple
+
+import numpy as np
+import torch
+from torch import Tensor
+from torch.utils.data import default_collate
+
+from . import seeds
+from .native_worker import translation_report
+from .task_data import Reference, references
+from .task_network import TaskNetwork
+from .task_trial import choose_samples
+from .worker import Worker
+
+_TRIAL_SAMPLES = 4
+
+
+class NativeTask:
+    """Translates the module of the worker's task, and writes its samples to shared memory."""
+
+    def __init__(self, worker: Worker) -> None:
+        self._worker = worker
+
+    def translate_task(
+        self, model: Dict[str, Any], batch_sizes: List[int], freezes: bool, path: str,
+    ) -> Dict[str, str]:
+        """Return a `translation_report` for a new copy of the module."""
+        with seeds.preserved():
+            samples = choose_samples(self._network, model["task"]["trial"], _TRIAL_SAMPLES)
+            if reason := self._find_obstacle(model, samples):
+                return {"reason": reason}
+            shape = self._network.data.samples(samples[:1])[0][0].shape
+            copy = self._worker.create_copy()
+            generator = torch.Generator().manual_seed(0)
+
+            # Values below 2 are valid indices, too.
+            def draw_samples(count: int) -> Tensor:
+                return 2 * torch.rand(count, *shape, generator=generator)
+
+            sizes = range(batch_sizes[0], batch_sizes[1] + 1)
+            report = translation_report(copy.module, copy.buffers, draw_samples, sizes, freezes, Path(path))
+        if "graph" in report and _evaluates_with_batch_statistics(report["graph"]):
+            return {"reason": "its BatchNorm layers use the statistics of each evaluation batch"}
+        return report
+
+    def read_samples(self, rows: int, shape: List[int], classes: int) -> None:
+        """Read the samples that shared memory refers to. Their inputs, and then their labels as int32, follow the references."""
+        network = self._network
+        fields, inputs, labels = self._worker.find_sample_buffers(rows, shape)
+        samples = references(fields)
+        for row, (reference, sample) in enumerate(zip(samples, network.data.samples(samples))):
+            if fault := _find_fault(network, reference, sample, tuple(shape), classes):
+                raise TypeError(
+                    f"{network.name} runs on the native kernels, but {fault}; set model.cpu_backend: python")
+            inputs[row] = sample[0].detach() if isinstance(sample[0], Tensor) else torch.tensor(sample[0])
+            labels[row] = int(sample[1])
+
+    @property
+    def _network(self) -> TaskNetwork:
+        assert isinstance(self._worker.own, TaskNetwork)
+        return self._worker.own
+
+    def _find_obstacle(self, model: Dict[str, Any], samples: List[Reference]) -> Optional[str]:
+        network = self._network
+        if network.methods:
+            return f"it defines {network.methods[0]}"
+        if callable(getattr(network.module, "loss", None)):
+            return "its module has its own loss"
+        if not all(p.requires_grad for p in network.module.parameters()):
+            return "it has frozen parameters"
+        if network.device.type != "cpu":
+            return f"its module is on {network.device}"
+        if model["loss"] != "cross_entropy":
+            return f"its loss is {model['loss']}, and not cross_entropy"
+        read = network.data.samples(samples)
+        shape = tuple(getattr(read[0][0], "shape", ())) if _is_pair(read[0]) else ()
+        for reference, sample in zip(samples, read):
+            if fault := _find_fault(network, reference, sample, shape, network.traits.outputs):
+                return fault
+        return None
+
+
+def _find_fault(network: TaskNetwork, reference: Reference, sample: Any, shape: Tuple[int, ...], classes: int) -> Optional[str]:
+    loader = network.data.loaders.get(reference.dataset)
+    if loader is not None and loader.collate is not default_collate:
+        return "its DataLoader has a collate_fn"
+    if not (_is_pair(sample) and _is_float32(sample[0]) and _is_integer(sample[1])):
+        return f"sample {reference.row} is not a pair of a float32 tensor and a class"
+    if tuple(sample[0].shape) != shape:
+        return f"sample {reference.row} has the shape {tuple(sample[0].shape)}, and not {shape}"
+    if not 0 <= int(sample[1]) < classes:
+        return f"sample {reference.row} has the label {int(sample[1])}, and its module has {classes} class scores"
+    return None
+
+
+def _is_pair(sample: Any) -> bool:
+    return isinstance(sample, (tuple, list)) and len(sample) == 2
+
+
+def _is_float32(value: Any) -> bool:
+    if isinstance(value, Tensor):
+        return value.dtype == torch.float32 and value.layout == torch.strided
+    return isinstance(value, np.ndarray) and value.dtype == np.float32
+
+
+def _is_integer(value: Any) -> bool:
+    if isinstance(value, Tensor):
+        return value.dim() == 0 and not value.is_floating_point() and not value.is_complex()
+    return isinstance(value, (int, np.integer))
+
+
+def _evaluates_with_batch_statistics(graph: str) -> bool:
+    return any(node.get("training") for node in json.loads(graph)["evaluation"]["nodes"])

@@ -1,0 +1,46 @@
+using System.Runtime.InteropServices;
+using Starling.Training.Graphs;
+
+namespace Starling.Python;
+
+/// <summary>Has a worker read the samples of a translated task.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="model">The task.</param>
+/// <param name="graph">Its module.</param>
+/// <param name="name">The name of its class.</param>
+internal sealed class TaskSampleReader(PythonProgram program, PythonModel model, LayerGraph graph, string name)
+{
+    private float[] _inputs = [];
+
+    public string Name => name;
+
+    /// <summary>Returns the <see cref="SampleReferences"/> of some samples.</summary>
+    public static float[] GatherReferences(Dataset data, ReadOnlySpan<int> rows)
+    {
+        var references = new float[rows.Length * SampleReferences.Width];
+        data.Gather(rows, references);
+        return references;
+    }
+
+    /// <summary>Returns the samples, which are valid until the next call.</summary>
+    /// <exception cref="StarlingException">The user's code failed, or a sample does not fit the graph.</exception>
+    public Dataset Read(float[] references)
+    {
+        var count = references.Length / SampleReferences.Width;
+        var length = checked(count * graph.Features);
+        if (_inputs.Length != length)
+            _inputs = new float[length];
+        var labels = new int[count];
+        program.With(model, process =>
+        {
+            process.Prepare(model, graph.ParameterDim, vectors: 2, others: (long)references.Length + length + count);
+            process.Write<float>(process.Samples, references);
+            process.Ask("read_samples", count, graph.Input, graph.Outputs);
+            var inputsAt = process.Samples + references.Length;
+            process.Read(inputsAt, _inputs);
+            process.Read(inputsAt + length, MemoryMarshal.Cast<int, float>(labels.AsSpan()));
+            return true;
+        });
+        return Dataset.OfFloats(_inputs, graph.Features, labels, graph.Outputs);
+    }
+}
