@@ -21,7 +21,8 @@ internal static class PlugInSetup
             Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving
                 : experiment.Bilevel is null ? BufferMode.Frozen
                 : BufferMode.Constant,
-            FreezesBuffers = experiment.Model.Buffers is { } buffers && (buffers["kind"] is "frozen" || buffers["freeze_after"] is not null),
+            FreezesBuffers = experiment.Model.Buffers is { } buffers
+                && (buffers["kind"] is "frozen" || buffers["freeze_after"] is not null),
 
             // The bound is rounded up so that the seeds of a study, whose partitions differ, can share a translation.
             LargestBatch = experiment.Local.BatchSize ?? (int)BitOperations.RoundUpToPowerOf2((uint)largestClient),

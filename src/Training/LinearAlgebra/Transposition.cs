@@ -147,10 +147,18 @@ internal static unsafe class Transposition
         (beta == 0 ? x * alpha : Vector128.FusedMultiplyAdd(x, Vector128.Create(alpha), Vector128.Load(to) * beta)).Store(to);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<float> ZipLow(Vector128<float> x, Vector128<float> y) =>
-        Sse.IsSupported ? Sse.UnpackLow(x, y) : AdvSimd.Arm64.ZipLow(x, y);
+    private static Vector128<float> ZipLow(Vector128<float> x, Vector128<float> y)
+    {
+        if (Sse.IsSupported)
+            return Sse.UnpackLow(x, y);
+        return AdvSimd.Arm64.IsSupported ? AdvSimd.Arm64.ZipLow(x, y) : Vector128.Create(x[0], y[0], x[1], y[1]);
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<float> ZipHigh(Vector128<float> x, Vector128<float> y) =>
-        Sse.IsSupported ? Sse.UnpackHigh(x, y) : AdvSimd.Arm64.ZipHigh(x, y);
+    private static Vector128<float> ZipHigh(Vector128<float> x, Vector128<float> y)
+    {
+        if (Sse.IsSupported)
+            return Sse.UnpackHigh(x, y);
+        return AdvSimd.Arm64.IsSupported ? AdvSimd.Arm64.ZipHigh(x, y) : Vector128.Create(x[2], y[2], x[3], y[3]);
+    }
 }

@@ -125,7 +125,7 @@ internal sealed class GraphFile
     {
         var byName = tensors.ToDictionary(tensor => tensor.Name);
         if (tensors.Length != layout.Slots.Count)
-            throw new InputException($"{Source}: it has {tensors.Length} tensors, but its graph {layout.Slots.Count}; the file is damaged.");
+            throw new InputException($"{Source}: the number of tensors is not that of the graph; the file is damaged.");
         List<InitialValues> initial = [];
         foreach (var slot in layout.Slots)
         {
