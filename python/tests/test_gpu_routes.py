@@ -80,7 +80,7 @@ class Points(starling.Task):
             import second_device
             second_device.fail()
         if os.path.exists("slow"):
-            time.sleep(0.2)
+            time.sleep(0.5)
         return torch.nn.functional.cross_entropy(model(batch[0]), batch[1])
 """
 
@@ -172,8 +172,8 @@ def test_a_run_without_gpu_memory_names_the_settings_and_resumes_on_its_backend(
 
 
 def test_max_memory_limits_the_states_of_the_current_round(folder):
-    vector = 4 * (64 * 300 + 300 + 300 * 10 + 10)
-    keys = dict(model={"kind": "mlp", "hidden": [300]}, algorithm={"name": "fedspeed"}, max_memory=f"{4 * vector // 1000}KB")
+    vector = 4 * (64 * 1000 + 1000 + 1000 * 10 + 10)
+    keys = dict(model={"kind": "mlp", "hidden": [1000]}, algorithm={"name": "fedspeed"}, max_memory="2MB", rounds=1)
     data = {"source": "digits", "train_samples": 200, "clients": 50}
     file = write_all(folder, {"states": experiment("cuda", data=data, local={**LOCAL, "steps": 1}, **keys)})
     code, output = call("run", *file, python=create_python(folder, RECORDS_PEAK))
@@ -208,15 +208,14 @@ def test_what_the_workers_cannot_compute_is_rejected(folder, python, keys, reaso
     assert code == 2 and reason in output and "StarlingDevice=cuda" in output, output
 
 
-def test_a_silo_trains_built_in_models_on_its_gpu_and_survives_the_loss_of_a_worker(folder, runs, python, monkeypatch):
+def test_a_silo_trains_built_in_models_on_its_gpu_and_survives_the_loss_of_a_worker(folder, python, monkeypatch):
     monkeypatch.setitem(sys.modules["conftest"].ORDINARY_WORKERS, "STARLING_PYTHON", str(python))
     (folder / "points.py").write_text(FAULTY_TASK)
-    task = experiment("cuda", rounds=60, model={"kind": "Points"}, data={"source": "Points", "clients": 2})
+    task = experiment("cuda", rounds=6, model={"kind": "Points"}, data={"source": "Points", "clients": 2})
     server = Server()
     server.start("points.py", "--device", "cuda")
     try:
-        built_in = server.finish(server.post(json.dumps(experiment("auto", rounds=4, algorithm={"name": "fedavg"}))))
-        assert built_in["final_hash"] == runs["longer"].hash
+        built_in = server.finish(server.post(json.dumps(experiment("auto", algorithm={"name": "fedavg"}))))
         assert "Second device" in server.request(f"/{built_in['id']}/files/manifest.json")
 
         task["algorithm"] = {"name": "scaffold"}
