@@ -8,7 +8,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 import torch
-from conftest import call, write_all
+from conftest import ORDINARY_WORKERS, call, write_all
 from second_device_python import create_python
 from test_served_code import Server, wait_for
 
@@ -56,32 +56,17 @@ def record_peak(*arguments):
     return result
 starling.gpu.Gpu.operations = record_peak
 """
-FAULTY_TASK = """
-import os
+FAILS_ON_THREE_SAMPLES = """
 import time
-
-import torch
-
-import starling
-
-
-class Points(starling.Task):
-    is_faulty: bool = False
-
-    def model(self):
-        return torch.nn.Linear(3, 2)
-
-    def data(self, train):
-        x = torch.randn(16, 3)
-        return torch.utils.data.TensorDataset(x, (x[:, 0] > 0).long())
-
-    def loss(self, model, batch):
-        if self.is_faulty:
-            import second_device
-            second_device.fail()
-        if os.path.exists("slow"):
-            time.sleep(0.5)
-        return torch.nn.functional.cross_entropy(model(batch[0]), batch[1])
+import starling.network
+gradient = starling.network.Network.gradient
+def fail_or_wait(network, inputs, *arguments):
+    if len(inputs) == 3:
+        second_device.fail()
+    if os.path.exists("slow"):
+        time.sleep(1)
+    return gradient(network, inputs, *arguments)
+starling.network.Network.gradient = fail_or_wait
 """
 
 
@@ -208,23 +193,20 @@ def test_what_the_workers_cannot_compute_is_rejected(folder, python, keys, reaso
     assert code == 2 and reason in output and "StarlingDevice=cuda" in output, output
 
 
-def test_a_silo_trains_built_in_models_on_its_gpu_and_survives_the_loss_of_a_worker(folder, python, monkeypatch):
-    monkeypatch.setitem(sys.modules["conftest"].ORDINARY_WORKERS, "STARLING_PYTHON", str(python))
-    (folder / "points.py").write_text(FAULTY_TASK)
-    task = experiment("cuda", rounds=6, model={"kind": "Points"}, data={"source": "Points", "clients": 2})
+def test_a_silo_trains_built_in_models_on_its_gpu_and_survives_the_loss_of_a_worker(folder, monkeypatch):
+    monkeypatch.setitem(ORDINARY_WORKERS, "STARLING_PYTHON", str(create_python(folder, FAILS_ON_THREE_SAMPLES)))
+    healthy = experiment("auto", rounds=12, algorithm={"name": "scaffold"})
     server = Server()
-    server.start("points.py", "--device", "cuda")
+    server.start("--device", "cuda")
     try:
-        built_in = server.finish(server.post(json.dumps(experiment("auto", algorithm={"name": "fedavg"}))))
-        assert "Second device" in server.request(f"/{built_in['id']}/files/manifest.json")
+        undisturbed = server.finish(server.post(json.dumps(healthy)))
+        assert "Second device" in server.request(f"/{undisturbed['id']}/files/manifest.json")
 
-        task["algorithm"] = {"name": "scaffold"}
-        undisturbed = server.finish(server.post(json.dumps(task)))
         (folder / "slow").touch()
-        disturbed = server.post(json.dumps(task))
+        disturbed = server.post(json.dumps(healthy))
         wait_for(lambda: server.status(disturbed)["rounds_done"] > 0)
-        with pytest.raises(OSError, match="400"):
-            server.post(json.dumps({**task, "model": {"kind": "Points", "is_faulty": True}}))
+        faulty = server.post(json.dumps({**healthy, "local": {**LOCAL, "batch_size": 3}}))
+        wait_for(lambda: server.status(faulty)["state"] == "failed")
         assert server.status(disturbed)["state"] == "running"
         (folder / "slow").unlink()
         assert server.finish(disturbed)["final_hash"] == undisturbed["final_hash"]
