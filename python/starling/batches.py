@@ -11,6 +11,7 @@ from typing import Any, Callable, Dict, List, Optional, Tuple
 import torch
 from torch import Tensor
 
+from .copying import upload
 from .object_state import SCALARS
 
 _MAX_CACHED_BYTES = 1 << 28
@@ -20,6 +21,8 @@ def move_batch(batch: Any, device: torch.device, parents: Tuple[int, ...] = ()) 
     """Return a batch with its tensors on a device. Containers are copied, because the dataset may own them."""
     if device.type == "cpu" or id(batch) in parents:
         return batch
+    if isinstance(batch, Tensor):
+        return upload(batch, device)
     # A dict with `__getattr__` may raise KeyError for an attribute of the instance.
     if callable(getattr(type(batch), "to", None)):
         return batch.to(device)

@@ -9,6 +9,7 @@ import torch
 from torch import Tensor, nn
 from torch.nn.modules.batchnorm import _BatchNorm
 
+from .copying import copy_all
 from .placement import are_equal
 
 
@@ -67,24 +68,32 @@ class Buffers:
         return self._module
 
     def read(self) -> Tensor:
-        """Return a copy of s. Raises TypeError if a buffer has another shape than before."""
+        """Return a copy of s in host memory. Raises TypeError if a buffer has another shape than before."""
+        return self.gather().cpu()
+
+    def gather(self) -> Tensor:
+        """Return a copy of s on the device of the buffers."""
         tensors = self.tensors
         for (key, tensor), shape in zip(tensors.items(), self._shapes):
             if tensor is None or tensor.shape != shape:
                 raise _resized(self._module, key)
         parts = [tensor.detach().reshape(-1).float() for tensor in tensors.values()]
-        return torch.cat([part.to(parts[0].device) for part in parts]).cpu() if parts else torch.empty(0)
+        return torch.cat([part.to(parts[0].device) for part in parts]) if parts else torch.empty(0)
 
     def write(self, s: Tensor) -> None:
         """Set the buffers to s."""
         # One transfer to a GPU is faster than one for each buffer.
         s = s.to(next(iter(self.tensors.values()), s).device)
+        targets = []
+        sources = []
         for (owner, name), values, shape in zip(self._places.values(), s.split_with_sizes(self._sizes), self._shapes):
             tensor = getattr(owner, name)
             # A module that assigns to a buffer may have attached it to a graph.
             if tensor.requires_grad and not isinstance(tensor, nn.Parameter):
                 tensor = owner._buffers[name] = tensor.detach()
-            tensor.data.copy_((values if tensor.is_floating_point() else values.round()).view(shape))
+            targets.append(tensor.data)
+            sources.append((values if tensor.is_floating_point() else values.round()).view(shape))
+        copy_all(targets, sources)
 
     def _freeze(self, owner: nn.Module, _: Any) -> None:
         if self.are_frozen or self._are_constant:

@@ -34,6 +34,7 @@ class Connection:
     def serve(self, handlers: Sequence[object], explain: Callable[[BaseException], str]) -> None:
         """Answer each call with the method of the same name, until the engine ends."""
         self._methods = {name: getattr(handler, name) for handler in handlers for name, value in vars(type(handler)).items() if callable(value)}
+        self._methods["sequence"] = self._dispatch_sequence
         with suppress(_EngineGone, BrokenPipeError):
             for line in iter(self._calls.readline, ""):
                 name, *arguments = json.loads(line)
@@ -56,6 +57,13 @@ class Connection:
         self._say(request)
         if not self._calls.readline():
             raise _EngineGone
+
+    # Several calls in one message save round trips. The answer is that of the last one.
+    def _dispatch_sequence(self, *calls: Sequence[Any]) -> Any:
+        answer = None
+        for name, *arguments in calls:
+            answer = self.dispatch(name, arguments)
+        return answer
 
     def _say(self, line: Any) -> None:
         self._answers.write(json.dumps(line) + "\n")

@@ -9,7 +9,7 @@ from typing import Any, Dict, List, Optional, Tuple
 import torch
 from torch import Tensor
 
-from . import vector_operations
+from . import notes, vector_operations
 from .connection import Arena
 from .shared_memory import SharedFile
 
@@ -50,9 +50,14 @@ class Gpu:
     def operations(self, queue: List[List[Any]]) -> Optional[int]:
         """Execute operations in order. Returns the bits of the last one's float64 result, if it has one."""
         result = None
-        with torch.no_grad():
-            for name, *arguments in queue:
-                result = self._execute(name, arguments)
+        try:
+            with torch.no_grad():
+                for name, *arguments in queue:
+                    result = self._execute(name, arguments)
+        except Exception:
+            # The engine must tell this from a failure of the call that follows in the same message.
+            notes.report("operations_failed")
+            raise
         return None if result is None else struct.unpack("q", struct.pack("d", result.item()))[0]
 
     def view(self, name: List[int]) -> Tensor:

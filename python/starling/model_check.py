@@ -80,7 +80,7 @@ class ModelCheck:
         )
 
     # Only a call's first gradient is watched.
-    def _watch_gradient(self, gradient: Callable[..., float], *arguments: Any, **keywords: Any) -> float:
+    def _watch_gradient(self, gradient: Callable[..., Tensor], *arguments: Any, **keywords: Any) -> Tensor:
         network = self._network
         setattr(network, "gradient", gradient)
         before = network.memory.flat.clone()

@@ -12,6 +12,7 @@ from torch import Tensor, nn
 
 from . import losses, seeds
 from .buffers import Buffers, restore_changed
+from .copying import upload
 from .losses import Loss
 from .placement import Placement
 from .task import logits_of
@@ -71,12 +72,12 @@ class Network:
     def batch(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
         """Convert samples for the module and the loss. Text becomes inputs and next tokens, both integers of shape (rows, context)."""
         if self._device is not None:
-            inputs, labels = inputs.to(self._device), labels.to(self._device)
+            inputs, labels = upload(inputs, self._device), upload(labels, self._device)
         if self.is_text:
             return inputs.long(), torch.cat([inputs[:, 1:], labels[:, None]], 1).long()
         return inputs, losses.LABELS[self.traits.labels](labels)
 
-    def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None) -> float:
+    def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None) -> Tensor:
         """Return the scaled sum of losses and store its gradient, adding that of the scaled `term(outputs, representation)` if given."""
         self.buffers.train()
         self._seed(inputs)
@@ -86,7 +87,7 @@ class Network:
         loss = self.loss(z, labels) * (scale if self.traits.is_sum else round(scale * len(inputs), 5))
         (loss + term(z, representation) * scale if term else loss).backward()  # type: ignore[no-untyped-call]
         self.memory.settle(after_backward=True)
-        return float(loss.item())
+        return loss.detach()
 
     def update_statistics(self, inputs: Tensor, is_first: bool) -> None:
         """Add a batch to the statistics of all BatchNorm layers."""

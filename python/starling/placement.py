@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import sys
-from typing import Any, Container, List, NamedTuple, Optional
+from typing import Any, Container, Dict, List, NamedTuple, Optional
 
 import torch
 from torch import Tensor, nn
+
+from .packed_copies import can_pack, pack_copies
 
 # Up to this many elements, a buffer is compared by value after each call. For a larger one, PyTorch's count of in-place changes is used.
 _COMPARED = 1 << 16
@@ -26,6 +28,14 @@ class _Buffer(NamedTuple):
             return now is not None and now._version != self.version
         return not are_equal(now, self.tensor if self.copy is None else self.copy)
 
+    def find_comparable(self) -> Optional[Tensor]:
+        """Return the buffer if it still has the shape, type and place of its copy."""
+        now = self.owner._buffers.get(self.name)
+        if now is None or self.copy is None:
+            return None
+        is_like = (now.shape, now.dtype, now.device, now.layout) == (self.copy.shape, self.copy.dtype, self.copy.device, self.copy.layout)
+        return now if is_like else None
+
 
 class Constants:
     """The buffers in a module's state dict that are not among the `changing` ones."""
@@ -38,18 +48,45 @@ class Constants:
             for name, tensor in part._buffers.items()
             if name not in part._non_persistent_buffers_set and _key(prefix, name) not in changing
         ]
+        # Numbers count from the end, so that the largest one belongs to the first buffer.
+        self._numbered = {len(self._buffers) - i: buffer for i, buffer in enumerate(self._buffers)}
+        self._on_device = {number: b.copy for number, b in self._numbered.items() if b.copy is not None and can_pack(b.copy)}
+        self._packed = pack_copies(self._on_device)
+        self.flag: Optional[Tensor] = None
+        """If it is set, a change on a device is not reported. This scalar then gets the buffer's number, unless it has one already."""
 
     def changed(self) -> Optional[str]:
         """Return the name of one that has changed, if any."""
-        return next((buffer.key for buffer in self._buffers if buffer.has_changed()), None)
+        on_device: Dict[int, Tensor] = {}
+        for number, buffer in self._numbered.items():
+            if number in self._on_device and (now := buffer.find_comparable()) is not None:
+                on_device[number] = now
+            elif buffer.has_changed():
+                return buffer.key
+            elif number in self._on_device:
+                on_device[number] = self._on_device[number]
+        for packed in self._packed:
+            found = packed.find_change(on_device)
+            if self.flag is not None:
+                self.flag.add_((self.flag == 0) * found.to(self.flag.device))
+            elif number := int(found):
+                return self._numbered[number].key
+        return None
 
     def check(self) -> None:
         """Raise TypeError if one has changed."""
         if key := self.changed():
-            raise TypeError(
-                f"{self._name}: training changes the buffer {key}, which a trial step did not change, so it is not aggregated; "
-                f'keep it constant, change a buffer of its layer in every training step, or declare it in a task with state = ["{key}"]'
-            )
+            raise self._create_error(key)
+
+    def reject(self, number: int) -> None:
+        """Raise the TypeError for the buffer whose number was in `flag`."""
+        raise self._create_error(self._numbered[number].key)
+
+    def _create_error(self, key: str) -> TypeError:
+        return TypeError(
+            f"{self._name}: training changes the buffer {key}, which a trial step did not change, so it is not aggregated; "
+            f'keep it constant, change a buffer of its layer in every training step, or declare it in a task with state = ["{key}"]'
+        )
 
 
 class Placement:

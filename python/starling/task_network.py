@@ -171,7 +171,7 @@ class TaskNetwork:
         seeds.seed_step(piece.samples[0].seed, 2)
         return self.task.outputs(self.module, piece.batch)
 
-    def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None, batch: Any = None) -> float:
+    def gradient(self, inputs: Tensor, labels: Tensor, scale: float, term: Optional[Loss] = None, batch: Any = None) -> Tensor:
         """
         Store the gradient of the mean loss, times n·scale, adding that of the scaled `term(outputs, representation)` if given.
         `batch` replaces the samples of `inputs`.
@@ -183,7 +183,8 @@ class TaskNetwork:
             pieces = self._cache.read((samples, may_split), lambda: list(self.split(samples, may_split)))
         else:
             pieces = [self.piece(samples, batch)]
-        total, value = sum(piece.weight for piece in pieces), 0.0
+        total = sum(piece.weight for piece in pieces)
+        losses = []
         if total == 0:
             self.memory.grad.zero_()
         for number, piece in enumerate(piece for piece in pieces if piece.weight > 0):
@@ -192,10 +193,10 @@ class TaskNetwork:
             if loss.requires_grad:
                 loss.backward()  # type: ignore[no-untyped-call]
             self.memory.collect(is_first=number == 0)
-            value += loss.item()
+            losses.append(loss.detach().double())
         self.memory.report_unused()
         self.constants.check()
-        return value
+        return sum(losses[1:], losses[0]) if losses else torch.zeros(())
 
     def update_statistics(self, inputs: Tensor, is_first: bool) -> None:
         """Add a batch to the statistics of all BatchNorm layers."""

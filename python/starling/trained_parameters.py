@@ -8,6 +8,7 @@ import torch
 from torch import Tensor, nn
 
 from . import notes
+from .copying import copy_all
 from .placement import Constants
 
 
@@ -32,20 +33,27 @@ class TrainedParameters:
 
     def push(self) -> None:
         """Set the parameters to `flat`, and clear their gradients."""
-        for p, values in zip(self.named.values(), self.flat.split_with_sizes(self._sizes)):
+        for p in self.named.values():
             p.grad = None
-            p.data.copy_(values.view(p.shape))
+        copy_all([p.data for p in self.named.values()], self._split(self.flat))
 
     def collect(self, is_first: bool) -> None:
         """Add the parameters' gradients to `grad`, or replace it if `is_first`, and clear them."""
         unused = [name for name, p in self.named.items() if p.grad is None]
         self._unused = unused if is_first else [name for name in self._unused if name in unused]
-        for p, into in zip(self.named.values(), self.grad.split_with_sizes(self._sizes)):
+        targets = []
+        gradients = []
+        for p, into in zip(self.named.values(), self._split(self.grad)):
             if p.grad is not None:
-                (into.copy_ if is_first else into.add_)((p.grad.to_dense() if p.grad.is_sparse else p.grad).reshape(-1).to(into))
+                targets.append(into)
+                gradients.append((p.grad.to_dense() if p.grad.is_sparse else p.grad).to(into))
             elif is_first:
                 into.zero_()
             p.grad = None
+        if is_first:
+            copy_all(targets, gradients)
+        elif targets:
+            torch._foreach_add_(targets, gradients)
 
     def report_unused(self) -> None:
         """Tell the engine which parameters have had no gradient since the first `collect` of this step."""
@@ -66,13 +74,16 @@ class TrainedParameters:
                 p.grad = None
             p.requires_grad_(id(p) in trained)
 
+    def _split(self, vector: Tensor) -> List[Tensor]:
+        return [values.view(p.shape) for p, values in zip(self.named.values(), vector.split_with_sizes(self._sizes))]
+
 
 class CopiedParameters(TrainedParameters):
     """Takes the place of `Placement` for a plain module on a GPU."""
 
     def __init__(self, module: nn.Module, changing: Container[str]) -> None:
         super().__init__(module)
-        self._constants = Constants(module, changing)
+        self.constants = Constants(module, changing)
 
     def load(self, x: Tensor, lend: bool = False) -> None:
         """Set the parameters to `x`."""
@@ -86,4 +97,4 @@ class CopiedParameters(TrainedParameters):
         """Set `grad` if `after_backward`. Raises TypeError if a constant buffer has changed."""
         if after_backward:
             self.collect(is_first=True)
-        self._constants.check()
+        self.constants.check()

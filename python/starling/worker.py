@@ -20,6 +20,7 @@ from torch import Tensor
 from . import samples, seeds, tensors
 from .connection import Arena, Connection
 from .gpu import Gpu
+from .gpu_step import compute_on_gpu, get_constants
 from .model_check import ModelCheck
 from .network import Network, Traits
 from .probe import Probe
@@ -121,8 +122,13 @@ class Worker:
         inputs, labels, end = self._samples(rows)
         return inputs, labels, self._part(end, count, torch.int32).long().to(inputs.device)
 
-    def gradient(self, rows: int, scale: float, are_frozen: bool, of_representation: Optional[bool] = None) -> bool:
-        """Computes the gradient. If a layer is given, asks the engine for the derivatives of an extra loss term on that layer."""
+    def gradient(
+        self, rows: int, scale: float, are_frozen: bool, of_representation: Optional[bool], on_gpu: Optional[Dict[str, Any]],
+    ) -> bool:
+        """
+        Computes the gradient. If a layer is given, asks the engine for the derivatives of an extra loss term on that layer. `on_gpu` names
+        vectors that replace those in shared memory.
+        """
         inputs, labels, end = self._samples(rows)
 
         def term(z: Tensor, representation: Tensor) -> Tensor:
@@ -131,10 +137,23 @@ class Worker:
             self._connection.ask("slopes")
             return values.dot(shared).to(z.device)
 
+        def compute() -> Tensor:
+            return self.own.gradient(inputs, labels, scale, None if of_representation is None else term)
+
+        if on_gpu is not None:
+            if self.own.buffers.dim:
+                self.own.buffers.are_frozen = are_frozen
+            return compute_on_gpu(self.own, self.gpu, on_gpu, compute)
         self._load_buffers(are_frozen)
-        loss = self.own.gradient(inputs, labels, scale, None if of_representation is None else term)
+        loss = compute()
         self._store_buffers()
+        if self.gpu.device is not None:
+            self.vector(1).copy_(self.own.memory.grad)
         return math.isfinite(loss)
+
+    def reject_buffer(self, number: int) -> None:
+        """Raises the error for a constant buffer that a client's flags report as changed."""
+        get_constants(self.own).reject(number)
 
     def statistics(self, rows: int, is_first: bool) -> None:
         self._load_buffers()
@@ -238,13 +257,6 @@ class Worker:
         self.own.memory.load(x[:self.dim])
         if len(x) > self.dim:
             self._buffers().copy_(x[self.dim:])
-
-    def store(self, name: Optional[List[int]]) -> None:
-        """On a GPU, copies the gradient to the named vector, followed by the buffers, or else to shared memory."""
-        g = self.vector(1) if name is None else self.gpu.view(name)
-        g[:self.dim].copy_(self.own.memory.grad)
-        if len(g) > self.dim:
-            g[self.dim:].copy_(self._buffers())
 
     # A tensor of its own: of a slice, autograd would take a gradient that is written for a changed input.
     def vector(self, place: int) -> Tensor:

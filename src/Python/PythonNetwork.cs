@@ -16,6 +16,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private const int EvaluatedNumbers = 1 << 21;
 
     private readonly LoadedSamples _samples = new(model.Features);
+    private readonly GpuChecks _checks = new(program, model, dim);
     private bool _areBuffersFrozen;
     private SampleDraws? _draws;
 
@@ -46,17 +47,16 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     public void Gradient(Vector x, float scale, bool accumulate, LayerTerm? term, Vector into) => RequireFinite(process =>
     {
         var values = term is null ? [] : RoomFor(term.Layer);
-        var end = Send(process, x, _samples, values.Length);
-        SendStep(process, _draws);
-        var answer = term is null
-            ? process.Ask("gradient", _samples.Count, scale, _areBuffersFrozen)
-            : process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, _areBuffersFrozen, term.Layer == Layer.Representation);
-        if (!answer.GetBoolean())
-            return false;
         using var scope = new VectorScope();
         var g = accumulate ? into.Empty() : into;
-        if (process.GpuVectors is { } vectors)
-            process.Ask("store", [vectors.NameOf(g.Storage)]);
+        var onGpu = x.Storage is WorkerStorage ? _checks.DescribeGradient(process.GpuVectors!, x, g) : null;
+        var end = Send(process, onGpu is null ? x : null, _samples, values.Length);
+        SendStep(process, _draws);
+        bool? ofRepresentation = term is null ? null : term.Layer == Layer.Representation;
+        var answer = process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, _areBuffersFrozen, ofRepresentation, onGpu);
+        GC.KeepAlive(x);
+        if (!answer.GetBoolean())
+            return false;
         if (g.Storage is FlatStorage)
         {
             process.Read(dim, g.Writable[..dim]);
@@ -73,6 +73,9 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             process.Write<float>(end, term!.Slopes(values, _samples.Batch.Labels));
         }
     });
+
+    /// <inheritdoc/>
+    public T RunCall<T>(LocalContext ctx, Func<T> work) => _checks.DeferDuring(ctx, work);
 
     /// <inheritdoc/>
     public void FreezeBuffers(bool areFrozen) => _areBuffersFrozen = areFrozen;
@@ -206,7 +209,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private void SendStep(PythonProcess process, SampleDraws? draws)
     {
         if (model.ReadsStep)
-            process.Ask("set_step", draws is { Key: var key, Step: var step } ? [key.Round, key.Client, step - 1] : []);
+            process.Defer("set_step", draws is { Key: var key, Step: var step } ? [key.Round, key.Client, step - 1] : []);
     }
 
     // The columns are those of TaskEvaluation.compute_table in Python.
@@ -243,17 +246,17 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             throw new NotFiniteNumberException("The loss is not finite.");
     }
 
-    // Returns the place behind the samples, where there is room for the outputs.
-    private long Send(PythonProcess process, Vector x, LoadedSamples samples, int outputs)
+    // Returns the place behind the samples, where there is room for the outputs. x is null if the call itself names it.
+    private long Send(PythonProcess process, Vector? x, LoadedSamples samples, int outputs)
     {
         process.Prepare(model, dim, vectors: 2, (samples.Count * (model.Features + 1L)) + outputs);
-        if (x.Storage is FlatStorage)
+        if (x?.Storage is FlatStorage)
         {
             process.Write(0, x.Values[..dim]);
             process.Write(process.Buffers, x.Values[dim..]);
         }
 
-        if (process.GpuVectors is { } vectors)
+        if (x is not null && process.GpuVectors is { } vectors)
             process.Ask("load", [vectors.NameOf(x.Storage)]);
         GC.KeepAlive(x);
         process.Write(process.Samples, samples.Inputs);

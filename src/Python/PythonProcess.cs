@@ -18,6 +18,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     private volatile bool _isRetired;
     private PythonRule? _algorithm;
     private (long Done, TimeSpan Duration) _creation;
+    private List<object?[]> _deferred = [];
 
     /// <summary>The index of its GPU, or null if it computes on the CPU.</summary>
     public int? Gpu => gpu;
@@ -84,10 +85,14 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     /// <param name="serve">Does it.</param>
     public JsonElement Ask(Action<JsonElement> serve, string name, params object?[] arguments)
     {
-        GpuVectors?.Flush();
-        var wrapped = Run?.WrapIfDue(name, arguments, _dim);
-        return Exchange(serve, wrapped is null ? name : "checked", wrapped ?? arguments);
+        var calls = _deferred;
+        _deferred = [];
+        calls.Add(Run?.WrapIfDue(name, arguments, _dim) is { } wrapped ? ["checked", .. wrapped] : [name, .. arguments]);
+        return GpuVectors?.SendQueueWith(calls, serve) ?? this.ExchangeAll(calls, serve);
     }
+
+    /// <summary>Makes a call, whose answer is not needed, in the same message as the next one.</summary>
+    public void Defer(string name, params object?[] arguments) => _deferred.Add([name, .. arguments]);
 
     /// <summary>Makes a call without sending the queued vector operations first.</summary>
     public JsonElement Exchange(Action<JsonElement> serve, string name, object?[] arguments)
@@ -259,6 +264,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     {
         OnFindings?.Invoke(findings);
         BusyTime -= GpuLoad.ReadWaitingTime(findings);
+        GpuVectors?.NoticeFailure(findings);
         foreach (var note in Run?.Record(findings) ?? [])
             Exchange(_ => { }, "show_note", [note]);
         if (Run?.Fault is { } fault)

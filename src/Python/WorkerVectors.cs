@@ -1,9 +1,10 @@
 using System.Globalization;
+using System.Text.Json;
 
 namespace Starling.Python;
 
 /// <summary>
-/// The vectors on the GPU of one worker. Their operations are queued by any thread, and are sent before the next call of that worker.
+/// The vectors on the GPU of one worker. Their operations are queued by any thread, and are sent with the next call of that worker.
 /// </summary>
 /// <param name="process">The worker.</param>
 /// <param name="workers">Lends it.</param>
@@ -17,6 +18,7 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     private readonly Lock _lock = new();
     private List<object?[]> _queue = [];
     private SharedMemory? _transfer;
+    private bool _hasFailed;
     private long _lastId, _numbers, _collectAt = Slack;
 
     /// <summary>Whether any vector is allocated.</summary>
@@ -94,8 +96,28 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
         }
     }
 
-    /// <summary>Sends the queue. The caller must hold the worker.</summary>
-    public void Flush() => Flush(last: null, operands: null);
+    /// <summary>Sends the queue and some calls in one message, and returns the last answer. The caller must hold the worker.</summary>
+    public JsonElement SendQueueWith(List<object?[]> calls, Action<JsonElement> serve)
+    {
+        if (TakeQueue() is [_, ..] queue)
+            calls.Insert(0, ["operations", queue]);
+        try
+        {
+            return process.ExchangeAll(calls, serve);
+        }
+        catch (StarlingException e) when (_hasFailed && IsOutOfMemory(e))
+        {
+            throw ExplainOutOfMemory(e);
+        }
+    }
+
+    /// <summary>Retires the worker if the findings of an answer say that it has not executed the whole queue.</summary>
+    public void NoticeFailure(JsonElement findings)
+    {
+        _hasFailed |= findings.EnumerateArray().Any(finding => finding[0].ValueEquals("operations_failed"));
+        if (_hasFailed)
+            process.Retire();
+    }
 
     /// <summary>Returns the name by which the worker knows a vector, or null for one in host memory.</summary>
     /// <exception cref="StarlingException">The vector belongs to a worker that has ended.</exception>
@@ -113,26 +135,38 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
 
     private SharedMemory Transfer => _transfer ??= process.Map("transfer_area", TransferLength);
 
-    private long? Flush(object?[]? last, object? operands)
+    private static bool IsOutOfMemory(StarlingException e) => e.Message.Contains("out of memory", StringComparison.Ordinal);
+
+    private static StarlingException ExplainOutOfMemory(StarlingException e) =>
+        new($"{e.Message} The states of clients are on the GPU too; max_memory limits them.", e);
+
+    private List<object?[]> TakeQueue()
     {
-        List<object?[]> queue;
         lock (_lock)
-            (queue, _queue) = (_queue, []);
-        if (last is not null)
-            queue.Add(last);
+        {
+            var queue = _queue;
+            _queue = [];
+            return queue;
+        }
+    }
+
+    private long? Flush(object?[] last, object operands)
+    {
+        var queue = TakeQueue();
+        queue.Add(last);
         try
         {
-            var answer = queue.Count == 0 ? default : process.Exchange(_ => { }, "operations", [queue]);
+            var answer = process.Exchange(_ => { }, "operations", [queue]);
             GC.KeepAlive(operands);
-            return answer.ValueKind == System.Text.Json.JsonValueKind.Number ? answer.GetInt64() : null;
+            return answer.ValueKind == JsonValueKind.Number ? answer.GetInt64() : null;
         }
         catch (StarlingException e)
         {
             // The rest of the queue was not executed, so no vector of this worker can be trusted.
             process.Retire();
-            if (!e.Message.Contains("out of memory", StringComparison.Ordinal))
+            if (!IsOutOfMemory(e))
                 throw;
-            throw new StarlingException($"{e.Message} The states of clients are on the GPU too; max_memory limits them.", e);
+            throw ExplainOutOfMemory(e);
         }
     }
 

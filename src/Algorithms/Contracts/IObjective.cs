@@ -69,6 +69,13 @@ public interface IObjective
     internal void Gradient(Vector x, Batch batch, Perturbation how, RandomStream random, Vector into) =>
         throw new NotSupportedException("This objective does not support adversarial examples.");
 
+    /// <summary>
+    /// Runs one call of an algorithm for a client or node. A GPU may leave the checks of its losses until the end, and then sets
+    /// <see cref="LocalContext.Steps"/> to the step that failed.
+    /// </summary>
+    /// <exception cref="NotFiniteNumberException">A loss was infinite or NaN.</exception>
+    internal T RunCall<T>(LocalContext ctx, Func<T> work) => work();
+
     /// <summary>Returns the mean loss on a batch.</summary>
     double Loss(Vector x, Batch batch);
 

@@ -9,15 +9,28 @@ namespace Starling.Algorithms.Parts;
 /// <param name="round">Round, 1-based.</param>
 internal sealed class LocalBuffers(ModelBuffers layout, Vector model, int round)
 {
+    private readonly float[] _values = layout.Read(model);
     private float[]? _first;
+
+    // With vectors on a device, s stays there from step to step. If it is set, it is newer than _values or equal to them.
+    private VectorStorage? _onDevice;
 
     public ModelBuffers Layout => layout;
 
-    /// <summary>s, shape (b).</summary>
-    public float[] Values { get; } = layout.Read(model);
+    /// <summary>s in host memory, shape (b). The caller may change it until the next gradient.</summary>
+    public float[] Values
+    {
+        get
+        {
+            _onDevice?.CopyToHost(_values);
+            _onDevice?.Recycle();
+            _onDevice = null;
+            return _values;
+        }
+    }
 
     /// <summary>s before the first gradient.</summary>
-    public float[] First => _first ?? Values;
+    public float[] First => _first ?? _values;
 
     /// <summary>Whether s stays as it is, and its layers compute in evaluation mode.</summary>
     public bool AreFrozen { get; } = layout.AreFrozenIn(round);
@@ -36,13 +49,38 @@ internal sealed class LocalBuffers(ModelBuffers layout, Vector model, int round)
         layout.Averaged.Put(averaged, Values);
     }
 
+    /// <summary>Sets the buffers of a whole model to s.</summary>
+    public void WriteTo(Vector whole)
+    {
+        if (whole.Storage is FlatStorage)
+        {
+            layout.Write(Values, whole);
+            return;
+        }
+
+        if (_onDevice is null)
+        {
+            _onDevice = whole.Storage.Allocate(layout.Dim);
+            _onDevice.CopyFromHost(_values);
+        }
+
+        var place = layout.SliceOf(whole);
+        place.Copy(_onDevice);
+        place.Recycle();
+    }
+
     /// <summary>Takes s from a gradient of the whole model, if that gradient moves it.</summary>
     public void Follow(Vector gradient)
     {
         if (MovesNext && !AreFrozen)
         {
-            _first ??= [.. Values];
-            layout.Read(gradient).CopyTo(Values, 0);
+            _first ??= [.. _values];
+            var moved = layout.SliceOf(gradient);
+            if (_onDevice is null)
+                moved.CopyToHost(_values);
+            else
+                _onDevice.Copy(moved);
+            moved.Recycle();
         }
 
         MovesNext = MovesAlways;

@@ -80,6 +80,9 @@ internal sealed class ModelBuffers
 
     public bool AreFrozenIn(int round) => round > LastMovingRound;
 
+    /// <summary>Returns the place of s in a whole model or its gradient. The caller recycles it.</summary>
+    public VectorStorage SliceOf(Vector model) => model.Storage.Slice(_offset, Dim);
+
     /// <summary>Returns a copy of s, shape (b), from a whole model or its gradient.</summary>
     public float[] Read(Vector model)
     {

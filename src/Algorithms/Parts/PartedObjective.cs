@@ -152,7 +152,10 @@ internal sealed class PartedObjective : IObjective, ILayers
         Layout.Shared.Put(x, _all);
         if (_personal is not null)
             Layout.Personal.Put(v ?? _personal.V, _all);
-        _buffers?.Layout.Write(s ?? _buffers.Values, _all);
+        if (s is null)
+            _buffers?.WriteTo(_all);
+        else
+            _buffers!.Layout.Write(s, _all);
         if (_parts.HasAdapters)
             _parts.Merge(_all, _whole);
         return _whole;

@@ -205,7 +205,8 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         try
         {
             var received = own ?? (ctx.InStep ? broadcast.Delta! : broadcast.Dense);
-            var (next, message) = Train(before, received, broadcast.Delta is null ? 0 : ctx.Round, f, upload, ctx);
+            var heldRound = broadcast.Delta is null ? 0 : ctx.Round;
+            var (next, message) = f.RunCall(ctx, () => Train(before, received, heldRound, f, upload, ctx));
             return new(next, next is null ? [] : _clients.Digest(next), upload.Finish(message), received.Length, ctx.Steps, ctx.Reports);
         }
         catch (NotFiniteNumberException)

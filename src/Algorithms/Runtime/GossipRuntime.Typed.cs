@@ -53,7 +53,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     public override SendReply Send(object? row, IObjective f, NodeTask task)
     {
         var before = (NodeRow<TNode>)(row ?? InitRow(task.Node));
-        return Guard(task, (ctx, scope) =>
+        return Guard(task, f, (ctx, scope) =>
         {
             Slots.Load(before.Slots, ctx);
             var (state, message) = _algorithm.Send(before.State, PartedObjective.Wrap(f, ctx), ctx);
@@ -80,7 +80,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     }
 
     public override MixReply Mix(object row, IReadOnlyList<Inbound<WireBuffer>> inbox, IObjective f, NodeTask task) =>
-        Guard(task, (ctx, scope) =>
+        Guard(task, f, (ctx, scope) =>
     {
         var decoded = new Inbound<TMessage>[inbox.Count];
         for (var i = 0; i < decoded.Length; i++)
@@ -103,7 +103,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
 
     private RandomKey KeyOf(NodeTask task) => new(Settings.Seed, task.Round, task.Phase, task.Node);
 
-    private TResult Guard<TResult>(NodeTask task, Func<LocalContext, VectorScope, TResult> work)
+    private TResult Guard<TResult>(NodeTask task, IObjective f, Func<LocalContext, VectorScope, TResult> work)
     {
         using var scope = new VectorScope();
         var ctx = new LocalContext(task.Round, Settings.Problem, KeyOf(task), Settings.Local, task.Cancellation)
@@ -113,7 +113,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         };
         try
         {
-            return work(ctx, scope);
+            return f.RunCall(ctx, () => work(ctx, scope));
         }
         catch (NotFiniteNumberException)
         {

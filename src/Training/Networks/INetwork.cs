@@ -32,6 +32,9 @@ public interface INetwork
     /// </summary>
     internal ReadOnlySpan<float> Read(Vector x, Layer layer) => throw new NotSupportedException("This network does not expose its layers.");
 
+    /// <inheritdoc cref="IObjective.RunCall"/>
+    internal T RunCall<T>(LocalContext ctx, Func<T> work) => work();
+
     /// <summary>Sets whether the following gradients use the model's changing buffers in evaluation mode.</summary>
     internal void FreezeBuffers(bool areFrozen)
     {

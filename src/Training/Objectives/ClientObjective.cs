@@ -131,6 +131,8 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         return new MeanLoss(network, samples, rows).Value(x) + (_regulariser?.Value(x) ?? 0);
     }
 
+    T IObjective.RunCall<T>(LocalContext ctx, Func<T> work) => network.RunCall(ctx, work);
+
     IObjective IObjective.Narrow(double width, double scale)
     {
         var (sub, networks) = (model.SubModels![width], _subNetworks.GetOrCreateValue(network));
