@@ -31,6 +31,7 @@ benchmarks.Add(ResNetBenchmark.Name, ResNetBenchmark.RunAsync);
 benchmarks.Add(SubModelBenchmark.Name, SubModelBenchmark.RunAsync);
 benchmarks.Add(PythonBenchmark.Name, PythonBenchmark.RunAsync);
 benchmarks.Add(TaskBenchmark.Name, TaskBenchmark.RunAsync);
+benchmarks.Add(ReadAheadBenchmark.Name, ReadAheadBenchmark.RunAsync);
 benchmarks.Add(PageBenchmark.Name, PageBenchmark.RunAsync);
 benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);

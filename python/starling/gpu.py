@@ -22,6 +22,8 @@ class Gpu:
     def __init__(self, arena: Arena) -> None:
         self.device: Optional[torch.device] = None
         self._arena = arena
+        self.wants_benchmark = False
+        """The plug-in's own `cudnn.benchmark`, which only a run with a `precision` follows."""
         self._vectors: Dict[int, Tensor] = {}
 
     def open_gpu(self) -> Tuple[Optional[str], Optional[str]]:
@@ -37,6 +39,7 @@ class Gpu:
             ones.mm(ones).sum().item()
         except RuntimeError as error:
             return None, f"{which} cannot run a kernel on it ({str(error).splitlines()[0]}); use another GPU"
+        self.wants_benchmark = bool(torch.backends.cudnn.benchmark)
         # Timings would choose the convolution algorithms.
         self.device, torch.backends.cudnn.benchmark = ones.device, False
         return f"{torch.cuda.get_device_name(0)}, CUDA {torch.version.cuda}", None

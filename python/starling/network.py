@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import math
 import zlib
 from contextlib import nullcontext
@@ -15,6 +16,7 @@ from .buffers import Buffers, restore_changed
 from .copying import upload
 from .losses import Loss
 from .placement import Placement
+from .precision_key import Autocast
 from .task import logits_of
 from .trained_parameters import CopiedParameters
 
@@ -43,12 +45,15 @@ class Network:
 
     def __init__(
         self, module: nn.Module, loss: str, shape: Sequence[int], outputs: int, traits: Traits = Traits(), is_earlier: bool = False,
-        has_constant_buffers: bool = False, device: Optional[torch.device] = None,
+        has_constant_buffers: bool = False, device: Optional[torch.device] = None, precision: Optional[str] = None,
     ) -> None:
         self.module, self.traits, self._device = module, traits, device
         self.shape, self.is_text = list(shape), loss == "next_token"
         self.has_own_loss = callable(getattr(module, "loss", None))
         self.loss: Loss = losses.scalar(getattr(module, "loss")) if self.has_own_loss else losses.LOSSES[loss]
+        self.autocast = Autocast(precision, device)
+        if self.autocast.is_enabled:
+            self.loss = functools.partial(self.autocast.call, self.loss)
         self._is_random = traits.draws_torch or any("dropout" in type(part).__name__.lower() for part in module.modules())
         self.width = 0      # of the representation, where the module returns one beside its outputs
         before = seeds.State()
@@ -132,8 +137,9 @@ class Network:
 
     def forward(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the outputs and the representation, or the outputs twice."""
-        z = logits_of(self.module(inputs))
-        return (z[0], z[1]) if self.width else (z, z)
+        z = logits_of(self.autocast.call(self.module, inputs))
+        outputs, representation = z if self.width else (z, z)
+        return (outputs.float(), representation.float()) if self.autocast.is_enabled else (outputs, representation)
 
     # What a module draws is a pure function of parameters and samples, too.
     def _seed(self, inputs: Tensor) -> None:

@@ -36,11 +36,16 @@ class Objective(Local):
 
     def batches(self) -> Iterator[Batch]:
         for batches in self._gathered() if self._rows else [[Batch(None, None, number) for number in range(len(self._sizes))]]:
+            self._announce(batches)
             for batch in batches:
                 self.steps += 1
                 self.count.add_step(self._sizes[batch.number])
                 self._moves_buffers = True
                 yield self._with_samples(batch)
+
+    def _announce(self, batches: List[Batch]) -> None:
+        if self._rows and isinstance(network := self._worker.own, TaskNetwork) and network.read_ahead.is_possible:
+            network.read_ahead.expect([sample for batch in batches for sample in references(batch.inputs)], is_new=True)
 
     def _with_samples(self, batch: Batch) -> Batch:
         if batch.labels is None or not isinstance(network := self._worker.own, TaskNetwork):
@@ -91,6 +96,8 @@ class Objective(Local):
         return network.memory.grad.to(y.device, copy=True)
 
     def model(self, x: Tensor) -> nn.Module:
+        if self._worker.own.autocast.is_enabled:
+            raise TypeError("precision: bfloat16 does not reach a loop around f.model; use f.gradient, or remove this key and use torch.autocast")
         self._model_calls += 1
         self._worker.own.memory.load(x, lend=True)
         self.count.watch(self._worker.own.module)

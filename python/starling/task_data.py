@@ -51,6 +51,11 @@ class TaskData:
         self._is_repeatable = True
         self.loaders: Dict[int, LoaderSettings] = {}
 
+    @property
+    def is_repeatable(self) -> bool:
+        """Whether a seed has always given the same sample, as far as fingerprints have been taken."""
+        return self._is_repeatable
+
     def dataset(self, number: int) -> Any:
         """Return a dataset, or None if the task has no such test samples."""
         if number not in self._datasets:

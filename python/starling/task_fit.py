@@ -11,7 +11,7 @@ from torch import Tensor, nn
 from . import notes, options, seeds
 from .task import Step
 from .task_data import Reference
-from .task_loader import BatchSource, Loader
+from .task_loader import BatchSource, Loader, read_ahead_of
 from .task_network import TaskNetwork
 
 
@@ -19,6 +19,7 @@ def train_client(network: TaskNetwork, samples: Sequence[Reference], source: Bat
     """Train from the network's parameters, and return the new ones, shape (d). `call` has one entry of `rates` for each local step."""
     network.step = Step(call["round"], call["client"])
     network.begin(training=True)
+    source = read_ahead_of(network, source, len(call["rates"]))
     loader = Loader(network, samples, call["batch_size"], len(call["rates"]), source)
     parameters = network.memory.named
     frozen = {name: parameters[name].requires_grad_(False).clone() for name in call["frozen"]}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Iterator, List, Sequence
+from typing import Any, Callable, Dict, Iterator, List, Sequence
 
 from torch.utils.data import Dataset
 
@@ -12,6 +12,8 @@ from .task_network import TaskNetwork
 
 BatchSource = Callable[[int], Sequence[Reference]]
 """Returns the samples of a batch, given its number from 0. The numbers continue from one pass over a loader to the next."""
+
+_BATCHES_AHEAD = 2
 
 
 class Samples(Dataset[Any]):
@@ -59,6 +61,22 @@ class Loader:
     def collate_fn(self, samples: List[Any]) -> Any:
         """Return the batch of some samples of `dataset`, without moving it to the device."""
         return self._network.collate(samples, self._first.dataset)
+
+
+def read_ahead_of(network: TaskNetwork, source: BatchSource, steps: int) -> BatchSource:
+    """Return a source that also announces the next batches of the first `steps`, so that loader processes can read them."""
+    announced: Dict[int, Sequence[Reference]] = {}
+    end = 0
+
+    def fetch_batch(number: int) -> Sequence[Reference]:
+        nonlocal end
+        while network.read_ahead.is_possible and end < min(steps, number + 1 + _BATCHES_AHEAD):
+            announced[end] = source(end)
+            network.read_ahead.expect(announced[end], is_new=end == 0)
+            end += 1
+        return announced.pop(number) if number in announced else source(number)
+
+    return fetch_batch
 
 
 def create_ordered_loader(network: TaskNetwork, samples: Sequence[Reference], batch_size: int) -> Loader:

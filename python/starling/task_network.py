@@ -15,6 +15,8 @@ from .batches import BatchCache, move_batch, split_for_evaluation
 from .buffers import Buffers
 from .losses import Loss
 from .placement import Constants
+from .precision_key import Autocast, under_autocast
+from .read_ahead import ReadAhead
 from .task import Step, Task, default_loss, default_outputs, forward, require_module
 from .task_data import FIELDS, Reference, TaskData, feed, find_target, references
 from .task_hooks import record_results
@@ -92,6 +94,8 @@ class TaskNetwork:
         self.traits = TaskTraits()
         self.step = Step()
         self._cache = BatchCache()
+        self.read_ahead = ReadAhead(*description.get("loaders", ()))
+        self.autocast = Autocast(description.get("precision"), self.device)
 
     def adopt(self, traits: TaskTraits) -> None:
         """Complete the network with the findings about it. Raises ValueError if they are those of another model."""
@@ -125,7 +129,7 @@ class TaskNetwork:
 
     def collated(self, samples: Sequence[Reference]) -> Any:
         """Read samples, and return their batch on the module's device."""
-        read = self.data.samples(samples)
+        read = self.read_ahead.read(self.data, samples)
         seeds.seed_step(samples[0].seed, 1)
         return move_batch(self.collate(read, samples[0].dataset), self.device)
 
@@ -145,6 +149,7 @@ class TaskNetwork:
             raise ValueError(f"{self.name}.weight returned {weight}; return a number >= 0")
         return Piece(samples, batch, weight)
 
+    @under_autocast
     def compute(self, piece: Piece, with_outputs: bool = False) -> Tuple[Tensor, Any]:
         """Return the mean loss, and the task's outputs if asked. Both see the same random numbers."""
         seeds.seed_step(piece.samples[0].seed, 2)
@@ -164,6 +169,7 @@ class TaskNetwork:
             raise TypeError(f"{self.name}.loss must return the mean loss as a tensor with one element")
         return loss.reshape(()), outputs
 
+    @under_autocast
     def outputs(self, piece: Piece) -> Any:
         """Return the task's outputs."""
         if self.traits.observes_scores:
@@ -213,6 +219,7 @@ class TaskNetwork:
             scores, representations = zip(*(split_outputs(self.outputs(piece)) for piece in self.split(references(inputs))))
         return torch.cat(scores), torch.cat(representations)
 
+    @under_autocast
     def metrics(self, piece: Piece, is_trial: bool = False) -> Dict[str, float]:
         """Return the task's own metrics."""
         seeds.seed_step(piece.samples[0].seed, 2)

@@ -47,6 +47,8 @@ class TaskProbe:
         self._unused: List[str] = []
         self._has_plain_inputs = True
         methods = TaskMethods(network.task, description["task"]["methods"])
+        if network.autocast.is_enabled and "fit" in methods.names:
+            raise TypeError(f"precision: {self._name} trains with its own fit; remove this key, and use torch.autocast around the loss in fit")
         is_recent = description["version"] >= 3
         self._state = DeclaredState(network.task if is_recent else None, network.module)
         self._is_rounded = False

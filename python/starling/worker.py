@@ -7,17 +7,19 @@ run must continue as it began.
 
 from __future__ import annotations
 
+import base64
 import gc
 import math
 import os
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import IO, Any, Dict, Iterator, List, Optional, Tuple, Union
 
+import numpy as np
 import torch
 from torch import Tensor
 
-from . import samples, seeds, tensors
+from . import precision_key, samples, seeds, tensors
 from .connection import Arena, Connection
 from .gpu import Gpu
 from .gpu_step import compute_on_gpu, get_constants
@@ -27,7 +29,7 @@ from .probe import Probe
 from .program import Program
 from .shared_memory import SharedFile
 from .task import Step
-from .task_data import Reference, references
+from .task_data import FIELDS, Reference, references
 from .task_evaluation import TaskEvaluation
 from .task_fit import train_client
 from .task_network import TaskNetwork, TaskTraits
@@ -42,6 +44,7 @@ class Worker:
         self._network: Union[Network, TaskNetwork, None] = None
         self.gpu, self.dim, self._has_given_buffers = Gpu(arena), 0, False
         self.check: Optional[ModelCheck] = None
+        self._precision_flags = ExitStack()
 
     @property
     def own(self) -> Union[Network, TaskNetwork]:
@@ -90,7 +93,12 @@ class Worker:
         self.vector(0).copy_(seeded.start)
         self._buffers().copy_((self.own if self._has_given_buffers else seeded).buffers.first)
 
+    def describe_precision(self) -> str:
+        """Returns the part of the kernel signature that a run with a `precision` has."""
+        return precision_key.describe_flags(self._description["precision"], self.gpu.device is not None)
+
     def without_model(self) -> None:
+        self._precision_flags.close()
         was_large, self._network = isinstance(self._network, TaskNetwork) or self.gpu.device is not None, None
         self.check = None
         if was_large:
@@ -186,13 +194,22 @@ class Worker:
         inputs, labels, end = self._samples(rows)
         self._load_buffers()
         assert isinstance(self.own, TaskNetwork)
-        table = TaskEvaluation(self.own, wanted, for_metrics).compute_table(references(inputs), labels).reshape(-1)
+        evaluated = references(inputs)
+        self.own.read_ahead.expect_unless_busy(evaluated)
+        table = TaskEvaluation(self.own, wanted, for_metrics).compute_table(evaluated, labels).reshape(-1)
         self._part(end, len(table)).copy_(table)
 
     def set_step(self, *position: Any) -> None:
         """Tells a task the round, client and local step of the next call. There are no arguments outside of local training."""
         assert isinstance(self.own, TaskNetwork)
         self.own.step = Step(*position)
+
+    def expect_samples(self, encoded: str, is_new: bool) -> None:
+        """Announces the references of a task's next batch. With `is_new`, it is the first one of a client or an evaluation."""
+        assert isinstance(self.own, TaskNetwork)
+        if self.own.read_ahead.is_possible:
+            fields = np.frombuffer(base64.b64decode(encoded), np.float32).reshape(-1, FIELDS)
+            self.own.read_ahead.expect(references(fields), is_new)
 
     def fit_task(self, rows: int, call: Dict[str, Any]) -> None:
         """Runs a task's own training on a client's samples, and writes the result to the second vector. The engine forms the batches."""
@@ -278,13 +295,16 @@ class Worker:
         if buffers is not None:
             module.load_state_dict(tensors.read(Path(buffers)), strict=False)
         shape, mode = told["image"] or [told["features"]], model["buffers"]
-        network = Network(module, model["loss"], shape, model["outputs"], traits, model["is_earlier"], mode == "constant", device)
+        network = Network(
+            module, model["loss"], shape, model["outputs"], traits, model["is_earlier"], mode == "constant", device, model.get("precision"))
         network.buffers.are_frozen = mode == "frozen"
         return network
 
     def _use(self, network: Union[Network, TaskNetwork], model: Dict[str, Any], check: Optional[ModelCheck] = None) -> None:
         self._network, self.dim = network, network.dim
         self._description = model
+        if precision := model.get("precision"):
+            self._precision_flags = precision_key.set_flags(precision, self.gpu.wants_benchmark)
         self.check = check or ModelCheck(network)
         self.check.variables.carried = set(network.buffers.tensors)
         if self.gpu.device is not None:

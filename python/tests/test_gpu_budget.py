@@ -89,22 +89,31 @@ def home(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def per_step(home):
-    """Returns a function that gives the increase of a counter for each further step of a client."""
+def runs(home):
     cases = [(kind, name, steps) for kind in KINDS for name in ALGORITHMS for steps in (1, 3)]
-    run_all(home, "net.py", {
+    experiments = {
         f"{kind}-{name}-{steps}": experiment(kind, f"{kind}-{name}-{steps}.log", steps, **ALGORITHMS[name]) for kind, name, steps in cases
-    })
+    }
+    for name, down in ("dense", {"kind": "none"}), ("sparse", {"kind": "top_k", "fraction": 0.1}):
+        experiments[name] = experiment("Work", f"{name}.log", 1, compression={"down": down})
+        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, compression={"down": down}, device="cpu")
+    return run_all(home, "net.py", experiments)
 
-    # Some rounds also check for hidden state or write interim results.
-    def count_cheapest_round(kind, name, steps, counter):
-        lines = (home / f"{kind}-{name}-{steps}.log").read_text().splitlines()
-        gradients = CLIENTS * steps * (2 if name in ("fedspeed", "dfedsam") else 1)
-        totals = [json.loads(line).get(counter, 0) for line in lines[-ROUNDS * gradients::gradients]]
-        return min(after - before for before, after in zip(totals, totals[1:]))
+
+# Some rounds also check for hidden state or write interim results.
+def count_cheapest_round(log, gradients, counter):
+    totals = [json.loads(line).get(counter, 0) for line in log.read_text().splitlines()[-ROUNDS * gradients::gradients]]
+    return min(after - before for before, after in zip(totals, totals[1:]))
+
+
+@pytest.fixture(scope="module")
+def per_step(home, runs):
+    """Returns a function that gives the increase of a counter for each further step of a client."""
 
     def count(kind, name, counter):
-        return (count_cheapest_round(kind, name, 3, counter) - count_cheapest_round(kind, name, 1, counter)) / (2 * CLIENTS)
+        gradients = CLIENTS * (2 if name in ("fedspeed", "dfedsam") else 1)
+        one, three = (count_cheapest_round(home / f"{kind}-{name}-{steps}.log", steps * gradients, counter) for steps in (1, 3))
+        return (three - one) / (2 * CLIENTS)
 
     return count
 
@@ -126,13 +135,20 @@ def test_a_sam_step_reads_its_batch_once(per_step, name):
     assert per_step("Work", name, "samples") == BATCH
 
 
+@pytest.mark.parametrize("name", ["dense", "sparse"])
+def test_a_broadcast_is_uploaded_once_for_all_clients(runs, home, name):
+    # The other uploads are the two tensors of each client's batch, and its update for the server.
+    assert count_cheapest_round(home / f"{name}.log", CLIENTS, "uploads") == 1 + 3 * CLIENTS
+    assert runs[name].hash == runs[f"{name}-cpu"].hash
+
+
 # No check of hidden state falls on the eleventh gradient, which is the third step of the second client.
 @pytest.mark.parametrize("kind, name", [("Net", "fedavg"), ("Work", "fedavg"), ("Work", "gossip")])
 def test_a_loss_that_is_not_finite_is_reported_with_its_step(home, kind, name):
     keys = dict(algorithm={"name": "dfedavgm"}, topology={"kind": "ring"}) if name == "gossip" else {}
     settings = experiment(kind, f"{kind}-{name}-loss.log", 8, {"fault": "loss", "bad_step": 11}, **keys)
     code, output = call("run", "net.py", *write_all(home, {"loss": settings}), cwd=home)
-    assert code == 1 and "the loss of client 1, round 1, step 3 is not finite" in output, output
+    assert code == 3 and "the loss of client 1, round 1, step 3 is not finite" in output, output
 
 
 @pytest.mark.parametrize("kind", KINDS)

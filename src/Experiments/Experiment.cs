@@ -49,6 +49,9 @@ public sealed record Experiment(
     OutputSection Output,
     long? MaxMemory)
 {
+    /// <summary><c>float32</c>, <c>tf32</c> or <c>bfloat16</c>, or null for the defaults of the model's backend.</summary>
+    public string? Precision { get; init; }
+
     /// <summary>The bilevel configuration, or null for a single-level problem.</summary>
     public BilevelSection? Bilevel { get; init; }
 

@@ -31,7 +31,9 @@ internal sealed class ModelWorkers(Func<int?, PythonProcess> start)
             {
                 cancellation.ThrowIfCancellationRequested();
                 var vacant = Array.FindIndex(places, place => CountWorkers(place, cancellation) < limit);
-                var process = _idle.Find(idle => places.Contains(idle.Gpu) && idle.Model == model)
+
+                // The last one is probably the caller's previous process, whose loaders have its next batch.
+                var process = _idle.FindLast(idle => places.Contains(idle.Gpu) && idle.Model == model)
                     ?? (vacant >= 0 ? null : _idle.Find(idle => places.Contains(idle.Gpu) && idle.MayChangeModel));
                 if (process is not null && _idle.Remove(process))
                     return RecordLoan(process, cancellation);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Starling.Python;
 
@@ -32,8 +33,14 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     /// <summary>The most processes that may hold it, if it is a task.</summary>
     public int Workers => task.Context.Workers;
 
+    /// <summary>The experiment's <c>precision</c>, or null.</summary>
+    public string? Precision => task.Context.Precision;
+
+    /// <summary>The processes that may read a task's samples ahead, for each of its workers.</summary>
+    public LoaderCount Loaders => field ??= LoaderCount.Choose(Gpus.Count > 0 ? Gpus.Count : Workers, Gpus.Count > 0);
+
     /// <summary>What a worker needs in order to create the module.</summary>
-    public object Description => Describe(!IsTask ? null : new
+    public object Description => AddWorkerSettings(Describe(!IsTask ? null : new
     {
         seed = Seed,
         fingerprints = task.Input.Task?.Fingerprints ?? new Dictionary<int, string>(),
@@ -49,7 +56,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
             epochs = local.Epochs,
             drop_last = local.DropLast,
         },
-    });
+    }));
 
     /// <summary>As JSON, what creates the module again after the run.</summary>
     public string Recipe => JsonSerializer.Serialize(Describe(!IsTask ? null : new
@@ -63,7 +70,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     /// A text that is equal for models that compute the same. A task's seed is not in it, but the hash of its frozen tensors is, so that
     /// the seeds of a study share one pretrained model.
     /// </summary>
-    public string Text { get => field ??= JsonSerializer.Serialize(Describe(task.Input.Task?.Fingerprints)); private init; }
+    public string Text { get => field ??= JsonSerializer.Serialize(Describe(task.Input.Task?.Fingerprints)) + Precision; private init; }
 
     /// <summary>What a worker must know about the module's loss and its use of random numbers.</summary>
     public JsonElement Traits { get; private init; }
@@ -128,6 +135,16 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         NeedsWholeBatch = findings.GetProperty("whole_batch").GetBoolean(),
         NeedsWholeEvaluation = findings.GetProperty("whole_evaluation").GetBoolean(),
     };
+
+    // These are not part of the recipe, which is stored with the final model.
+    private JsonNode AddWorkerSettings(object description)
+    {
+        var node = JsonSerializer.SerializeToNode(description)!;
+        node["precision"] = Precision;
+        if (Form == ModelForm.Task)
+            node["loaders"] = new JsonArray(Loaders.Count, Loaders.IsForced);
+        return node;
+    }
 
     private object Describe(object? ofTask) => new
     {

@@ -19,6 +19,10 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
     private readonly GpuChecks _checks = new(program, model, dim);
     private bool _areBuffersFrozen;
     private SampleDraws? _draws;
+    private UpcomingBatches? _upcoming;
+
+    /// <inheritdoc/>
+    public bool ReadsAhead => model is { Form: ModelForm.Task, Loaders.Count: > 0 };
 
     /// <inheritdoc/>
     public int Capacity => model switch
@@ -52,6 +56,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         var onGpu = x.Storage is WorkerStorage ? _checks.DescribeGradient(process.GpuVectors!, x, g) : null;
         var end = Send(process, onGpu is null ? x : null, _samples, values.Length);
         SendStep(process, _draws);
+        _upcoming?.Announce(process, _samples.Inputs);
         bool? ofRepresentation = term is null ? null : term.Layer == Layer.Representation;
         var answer = process.Ask(_ => Slopes(), "gradient", _samples.Count, scale, _areBuffersFrozen, ofRepresentation, onGpu);
         GC.KeepAlive(x);
@@ -76,6 +81,9 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
 
     /// <inheritdoc/>
     public T RunCall<T>(LocalContext ctx, Func<T> work) => _checks.DeferDuring(ctx, work);
+
+    /// <inheritdoc/>
+    public void Expect(IReadOnlyList<SampleReferences> batches) => _upcoming = new(batches);
 
     /// <inheritdoc/>
     public void FreezeBuffers(bool areFrozen) => _areBuffersFrozen = areFrozen;
@@ -223,6 +231,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
             var end = Send(process, x, samples, table.Length);
             string[] wanted = into.IsLossOnly ? ["loss"] : ["loss", "accuracy", .. task.Metrics.Take(into.TaskMetrics.Length)];
             SendStep(process, draws);
+            _upcoming?.Announce(process, samples.Inputs);
             process.Ask("results", samples.Count, into.ForMetrics && task.ScoresClasses, wanted);
             process.Read(end, table);
             return true;

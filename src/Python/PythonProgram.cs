@@ -74,9 +74,7 @@ internal sealed class PythonProgram : IDisposable
     /// <exception cref="InputException">One of its GPUs cannot be used.</exception>
     public Architecture OnDevices(PythonModel model, Architecture architecture) => architecture with
     {
-        // Norms and inner products are summed in another order on a GPU.
-        Dependencies = model.Gpus.Count == 0 ? Signature
-            : $"{Signature}; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}",
+        Dependencies = Signature + DescribeGpus(model) + DescribePrecision(model, architecture.Layout.Dim - model.BufferDim),
         Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model.Gpus[0], values) : null,
         CheckSaved = (x, data) => new PythonNetwork(this, model, x.Length - model.BufferDim).CheckSaved(x, data),
         GpuIdleShare = model.Gpus.Count > 0 ? model.Load.IdleShare : null,
@@ -131,4 +129,19 @@ internal sealed class PythonProgram : IDisposable
             throw new InputException(e.Message);
         }
     }
+
+    // Norms and inner products are summed in another order on a GPU.
+    private string DescribeGpus(PythonModel model)
+    {
+        if (model.Gpus.Count == 0)
+            return "";
+        return $"; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}";
+    }
+
+    // The plug-in may set flags while it creates the model.
+    private string DescribePrecision(PythonModel model, int dim) => model.Precision is null ? "" : Checked(process =>
+    {
+        process.Prepare(model, dim, vectors: 2, others: 0);
+        return $"; {process.Ask("describe_precision").GetString()}";
+    }, model);
 }

@@ -31,6 +31,8 @@ internal sealed class WorkerStorage : VectorStorage
     /// <summary>How the worker finds the numbers: the ID of the tensor, the offset and the length.</summary>
     public long[] Name => [_tensor.Id, _offset, Length];
 
+    internal override object Device => Vectors;
+
     public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, Cancellation);
 
     public override void Recycle()

@@ -25,6 +25,9 @@ public sealed class WireBuffer
     /// <summary>Whether every vector in it has been found finite in this process, so that who opens it need not look again.</summary>
     internal bool IsKnownFinite { get; set; }
 
+    /// <summary>For a broadcast, keeps the vectors that have been decoded for a device; otherwise null.</summary>
+    internal DeviceCopies? DeviceCopies { get; set; }
+
     /// <summary>The bytes.</summary>
     public Span<byte> Bytes => MemoryMarshal.AsBytes(_words.Span)[..Length];
 
@@ -48,11 +51,14 @@ public sealed class WireBuffer
     {
         if (offset % 4 == 0 && like.Storage is FlatStorage)
             return new Vector(FlatStorage.View(_words, offset / 4, like.Length));
+        if (DeviceCopies?.TryCopy(this, offset, DenseEncoding.Instance, like) is { } copy)
+            return copy;
         var vector = like.Empty();
         var numbers = FloatPool.Rent(like.Length);
         Bytes.Slice(offset, 4 * like.Length).CopyTo(MemoryMarshal.AsBytes(numbers.Span));
         vector.Storage.CopyFromHost(numbers.Span);
         FloatPool.Return(numbers);
+        DeviceCopies?.Keep(this, offset, DenseEncoding.Instance, vector);
         return vector;
     }
 
@@ -62,6 +68,7 @@ public sealed class WireBuffer
     {
         if (_words.Array is null)
             throw new InvalidOperationException("The buffer has already been recycled.");
+        DeviceCopies?.Forget(this);
         (var words, _words) = (_words, default);
         FloatPool.Return(words);
     }

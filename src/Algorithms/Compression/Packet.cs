@@ -106,13 +106,16 @@ public sealed class Packet
 
     private Vector Decode(IEncoding encoding, Vector like)
     {
+        if (_buffer!.DeviceCopies?.TryCopy(_buffer, _offset, encoding, like) is { } copy)
+            return copy;
         var flat = new FlatStorage(like.Length);
-        encoding.Read(_buffer!.Bytes.Slice(_offset, _length), flat.Writable);
+        encoding.Read(_buffer.Bytes.Slice(_offset, _length), flat.Writable);
         if (like.Storage is FlatStorage)
             return new Vector(flat);
         var value = like.Empty();
         value.Storage.CopyFromHost(flat.Values);
         flat.Recycle();
+        _buffer.DeviceCopies?.Keep(_buffer, _offset, encoding, value);
         return value;
     }
 }

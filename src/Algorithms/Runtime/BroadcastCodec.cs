@@ -7,6 +7,8 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
     // An external client receives a message that the server has already selected.
     private readonly IPerClientBroadcast<TDown>? _perClient = settings.IsExternal ? null : options.PerClient as IPerClientBroadcast<TDown>;
 
+    private readonly DeviceCopies _deviceCopies = new();
+
     public Codec<TDown> Messages { get; } = new() { BufferBytes = settings.Problem.BufferBytes };
 
     /// <summary>Encodes a message. Its values are checked once here, so that no client has to check them.</summary>
@@ -64,6 +66,12 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
     public (TDown Message, Vector? Model) Decode(WireBuffer buffer, Vector? held, int round)
     {
         var x0 = settings.Problem.X0;
+        if (x0.Storage.Device is not null)
+        {
+            _deviceCopies.BeginRound(round);
+            buffer.DeviceCopies = _deviceCopies;
+        }
+
         var message = Messages.Decode(buffer, x0);
         if (options.OpensOwnPackets)
             return (message, null);

@@ -9,6 +9,9 @@ public abstract class VectorStorage
     /// <summary>Number of elements d.</summary>
     public abstract int Length { get; }
 
+    /// <summary>Equal for storages that can be combined on one device. Null in host memory.</summary>
+    internal virtual object? Device => null;
+
     /// <summary>A storage of the same kind with undefined content.</summary>
     /// <param name="length">Number of elements.</param>
     public abstract VectorStorage Allocate(int length);

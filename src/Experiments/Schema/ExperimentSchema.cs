@@ -62,6 +62,13 @@ internal static class ExperimentSchema
             PatternText = "auto, cpu, cuda, cuda:N or a list such as cuda:0,cuda:1",
             Default = "auto",
         },
+        new("precision", OptionKind.Word, "The arithmetic of a model in Python. float32 turns TF32 off, and bfloat16 is mixed precision.")
+        {
+            Words = ["float32", "tf32", "bfloat16"],
+            DefaultText = "the backend's own",
+            IsLater = true,
+            SubmissionVersion = 13,
+        },
         new(
             "parallelism", OptionKind.Integer,
             "Number of clients trained in parallel in this process. auto is one per core, but one in total for a Python task, and one "

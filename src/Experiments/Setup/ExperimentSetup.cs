@@ -168,6 +168,7 @@ public static class ExperimentSetup
         };
         var architecture = task.Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
         LayerCheck.Check(experiment, architecture);
+        PrecisionCheck.Check(experiment, architecture, target);
         if (model.Regulariser is not { } section)
             return architecture;
         var parameters = architecture.Parameters;

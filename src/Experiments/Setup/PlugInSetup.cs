@@ -32,6 +32,7 @@ internal static class PlugInSetup
             Initialisation = experiment.Model.Init.Word,
             Run = experiment.PlugInRun ?? new() { SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions) },
             Seed = experiment.Seed,
+            Precision = experiment.Precision,
             Local = experiment.Local,
             TaskMethods = TaskMethods.GetFixed(experiment),
             MayUseCudnn = GpuRoutes.IsBuiltInCnn(experiment) && experiment.Uses(Corrections.CudnnConvolutions),
@@ -99,6 +100,8 @@ internal static class PlugInSetup
             return $"the algorithm {algorithm} is written in Python and may call the module";
         if (AlgorithmSetup.ModelCount(experiment) > 1)
             return $"{algorithm} needs several sets of initial values";
+        if (experiment.Precision is { } precision and not "float32")
+            return $"the native kernels compute in float32, but precision is {precision}";
         return null;
     }
 }

@@ -30,6 +30,8 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
         return new TorchStorage(tensor(values, float32).to(device).clone());
     }
 
+    internal override object Device => (Tensor.device_type, Tensor.device_index);
+
     public override VectorStorage Allocate(int length)
     {
         var storage = new TorchStorage(empty(length, float32, Tensor.device));

@@ -16,7 +16,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
     /// <returns><paramref name="into"/>.</returns>
     public SampleResults Evaluate(Vector x, Dataset data, ReadOnlyMemory<int> rows, SampleResults into) =>
-        InPieces(rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start));
+        InPieces(data, rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start));
 
     /// <summary>Evaluates the named samples with their inputs moved against the model.</summary>
     /// <param name="x">Parameters, shape (d).</param>
@@ -27,7 +27,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <returns><paramref name="into"/>.</returns>
     /// <exception cref="NotFiniteNumberException">The loss is infinite or NaN.</exception>
     internal SampleResults Evaluate(Vector x, Dataset data, ReadOnlyMemory<int> rows, Perturbation how, SampleResults into) =>
-        InPieces(rows, into, (network, piece, start) =>
+        InPieces(data, rows, into, (network, piece, start) =>
         {
             network.Load(data, piece.Span);
             var moved = data.Subset(piece.Span).WithFeatures(network.Perturb(x, how, random: null).ToArray());
@@ -41,10 +41,11 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <param name="counts">The number of samples of each client.</param>
     /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
     internal SampleResults EvaluateClients(Vector x, Dataset data, ReadOnlyMemory<int> rows, int[] counts, SampleResults into) =>
-        InPieces(rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start), counts);
+        InPieces(data, rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start), counts);
 
     private SampleResults InPieces(
-        ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate, int[]? counts = null)
+        Dataset data, ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate,
+        int[]? counts = null)
     {
         var (size, pieces, end) = (networks[0].Capacity, new List<(int Start, int Length)>(), 0);
         foreach (var count in counts ?? [rows.Length])
@@ -54,6 +55,9 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
                 pieces.Add((start, Math.Min(size, end - start)));
         }
 
+        // With several threads, it is not known in advance which of them evaluates a piece.
+        if (networks is [{ ReadsAhead: true } only] && data.References is { } references)
+            only.Expect(pieces.ConvertAll(piece => references.InStep(rows.Slice(piece.Start, piece.Length).ToArray(), ofBatch: null)));
         ThreadTeam.Share(networks.Count, pieces.Count, (thread, i) =>
         {
             Cancellation.ThrowIfCancellationRequested();

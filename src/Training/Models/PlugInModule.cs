@@ -112,6 +112,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
     /// <summary>The rules and findings of the experiment's workers.</summary>
     public Algorithms.Runtime.PlugInRun Run { get; init; } = new();
 
+    /// <summary>The experiment's <c>precision</c>, or null.</summary>
+    public string? Precision { get; init; }
+
     /// <summary>The experiment's seed.</summary>
     public ulong Seed { get; init; }
 

@@ -9,6 +9,14 @@ public interface INetwork
     /// <summary>Maximum number of samples per gradient. It exceeds <see cref="Capacity"/> if splitting would change the gradient.</summary>
     internal int BatchCapacity => Capacity;
 
+    /// <summary>Whether it can read the samples of <see cref="Expect"/> while it computes.</summary>
+    internal bool ReadsAhead => false;
+
+    /// <summary>Names the batches that the following calls will probably use, in order. No result depends on it.</summary>
+    internal void Expect(IReadOnlyList<SampleReferences> batches)
+    {
+    }
+
     /// <summary>Loads the samples that the following calls operate on.</summary>
     /// <param name="data">The dataset. With image augmentation, each step passes a new dataset.</param>
     /// <param name="rows">Indices of at most <see cref="Capacity"/> samples.</param>

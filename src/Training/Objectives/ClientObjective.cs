@@ -131,7 +131,13 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         return new MeanLoss(network, samples, rows).Value(x) + (_regulariser?.Value(x) ?? 0);
     }
 
-    T IObjective.RunCall<T>(LocalContext ctx, Func<T> work) => network.RunCall(ctx, work);
+    T IObjective.RunCall<T>(LocalContext ctx, Func<T> work)
+    {
+        // A task with its own training loop asks for its batches itself.
+        if (network.ReadsAhead && !model.HasOwnTraining && _data.References is { } references)
+            network.Expect(ExpectedBatches.Draw(ctx, references, _samples.Span));
+        return network.RunCall(ctx, work);
+    }
 
     IObjective IObjective.Narrow(double width, double scale)
     {

@@ -1,0 +1,139 @@
+"""A fork of the worker that reads samples. It never calls anything of the task but its datasets. Only Linux has what it needs."""
+
+from __future__ import annotations
+
+import ctypes
+import gc
+import mmap
+import os
+import pickle
+import signal
+import socket
+import stat
+import sys
+import warnings
+import weakref
+from contextlib import suppress
+from typing import Any, List, Mapping, Optional
+
+from .dataset_watch import DatasetWatch
+from .sample_pickle import dump_samples
+from .shared_memory import SharedFile
+from .task_data import Reference, TaskData
+
+_MESSAGE_BYTES = 1 << 16
+_WITHDRAWN_SLOTS = 512
+_SET_PARENT_DEATH_SIGNAL = 1        # PR_SET_PDEATHSIG
+
+
+class LoaderFailure(Exception):
+    """A loader has ended or is stuck. It ends whenever it cannot deliver exactly what the worker would read."""
+
+
+class LoaderProcess:
+    """Reads chunks of samples in the order of their requests. Chunks have ascending positive numbers."""
+
+    def __init__(self, data: TaskData, watches: Mapping[int, DatasetWatch]) -> None:
+        self._withdrawn = memoryview(mmap.mmap(-1, 8 * _WITHDRAWN_SLOTS)).cast("q")
+        self._connection, other_end = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        worker = os.getpid()
+        sys.stdout.flush()
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", DeprecationWarning)     # about threads, such as those of CUDA
+            process = os.fork()
+        if process == 0:
+            try:
+                _detach_from_worker(worker, other_end.fileno())
+                self._serve(other_end, data, watches)
+            finally:
+                os._exit(0)
+        other_end.close()
+        self.close = weakref.finalize(self, _end_process, process, self._connection, worker)
+
+    def try_request(self, number: int, samples: List[Reference]) -> bool:
+        """Ask for a chunk. Returns False if the loader has too many requests."""
+        try:
+            self._connection.settimeout(0)
+            self._connection.send(pickle.dumps((number, samples)))
+        except BlockingIOError:
+            return False
+        except OSError as error:
+            raise LoaderFailure from error
+        return True
+
+    def withdraw(self, number: int) -> None:
+        """Let the loader skip a chunk, if it has not begun to read it."""
+        self._withdrawn[number % _WITHDRAWN_SLOTS] = number
+
+    def receive(self, number: int, timeout: float) -> Optional[List[Any]]:
+        """Return the samples of a chunk, or None after `timeout` seconds without an answer. Earlier chunks are discarded."""
+        try:
+            self._connection.settimeout(timeout)
+            while True:
+                message, descriptors, *_ = socket.recv_fds(self._connection, _MESSAGE_BYTES, 1)
+                with open(descriptors[0], "rb") as file:
+                    if int(message) == number:
+                        return list(pickle.load(file))
+        except (BlockingIOError, socket.timeout):
+            return None
+        except Exception as error:
+            raise LoaderFailure from error
+
+    def _serve(self, connection: socket.socket, data: TaskData, watches: Mapping[int, DatasetWatch]) -> None:
+        while message := connection.recv(_MESSAGE_BYTES):
+            number, samples = pickle.loads(message)
+            if self._withdrawn[number % _WITHDRAWN_SLOTS] == number:
+                continue
+            dumped = dump_samples(data.samples(samples))
+            # What a dataset remembers from one sample to the next must stay in the worker.
+            if any(watches[dataset].has_changed() for dataset in {sample.dataset for sample in samples}):
+                return
+            _send_file(connection, number, dumped)
+
+
+# A file in memory holds any amount, whereas a pipe would block the loader until the worker reads.
+def _send_file(connection: socket.socket, number: int, content: bytes) -> None:
+    file = SharedFile()
+    with open(file.path, "r+b") as opened:
+        file.close()
+        opened.write(content)
+        opened.seek(0)
+        socket.send_fds(connection, [b"%d" % number], [opened.fileno()])
+
+
+def _detach_from_worker(worker: int, kept: int) -> None:
+    ctypes.CDLL(None).prctl(_SET_PARENT_DEATH_SIGNAL, ctypes.c_ulong(signal.SIGKILL))
+    if os.getppid() != worker:
+        os._exit(0)
+    # Collecting the worker's garbage could call CUDA, which a fork must not do.
+    gc.freeze()
+    for descriptor in map(int, os.listdir("/proc/self/fd")):
+        if descriptor not in (1, 2, kept) and os.path.exists(f"/proc/self/fd/{descriptor}"):
+            _separate_descriptor(descriptor)
+
+
+def _separate_descriptor(descriptor: int) -> None:
+    """Give a file a position of its own, and disconnect pipes and sockets. A dataset that needs a connection then fails in the loader."""
+    import fcntl
+
+    mode = os.fstat(descriptor).st_mode
+    access = fcntl.fcntl(descriptor, fcntl.F_GETFL) & (os.O_ACCMODE | os.O_APPEND)
+    if stat.S_ISFIFO(mode) or stat.S_ISSOCK(mode):
+        replacement = os.open(os.devnull, os.O_RDONLY)
+    elif stat.S_ISREG(mode) and not access & os.O_WRONLY:
+        replacement = os.open(f"/proc/self/fd/{descriptor}", access)
+        os.lseek(replacement, os.lseek(descriptor, 0, os.SEEK_CUR), os.SEEK_SET)
+    else:
+        return
+    os.dup2(replacement, descriptor)
+    os.close(replacement)
+
+
+def _end_process(process: int, connection: socket.socket, worker: int) -> None:
+    # A fork that user code has made, as for a DataLoader, has a copy of the finaliser.
+    if os.getpid() != worker:
+        return
+    connection.close()
+    with suppress(OSError):
+        os.kill(process, signal.SIGKILL)
+        os.waitpid(process, 0)
