@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import time
 from collections.abc import Mapping
 from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
 
@@ -10,7 +11,7 @@ import numpy as np
 import torch
 from torch import Tensor, nn
 
-from . import seeds
+from . import notes, seeds
 from .batches import BatchCache, move_batch, split_for_evaluation
 from .buffers import Buffers
 from .losses import Loss
@@ -129,7 +130,10 @@ class TaskNetwork:
 
     def collated(self, samples: Sequence[Reference]) -> Any:
         """Read samples, and return their batch on the module's device."""
+        start = time.perf_counter()
         read = self.read_ahead.read(self.data, samples)
+        if self.is_on_given_device:
+            notes.report("waited", str(time.perf_counter() - start))
         seeds.seed_step(samples[0].seed, 1)
         return move_batch(self.collate(read, samples[0].dataset), self.device)
 

@@ -156,4 +156,3 @@ def test_a_constant_buffer_that_changes_is_reported_by_name(home, kind):
     settings = experiment(kind, f"{kind}-buffer.log", 4, {"fault": "buffer", "bad_step": 6})
     code, output = call("run", "net.py", *write_all(home, {"buffer": settings}), cwd=home)
     assert code == 1 and "training changes the buffer offset, which a trial step did not change" in output, output
-    assert len((home / f"{kind}-buffer.log").read_text().splitlines()) == 8

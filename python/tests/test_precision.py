@@ -52,6 +52,9 @@ class Arrays(starling.Client):
 
     def fit(self, parameters, samples, config):
         return parameters, len(samples), {}
+
+    def evaluate(self, parameters, samples, config):
+        return 0.0, len(samples), {}
 """
 ON_GPU = "import second_device\nimport torch\ntorch.backends.cudnn.benchmark = True\n"
 ONE_STEP = {"rounds": 1, "participation": {"kind": "full"}, "local": {"steps": 1, "batch_size": 4, "learning_rate": 0.5}}

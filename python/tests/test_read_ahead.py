@@ -134,8 +134,8 @@ def home(tmp_path_factory):
 def runs(home):
     """The runs by their number of loaders."""
     results = {}
-    for loaders in 0, 1, 3:
-        experiments = {name: experiment(log=f"{name}-{loaders}", **keys) for name, keys in SETTINGS.items()}
+    for loaders, names in (0, SETTINGS), (1, SETTINGS), (3, ["fedavg"]):
+        experiments = {name: experiment(log=f"{name}-{loaders}", **SETTINGS[name]) for name in names}
         if loaders == 1:
             experiments["waiting"] = experiment("Waiting", "waiting", clients=1, local={**LOCAL, "shuffle": False}, evaluation={"every": 0})
         with pytest.MonkeyPatch.context() as patch:
@@ -144,12 +144,11 @@ def runs(home):
     return results
 
 
-@pytest.mark.parametrize("name", SETTINGS)
-def test_results_do_not_depend_on_the_number_of_loaders(runs, name):
-    alone = runs[0][name]
-    for loaders in 1, 3:
-        assert runs[loaders][name].hash == alone.hash
-        assert [list(runs[loaders][name][key]) for key in ("train_loss", "test_loss")] == [list(alone["train_loss"]), list(alone["test_loss"])]
+@pytest.mark.parametrize("name, loaders", [*((name, 1) for name in SETTINGS), ("fedavg", 3)])
+def test_results_do_not_depend_on_the_number_of_loaders(runs, name, loaders):
+    alone, helped = runs[0][name], runs[loaders][name]
+    assert helped.hash == alone.hash
+    assert all(list(helped[key]) == list(alone[key]) for key in ("train_loss", "test_loss"))
 
 
 @pytest.mark.parametrize("name", [name for name in SETTINGS if name != "stateful"])

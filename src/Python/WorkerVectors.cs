@@ -18,7 +18,6 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     private readonly Lock _lock = new();
     private List<object?[]> _queue = [];
     private SharedMemory? _transfer;
-    private bool _hasFailed;
     private long _lastId, _numbers, _collectAt = Slack;
 
     /// <summary>Whether any vector is allocated.</summary>
@@ -101,21 +100,13 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     {
         if (TakeQueue() is [_, ..] queue)
             calls.Insert(0, ["operations", queue]);
-        try
-        {
-            return process.ExchangeAll(calls, serve);
-        }
-        catch (StarlingException e) when (_hasFailed && IsOutOfMemory(e))
-        {
-            throw ExplainOutOfMemory(e);
-        }
+        return process.ExchangeAll(calls, serve);
     }
 
     /// <summary>Retires the worker if the findings of an answer say that it has not executed the whole queue.</summary>
     public void NoticeFailure(JsonElement findings)
     {
-        _hasFailed |= findings.EnumerateArray().Any(finding => finding[0].ValueEquals("operations_failed"));
-        if (_hasFailed)
+        if (findings.EnumerateArray().Any(finding => finding[0].ValueEquals("operations_failed")))
             process.Retire();
     }
 
@@ -134,11 +125,6 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     public void Dispose() => _transfer?.Dispose();
 
     private SharedMemory Transfer => _transfer ??= process.Map("transfer_area", TransferLength);
-
-    private static bool IsOutOfMemory(StarlingException e) => e.Message.Contains("out of memory", StringComparison.Ordinal);
-
-    private static StarlingException ExplainOutOfMemory(StarlingException e) =>
-        new($"{e.Message} The states of clients are on the GPU too; max_memory limits them.", e);
 
     private List<object?[]> TakeQueue()
     {
@@ -160,13 +146,11 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
             GC.KeepAlive(operands);
             return answer.ValueKind == JsonValueKind.Number ? answer.GetInt64() : null;
         }
-        catch (StarlingException e)
+        catch (StarlingException)
         {
             // The rest of the queue was not executed, so no vector of this worker can be trusted.
             process.Retire();
-            if (!IsOutOfMemory(e))
-                throw;
-            throw ExplainOutOfMemory(e);
+            throw;
         }
     }
 
