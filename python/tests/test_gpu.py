@@ -131,7 +131,7 @@ def experiment(kind, model={}, **keys):
     data = {"source": "digits", "train_samples": 60} if kind in ("Net", "Dropping") else {"source": kind}
     if keys.get("device") == "cuda":
         keys["device"] = GPU
-    if kind == "Net":
+    if kind == "Net" or keys.get("device") == "cpu":
         model = {"cpu_backend": "python", **model}
     return {
         "rounds": 2, "parallelism": "auto", "data": {**data, "clients": 3}, "model": {"kind": kind, **model}, "participation": {"kind": "full"},

@@ -96,7 +96,7 @@ def runs(home):
     }
     for name, down in ("dense", {"kind": "none"}), ("sparse", {"kind": "top_k", "fraction": 0.1}):
         experiments[name] = experiment("Work", f"{name}.log", 1, compression={"down": down})
-        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, compression={"down": down}, device="cpu")
+        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, {"cpu_backend": "python"}, compression={"down": down}, device="cpu")
     return run_all(home, "net.py", experiments)
 
 
