@@ -67,7 +67,7 @@ internal sealed class DoctorReport(Terminal terminal, bool isJson, CancellationT
     private static string Describe(Exception failure) => failure switch
     {
         AggregateException { InnerExceptions: [var inner, ..] } => Describe(inner),
-        InputException input => string.Join(' ', input.Faults),
+        InputException input => string.Join(" Also, ", input.Faults).Replace("device: ", "", StringComparison.Ordinal),
         StarlingException or IOException or UnauthorizedAccessException => failure.Message,
         _ => $"{failure.GetType().Name}: {failure.Message.Split('\n')[0]}",
     };

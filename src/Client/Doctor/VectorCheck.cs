@@ -27,7 +27,9 @@ internal static class VectorCheck
         new("sign", Match.Bits, (z, x, _) => z.Sign(0.3f, x)),
         new("floor", Match.Bits, (z, x, _) => z.Floor(x)),
         new("power_of_two", Match.Bits, (z, x, _) => z.PowerOfTwo(x)),
-        new("keep_largest", Match.Bits, (z, x, _) => z.KeepLargest(Length / 3, x)),
+
+        // The median magnitude is 2, which about 2,000 elements have.
+        new("keep_largest", Match.Bits, (z, x, _) => z.KeepLargest(Length / 2, x)),
         new("step", Match.Sum, (z, x, y) => z.Step(0.1f, x, 0.01f, 0.5f, y, x)),
     ];
 
