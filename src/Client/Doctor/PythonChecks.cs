@@ -37,7 +37,7 @@ internal sealed class PythonChecks(Workspace workspace)
     private const string WithTask = $$"""
         {{Training}}
         data: { source: Images, clients: 2, partition: { kind: iid } }
-        model: { kind: Images, init: zeros }
+        model: { kind: Images, init: zeros, cpu_backend: python }
         """;
 
     private const string WithNativeKernels = $$"""
