@@ -24,12 +24,12 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
         if (!installation.HasFolder)
             return;
         foreach (var training in TrainingCase.Algorithms.Append(TrainingCase.BatchNorm))
-            report.Run(training.Name, Reinstall, () => training.CheckHash(Train(training, "cpu")));
+            report.Run(training.Name, Reinstall, () => training.CheckHash(TrainNatively(training)));
         if (installation.HasLibtorch)
         {
             var tensors = new ComputeTarget("cpu", UsesTensors: true);
             report.Run("libtorch vectors", Reinstall, () => VectorCheck.Run(tensors.Place([0]).Storage));
-            report.Run("libtorch training", Reinstall, () => Compare(TrainingCase.Algorithms[0], "cpu", tensors));
+            report.Run("libtorch training", Reinstall, () => Compare(TrainingCase.Algorithms[0], "cpu", keys: "", tensors));
         }
 
         if (installation.HasPyTorch)
@@ -53,16 +53,19 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
             return;
         var storage = setup!.Start.Storage;
         report.Run("vectors", AvoidGpu, () => VectorCheck.Run(storage));
+
+        // PyTorch's convolutions use TF32 by default, which could exceed the tolerance. TorchSharp's never do.
+        var keys = storage is WorkerStorage ? "precision: float32" : "";
         foreach (var training in TrainingCase.Algorithms.Append(TrainingCase.BatchNorm))
-            report.Run(training.Name, AvoidGpu, () => Compare(training, device));
+            report.Run(training.Name, AvoidGpu, () => Compare(training, device, keys));
         CheckRepeats(device, "Runs on this GPU cannot be reproduced bit for bit. Report this output.");
 
         // A GPU in exclusive mode admits only one process.
         workspace.Catalogue.GraphWorkers?.TryReleaseGpus();
         var runsTasks = installation.HasPyTorch
             && report.Run("Python task", AvoidGpu, () => _python.CheckTask(gpu, isOptional: storage is not WorkerStorage));
-        report.Run(
-            "speed", "Check with nvidia-smi that 4 GB of the GPU's memory are free.", () => new SpeedCheck(workspace, gpu).Run(runsTasks));
+        var speed = new SpeedCheck(workspace, gpu, keys);
+        report.Run("speed", "Check with nvidia-smi that 4 GB of the GPU's memory are free.", () => speed.Run(runsTasks));
     }
 
     private Installation ListInstallation()
@@ -89,15 +92,17 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
         report.Run("server", "Check that processes may listen on 127.0.0.1, and report this output.", checks.CheckServer);
     }
 
-    private Finding Compare(TrainingCase training, string device, ComputeTarget? target = null)
+    private Finding Compare(TrainingCase training, string device, string keys, ComputeTarget? target = null)
     {
-        var native = Train(training, "cpu");
+        var native = TrainNatively(training);
         var known = training.CheckHash(native);
-        return known.Status == CheckStatus.Ok ? Train(training, device, target).CompareWith(native, training.Tolerance) : known;
+        if (known.Status != CheckStatus.Ok)
+            return known;
+        var setup = Workspace.Load(workspace.Parse($"{keys}\n{training.Text}", device), target);
+        return workspace.Train(setup).CompareWith(native, training.Tolerance);
     }
 
-    private TrainedModel Train(TrainingCase training, string device, ComputeTarget? target = null) =>
-        workspace.Train(Workspace.Load(workspace.Parse(training.Text, device), target));
+    private TrainedModel TrainNatively(TrainingCase training) => workspace.Train(Workspace.Load(workspace.Parse(training.Text, "cpu")));
 
     private static Finding DescribeStarling()
     {

@@ -7,7 +7,8 @@ namespace Starling.Client.Doctor;
 /// <summary>Times the steps of the built-in ResNet-18 on a GPU against a bare PyTorch loop. No speed fails this check.</summary>
 /// <param name="workspace">Has the images.</param>
 /// <param name="gpu">The index of the GPU.</param>
-internal sealed class SpeedCheck(Workspace workspace, int gpu)
+/// <param name="keys">Further lines of the experiment file.</param>
+internal sealed class SpeedCheck(Workspace workspace, int gpu, string keys)
 {
     private const int BatchSize = Workspace.ImageCount;
     private const int Steps = 100;
@@ -31,8 +32,9 @@ internal sealed class SpeedCheck(Workspace workspace, int gpu)
             + $"{100 * share:0.0} % of the time on samples; {DescribeMemory(setup)}");
     }
 
-    private static string CreateExperiment(int batchSize, int steps) =>
+    private string CreateExperiment(int batchSize, int steps) =>
         $$"""
+        {{keys}}
         rounds: 2
         data: { source: npz, path: {{Workspace.Images}}, clients: 1, loss_samples: 2, augment: { flip: true, crop: 4 } }
         model: { kind: resnet18 }
