@@ -28,7 +28,7 @@ def _describe_pytorch() -> str:
     if torch.version.cuda is None:
         return f"{versions}, without CUDA"
     try:
-        cudnn = f"cuDNN {torch.backends.cudnn.version()}"     # type: ignore[no-untyped-call, unused-ignore]
+        cudnn = f"cuDNN {torch.backends.cudnn.version()}"
     except RuntimeError as error:
         cudnn = f"cuDNN does not load ({str(error).splitlines()[0]})"
     return f"{versions}, CUDA {torch.version.cuda}, {cudnn}, GPUs found: {torch.cuda.device_count()}"

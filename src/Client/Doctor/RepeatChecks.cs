@@ -71,7 +71,8 @@ internal sealed class RepeatChecks(Workspace workspace, string device)
         };
         await using var server = await StarlingServer.StartAsync(options, workspace.Cancellation);
         using var connection = new ServerConnection(server.GrpcUrl, token: null);
-        var status = await new CheckedFile(workspace.GetPath("doctor.yaml"), [], Experiment).SubmitAsync(connection, workspace.Cancellation);
+        var file = new CheckedFile(workspace.GetPath("doctor.yaml"), [], Experiment);
+        var status = await file.SubmitAsync(connection, workspace.Cancellation);
         await foreach (var message in connection.Watch(status.Id, from: 1, workspace.Cancellation))
             status = message.Experiment ?? status;
         return status.State == State.Complete
