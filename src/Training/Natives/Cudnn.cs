@@ -1,6 +1,6 @@
 namespace Starling.Training.Natives;
 
-/// <summary>The settings of cuDNN's convolutions in this process. TorchSharp does not expose them, but libtorch exports them on Linux.</summary>
+/// <summary>The global settings of cuDNN's convolutions. TorchSharp does not expose them, but libtorch exports them on Linux.</summary>
 internal static unsafe class Cudnn
 {
     private const string GetContext = "_ZN2at13globalContextEv";
@@ -14,7 +14,7 @@ internal static unsafe class Cudnn
 
     private static readonly Lazy<bool> _isDeterministic = new(Configure);
 
-    /// <summary>Selects deterministic convolutions without TF32, once. Returns false if this system's libtorch does not offer that.</summary>
+    /// <summary>Selects deterministic convolutions without TF32, once. Returns false if this libtorch does not offer that.</summary>
     public static bool TryMakeDeterministic() => _isDeterministic.Value;
 
     private static bool Configure()
