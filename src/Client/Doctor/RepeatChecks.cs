@@ -71,8 +71,9 @@ internal sealed class RepeatChecks(Workspace workspace, string device)
         };
         await using var server = await StarlingServer.StartAsync(options, workspace.Cancellation);
         using var connection = new ServerConnection(server.GrpcUrl, token: null);
-        var file = new CheckedFile(workspace.GetPath("doctor.yaml"), [], Experiment);
-        var status = await file.SubmitAsync(connection, workspace.Cancellation);
+        using var fitted = new FittedFiles(connection);
+        var file = await fitted.Resolve(Experiment, workspace.Cancellation);
+        var status = await connection.Submit(file, workspace.Cancellation);
         await foreach (var message in connection.Watch(status.Id, from: 1, workspace.Cancellation))
             status = message.Experiment ?? status;
         return status.State == State.Complete
