@@ -69,7 +69,8 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         if (model.Methods.Length > 0)
             options = options.With(TaskMethods.Key.Name, new ValueList<string>(model.Methods));
         var start = PythonModule.Start(program, model, layout);
-        var inPython = program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim, report))
+        INetwork CreateNetwork() => new PythonNetwork(program, model, parameters.Dim, report);
+        var inPython = program.OnDevices(model, new(layout, start, "python", CreateNetwork)
         {
             Layers = [.. model.Width > 0 ? [Layer.Representation] : (Layer[])[], .. report.ScoresClasses ? [Layer.Outputs] : (Layer[])[]],
             Buffers = [.. changing.Select(buffer => buffer with { IsSaved = true })],

@@ -79,7 +79,7 @@ internal static class MemoryBudget
         }
     }
 
-    /// <summary>Returns garbage and pooled vectors to the operating system, if vectors of this length are worth a full collection.</summary>
+    /// <summary>Returns garbage and pooled vectors to the operating system, if the vectors are long enough to be worth it.</summary>
     public static void ReleaseUnused(int vectorLength)
     {
         if (vectorLength < LargeVector)

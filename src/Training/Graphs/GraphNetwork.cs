@@ -5,7 +5,7 @@ using Starling.Training.Networks.Residual;
 
 namespace Starling.Training.Graphs;
 
-/// <summary>A layer graph on native kernels. Evaluation runs forward in float32, as training does, and takes the losses in double.</summary>
+/// <summary>A layer graph on native kernels. Evaluation computes the scores in float32, and the losses in double.</summary>
 /// <param name="graph">The graph.</param>
 /// <param name="loss">The loss.</param>
 /// <param name="batchNorm">Whether training freezes the buffers.</param>

@@ -12,7 +12,7 @@ internal static class GraphReader
     /// <param name="json">The graph.</param>
     /// <param name="constants">The elements of each constant that the graph lists.</param>
     /// <param name="source">The name of the file or module, with which error messages start.</param>
-    /// <exception cref="InputException">The graph is invalid, exceeds one of the <see cref="GraphLimits"/>, or has a newer format.</exception>
+    /// <exception cref="InputException">The graph is invalid, exceeds the <see cref="GraphLimits"/>, or has a newer format.</exception>
     public static LayerGraph Read(string json, IReadOnlyDictionary<string, float[]> constants, string source)
     {
         int format;

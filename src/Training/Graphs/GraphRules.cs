@@ -63,8 +63,11 @@ internal static class GraphRules
         var activations = steps.Where((_, i) => i % 2 == 1);
         if (!linear.All(IsDenseLayer) || !activations.All(node => node.Operator is ReluOperator))
             return null;
-        return [.. linear.Select(node => new Dense(node.Input.Shape.Size, node.Shape.Size, node.Inputs[1]!.Offset, node.Inputs[2]?.Offset ?? -1))];
+        return [.. linear.Select(ToDense)];
     }
+
+    private static Dense ToDense(Node linear) =>
+        new(linear.Input.Shape.Size, linear.Shape.Size, linear.Inputs[1]!.Offset, linear.Inputs[2]?.Offset ?? -1);
 
     private static bool IsDenseLayer(Node node) =>
         node.Operator is LinearOperator

@@ -113,6 +113,6 @@ internal sealed class ResNetGraph
     /// <summary>A convolution without bias and its normalisation, with the names of both.</summary>
     private sealed record Unit(string Convolution, string Norm, int Inputs, int Outputs, int Side, int Stride);
 
-    /// <summary>The basic block: y = ReLU(second(ReLU(first(x))) + shortcut(x)). Its shortcut has a unit only if the shape changes.</summary>
+    /// <summary>The basic block: y = ReLU(second(ReLU(first(x))) + shortcut(x)). The shortcut has a unit if the shape changes.</summary>
     private sealed record Block(Unit First, Unit Second, Unit? Shortcut);
 }

@@ -1,6 +1,6 @@
 namespace Starling.Training.Objectives;
 
-/// <summary>Draws the batches of a client's round in advance. They depend only on its random key, so its steps draw the same ones.</summary>
+/// <summary>Draws the batches of a client's round in advance. They depend only on its random key, so its steps repeat them.</summary>
 internal static class ExpectedBatches
 {
     // Limits the memory of a round with very many steps. Its later batches are not read ahead.

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Starling.Training.Graphs.Nodes;
 
-/// <summary>Reads the entries of a JSON object of a graph file. Every method throws <see cref="InputException"/> for a wrong entry.</summary>
+/// <summary>Reads a JSON object of a graph file. Every method throws <see cref="InputException"/> for a wrong entry.</summary>
 internal sealed class Attributes
 {
     /// <summary>The most axes of a tensor, and so the longest list of integers.</summary>

@@ -16,7 +16,7 @@ internal sealed record GraphProgram(Operand Input, IReadOnlyList<Node> Nodes, Op
     /// <summary>Returns the multiplications and comparisons per sample in a forward pass.</summary>
     public double CountWork() => Nodes.Sum(node => (double)node.Operator.CountWork(node));
 
-    /// <summary>Tests whether the scores give each parameter a gradient through exactly one operand, and no other operand reads it.</summary>
+    /// <summary>Tests whether exactly one operand reads each parameter, and gives it a gradient from the scores.</summary>
     public bool UsesEachParameterOnce(int parameterCount)
     {
         var uses = new int[parameterCount];

@@ -65,6 +65,6 @@ internal sealed record Operand(OperandKind Kind, ValueShape Shape, string Name)
     /// <summary>Returns the elements of any operand but a value.</summary>
     public ReadOnlySpan<float> Read(in Pass pass) => Numbers ?? pass.Parameters.Slice(Offset, Shape.Size);
 
-    /// <summary>Returns the part of the pass's target that belongs to this tensor. It is empty for a constant or without a target.</summary>
+    /// <summary>Returns this tensor's part of the pass's target. It is empty for a constant or without a target.</summary>
     public Span<float> FindTarget(in Pass pass) => Numbers is not null || pass.Target.IsEmpty ? [] : pass.Target.Slice(Offset, Shape.Size);
 }

@@ -3,7 +3,7 @@ namespace Starling.Training.Graphs.Nodes;
 /// <summary>The shape of a tensor in a graph, with PyTorch's axes.</summary>
 internal sealed class ValueShape
 {
-    /// <param name="sizes">The length of each axis. If the tensor is batched, the first one is its length for a batch of one sample.</param>
+    /// <param name="sizes">The length of each axis. If the tensor is batched, the first one is that for a single sample.</param>
     /// <param name="isBatched">Whether the first axis grows with the batch.</param>
     /// <param name="isIndex">Whether the elements are integers.</param>
     /// <exception cref="InputException">An axis is empty, or the tensor has 2³¹ elements or more.</exception>

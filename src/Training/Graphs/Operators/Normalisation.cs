@@ -10,7 +10,7 @@ namespace Starling.Training.Graphs.Operators;
 /// <param name="Epsilon">The number that is added to the variance.</param>
 internal sealed record Normalisation(Operand? Weight, Operand? Bias, int GroupSize, double Epsilon)
 {
-    /// <summary>The buffers of BatchNorm, whose statistics cover the batch. It is null for GroupNorm, which has statistics per sample.</summary>
+    /// <summary>The buffers of BatchNorm, whose statistics cover the batch. Null for GroupNorm, whose statistics are per sample.</summary>
     public RunningStatistics? Running { get; init; }
 
     /// <summary>Whether it normalises with the running statistics, and leaves them unchanged.</summary>

@@ -98,7 +98,8 @@ internal static unsafe class Channels<F>
 
     /// <summary>Writes or adds δ·weight + (z − mean)·factor + bias. The result may take the place of δ.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void NormaliseBack(float* delta, float* weight, in ChannelAffine by, float* z, float* into, bool adds, int rows, nint channels)
+    public static void NormaliseBack(
+        float* delta, float* weight, in ChannelAffine by, float* z, float* into, bool adds, int rows, nint channels)
     {
         float* mean = by.Mean, factor = by.Factor, bias = by.Bias;
         for (var row = 0; row < rows; row++, delta += channels, z += channels, into += channels)
