@@ -35,7 +35,7 @@ class AugmentedImages(Dataset[Any]):
 
 
 class LeNet(starling.Task):
-    """1,500 training images and 300 test images."""
+    """1,000 training images and 200 test images."""
 
     augment: bool = True
 
@@ -47,7 +47,7 @@ class LeNet(starling.Task):
         )
 
     def data(self, train: bool) -> Dataset[Any]:
-        count = 1500 if train else 300
+        count = 1000 if train else 200
         if self.augment:
             return AugmentedImages(count)
         return TensorDataset(torch.randn(count, 3, 32, 32), torch.arange(count) % 10)

@@ -10,7 +10,7 @@ import pickle
 import sys
 import time
 from contextlib import suppress
-from typing import Any, Dict, List, Optional, Sequence, Set
+from typing import Any, Dict, List, Optional, Sequence, Set, Tuple
 
 import torch
 
@@ -72,9 +72,7 @@ class ReadAhead:
         datasets = {sample.dataset for sample in samples}
         if self._queue is not None and datasets <= self._watches.keys():
             return self._take(data, samples, datasets)
-        start = time.perf_counter()
-        values = data.samples(samples)
-        seconds = time.perf_counter() - start
+        values, seconds = _read_timed(data, samples)
         self._datasets |= datasets
         self._slow_seconds = self._slow_seconds + seconds if seconds >= _SLOW_SAMPLE_SECONDS * len(samples) else 0
         if self._is_forced or self._slow_seconds >= self._start_seconds:
@@ -139,3 +137,15 @@ class ReadAhead:
         if self._queue is not None:
             self._queue.close()
         self._queue = None
+
+
+def _read_timed(data: TaskData, samples: Sequence[Reference]) -> Tuple[List[Any], float]:
+    """Return samples and their cost in seconds. Waiting for a disk counts, but waiting for a core of a busy machine does not."""
+    import resource
+
+    waits = resource.getrusage(resource.RUSAGE_THREAD).ru_nvcsw
+    start = time.perf_counter()
+    cpu_start = time.thread_time()
+    values = data.samples(samples)
+    has_waited = resource.getrusage(resource.RUSAGE_THREAD).ru_nvcsw > waits
+    return values, time.perf_counter() - start if has_waited else time.thread_time() - cpu_start
