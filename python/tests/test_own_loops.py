@@ -38,7 +38,8 @@ SETTINGS = {
 def experiment(kind, model={}, local={}, **keys):
     local = {"epochs": 1, "batch_size": BATCH, "learning_rate": RATE, **local}
     return {
-        "rounds": ROUNDS, "data": {"source": kind, "clients": 2}, "model": {"kind": kind, **model}, "participation": {"kind": "full"},
+        "rounds": ROUNDS, "data": {"source": kind, "clients": 2}, "participation": {"kind": "full"},
+        "model": {"kind": kind, "cpu_backend": "python", **model},
         "local": {key: value for key, value in local.items() if value is not None}, **keys,
     }
 

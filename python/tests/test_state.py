@@ -391,7 +391,8 @@ def test_a_frozen_reference_model_that_an_algorithm_overwrites_gets_only_a_note(
 def test_the_checks_leave_correct_programs_alone(runs):
     assert runs["Log"].hash == runs["OwnOption"].hash == runs["Plain"].hash
     assert runs["PackedLog"].hash == runs["Packed"].hash
-    assert "Plain" not in runs["Plain"].notes and "state" not in runs["OwnOption"].notes
+    assert [note for note in runs["Plain"].notes.splitlines() if "Plain" in note] == ["Plain runs in Python, because it defines loss."]
+    assert "state" not in runs["OwnOption"].notes
 
 
 @pytest.mark.engine_only

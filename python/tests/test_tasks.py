@@ -150,7 +150,8 @@ BATCHES = {"steps": STEPS, "batch_size": 8, "learning_rate": RATE}
 
 def experiment(kind, model={}, data=HALVES, **keys):
     return {
-        "rounds": ROUNDS, "parallelism": "auto", "data": {"source": kind, **data}, "model": {"kind": kind, **model},
+        "rounds": ROUNDS, "parallelism": "auto", "data": {"source": kind, **data},
+        "model": {"kind": kind, "cpu_backend": "python", **model},
         "participation": {"kind": "full"}, "local": {"steps": STEPS, "batch_size": "full", "learning_rate": RATE}, **keys,
     }
 
@@ -280,7 +281,7 @@ def test_notes_name_a_loss_that_mixes_samples_and_statistics_of_a_frozen_layer(r
     assert "batches are never split" in runs["contrastive"].notes
     assert "to keep pretrained statistics" in runs["imbalanced"].notes
     assert "define collate(self, samples, train)" in runs["noisy"].notes and "never split" not in runs["noisy"].notes
-    assert runs["tokens"].notes == ""
+    assert runs["tokens"].notes == "Tokens runs in Python, because model.cpu_backend is python."
 
 
 def test_two_workers_give_the_same_hash_and_other_data_or_frozen_tensors_are_rejected(home, runs):

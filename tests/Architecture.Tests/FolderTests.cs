@@ -13,7 +13,7 @@ public sealed class FolderTests
         ["Rounds"] = 3,
         ["Runs"] = 8,
         ["Timing"] = 1,
-        ["Training"] = 8,
+        ["Training"] = 7,
     };
 
     public static TheoryData<string> Projects => [.. Repository.Projects];
