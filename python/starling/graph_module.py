@@ -7,7 +7,7 @@ If an experiment has no Python plug-in, the engine starts its workers with this 
 from __future__ import annotations
 
 import json
-from typing import List, Tuple, Union
+from typing import Dict, List, Tuple, Union
 
 import torch
 from torch import Tensor, nn
@@ -29,7 +29,8 @@ class GraphModule(nn.Module):
         self._cumulative = _average_cumulatively(self._graph["training"])
 
     def forward(self, x: Tensor) -> Union[Tensor, Tuple[Tensor, ...]]:
-        tensors = {**dict(self.named_parameters()), **dict(self.named_buffers())}
+        tensors: Dict[str, Tensor] = dict(self.named_buffers())
+        tensors.update(self.named_parameters())
         samples = x.reshape(len(x), *self._graph["input"])
         outputs = graph_interpreter.run(self._choose_program(), tensors, samples)
         return outputs[0] if len(outputs) == 1 else tuple(outputs)
