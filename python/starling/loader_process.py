@@ -2,28 +2,23 @@
 
 from __future__ import annotations
 
-import ctypes
-import gc
 import mmap
 import os
 import pickle
-import signal
 import socket
-import stat
 import sys
 import warnings
 import weakref
-from contextlib import suppress
 from typing import Any, List, Mapping, Optional
 
 from .dataset_watch import DatasetWatch
+from .forks import detach_from_worker, end_process
 from .sample_pickle import dump_samples
 from .shared_memory import SharedFile
 from .task_data import Reference, TaskData
 
 _MESSAGE_BYTES = 1 << 16
 _WITHDRAWN_SLOTS = 512
-_SET_PARENT_DEATH_SIGNAL = 1        # PR_SET_PDEATHSIG
 
 
 class LoaderFailure(Exception):
@@ -43,12 +38,12 @@ class LoaderProcess:
             process = os.fork()
         if process == 0:
             try:
-                _detach_from_worker(worker, other_end.fileno())
+                detach_from_worker(worker, other_end.fileno())
                 self._serve(other_end, data, watches)
             finally:
                 os._exit(0)
         other_end.close()
-        self.close = weakref.finalize(self, _end_process, process, self._connection, worker)
+        self.close = weakref.finalize(self, end_process, process, self._connection, worker)
 
     def try_request(self, number: int, samples: List[Reference]) -> bool:
         """Ask for a chunk. Returns False if the loader has too many requests."""
@@ -99,41 +94,3 @@ def _send_file(connection: socket.socket, number: int, content: bytes) -> None:
         opened.write(content)
         opened.seek(0)
         socket.send_fds(connection, [b"%d" % number], [opened.fileno()])
-
-
-def _detach_from_worker(worker: int, kept: int) -> None:
-    ctypes.CDLL(None).prctl(_SET_PARENT_DEATH_SIGNAL, ctypes.c_ulong(signal.SIGKILL))
-    if os.getppid() != worker:
-        os._exit(0)
-    # Collecting the worker's garbage could call CUDA, which a fork must not do.
-    gc.freeze()
-    for descriptor in map(int, os.listdir("/proc/self/fd")):
-        if descriptor not in (1, 2, kept) and os.path.exists(f"/proc/self/fd/{descriptor}"):
-            _separate_descriptor(descriptor)
-
-
-def _separate_descriptor(descriptor: int) -> None:
-    """Give a file a position of its own, and disconnect pipes and sockets. A dataset that needs a connection then fails in the loader."""
-    import fcntl
-
-    mode = os.fstat(descriptor).st_mode
-    access = fcntl.fcntl(descriptor, fcntl.F_GETFL) & (os.O_ACCMODE | os.O_APPEND)
-    if stat.S_ISFIFO(mode) or stat.S_ISSOCK(mode):
-        replacement = os.open(os.devnull, os.O_RDONLY)
-    elif stat.S_ISREG(mode) and not access & os.O_WRONLY:
-        replacement = os.open(f"/proc/self/fd/{descriptor}", access)
-        os.lseek(replacement, os.lseek(descriptor, 0, os.SEEK_CUR), os.SEEK_SET)
-    else:
-        return
-    os.dup2(replacement, descriptor)
-    os.close(replacement)
-
-
-def _end_process(process: int, connection: socket.socket, worker: int) -> None:
-    # A fork that user code has made, as for a DataLoader, has a copy of the finaliser.
-    if os.getpid() != worker:
-        return
-    connection.close()
-    with suppress(OSError):
-        os.kill(process, signal.SIGKILL)
-        os.waitpid(process, 0)

@@ -13,6 +13,7 @@ from . import engine, seeds
 from .client_worker import ClientWorker
 from .connection import Arena, Connection
 from .imports import when_imported
+from .portable_fork import PortableFork
 from .program import Program
 from .state_check import StateCheck
 from .task_data import TaskData
@@ -24,9 +25,17 @@ class PlugInCalls:
 
     def __init__(self, program: Program) -> None:
         self._program = program
+        self._fork: Optional[PortableFork] = None
 
     def describe(self) -> Dict[str, Any]:
-        return self._program.describe()
+        content = self._program.describe()
+        if content["models"] or any(task.get("python_reason") is None for task in content["tasks"]):
+            self._fork = PortableFork.try_start(self._program)
+        return {**content, "has_portable_fork": self._fork is not None}
+
+    def write_portable_start(self, model: Dict[str, Any], traits: Dict[str, Any], seed: int, path: str) -> bool:
+        """See `PortableFork.try_write_start`. Only the first worker has a fork."""
+        return self._fork is not None and self._fork.try_write_start(model, traits, seed, path)
 
     def sources(self) -> Dict[str, Any]:
         return self._program.describe_sources()

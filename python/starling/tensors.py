@@ -53,8 +53,10 @@ def write(path: Path, tensors: Dict[str, Tensor]) -> None:
     for name, tensor in tensors.items():
         if tensor.dtype not in names:
             tensor = tensor.to(torch.complex64 if tensor.is_complex() else torch.float32 if tensor.is_floating_point() else torch.int64)
-        flat = torch.empty(tensor.numel(), dtype=tensor.dtype).copy_(tensor.detach().reshape(-1))
-        parts.append(flat.view(torch.uint8).numpy().tobytes() if len(flat) else b"")
+        flat = tensor.detach().cpu().resolve_conj().resolve_neg().reshape(-1)
+        if flat.stride(0) != 1:
+            flat = torch.empty(len(flat), dtype=flat.dtype).copy_(flat)
+        parts.append(memoryview(flat.view(torch.uint8).numpy() if len(flat) else b""))
         head[name] = {"dtype": names[tensor.dtype], "shape": list(tensor.shape), "data_offsets": [at, at + len(parts[-1])]}
         at += len(parts[-1])
     text = json.dumps(head).encode()

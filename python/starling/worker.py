@@ -289,16 +289,7 @@ class Worker:
         self, model: Dict[str, Any], seed: int, traits: Traits = Traits(), buffers: Optional[str] = None, device: Optional[torch.device] = None,
     ) -> Network:
         """Creates a module with a seed. `buffers` is a file with those of `model.init`."""
-        seeds.seed_all(seed, torch_only=model["is_earlier"])
-        told = model["told"]
-        module = self._program.module(model["kind"], model["options"], told)
-        if buffers is not None:
-            module.load_state_dict(tensors.read(Path(buffers)), strict=False)
-        shape, mode = told["image"] or [told["features"]], model["buffers"]
-        network = Network(
-            module, model["loss"], shape, model["outputs"], traits, model["is_earlier"], mode == "constant", device, model.get("precision"))
-        network.buffers.are_frozen = mode == "frozen"
-        return network
+        return create_network(self._program, model, seed, traits, buffers, device)
 
     def _use(self, network: Union[Network, TaskNetwork], model: Dict[str, Any], check: Optional[ModelCheck] = None) -> None:
         self._network, self.dim = network, network.dim
@@ -333,3 +324,19 @@ class Worker:
             width *= size
         inputs, labels = self.own.batch(self._part(at, width).view(rows, *self.own.shape), self._part(at + width, rows))
         return inputs, labels, at + width + rows
+
+
+def create_network(
+    program: Program, model: Dict[str, Any], seed: int, traits: Traits, buffers: Optional[str] = None, device: Optional[torch.device] = None,
+) -> Network:
+    """Creates a module of a plug-in with a seed, without a worker."""
+    seeds.seed_all(seed, torch_only=model["is_earlier"])
+    told = model["told"]
+    module = program.module(model["kind"], model["options"], told)
+    if buffers is not None:
+        module.load_state_dict(tensors.read(Path(buffers)), strict=False)
+    shape, mode = told["image"] or [told["features"]], model["buffers"]
+    network = Network(
+        module, model["loss"], shape, model["outputs"], traits, model["is_earlier"], mode == "constant", device, model.get("precision"))
+    network.buffers.are_frozen = mode == "frozen"
+    return network

@@ -100,6 +100,17 @@ def test_a_module_with_dropout_runs_natively_with_one_hash_for_any_number_of_thr
     assert run["test_accuracy"][-1] > 0.3
 
 
+def test_a_fork_and_a_second_worker_draw_the_same_initial_values(home, runs):
+    # A plug-in that computes while it is imported fixes PyTorch's instruction set before the worker can fork.
+    (home / "computing.py").write_text(NET + "torch.rand(64).exp()\nprint('imported')\n")
+    (home / "silent.py").write_text(NET + "print('imported')\n")
+
+    outputs = [call("run", name, "short.yaml", cwd=home)[1] for name in ("computing.py", "silent.py")]
+
+    assert all(runs["short"].hash in output for output in outputs), outputs
+    assert outputs[1].count("imported") == 1
+
+
 def test_a_native_module_trains_as_in_a_plain_loop(home, runs):
     data = np.load(home / "data.npz")
     module = runpy.run_path(str(home / "net.py"))["Tied"]()

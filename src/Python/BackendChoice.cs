@@ -81,26 +81,37 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
             return null;
         }
 
-        // The second worker imports PyTorch while the first one translates. After a fallback, its result is not awaited.
+        // Without a fork, a second worker imports PyTorch while the first one translates. After a fallback, its result is not awaited.
         // The model of a task may be large, so it is created a second time only if it has been translated.
-        var start = model.IsTask ? null : Task.Run(() => DrawInitialValues(model, inPython, task.Context.Seed));
+        var start = model.IsTask || program.HasPortableFork ? null : Task.Run(() => DrawInWorker(model, inPython, task.Context.Seed));
         try
         {
             var translation = cached.Value;
             reason = translation.Reason;
             if (reason is not null)
                 return null;
-            var options = inPython.Module!.Options;
-            var origin = DescribeOrigin(inPython.Module, task.Context) with { IsTask = model.IsTask };
-            var initial = start?.GetAwaiter().GetResult() ?? DrawInitialValues(model, inPython, task.Context.Seed);
-            var file = GraphFile.Create(origin, translation.Graph, translation.Constants, inPython, initial);
-            return model.IsTask ? TranslatedTask.Create(program, model, inPython, file, task) : TranslatedModel.Create(file, options, task);
+            var initial = start?.GetAwaiter().GetResult()
+                ?? DrawInFork(model, inPython, task.Context.Seed)
+                ?? DrawInWorker(model, inPython, task.Context.Seed);
+            var native = CreateNative(model, inPython, task, translation, initial);
+            reason = translation.Difference.GetAwaiter().GetResult();
+            return reason is null ? native : null;
         }
-        catch (StarlingException e)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
             reason = DescribeFailure(e);
             return null;
         }
+    }
+
+    private Architecture CreateNative(PythonModel model, Architecture inPython, ModelTask task, Translation translation, float[] initial)
+    {
+        var module = inPython.Module!;
+        var origin = DescribeOrigin(module, task.Context) with { IsTask = model.IsTask };
+        var file = GraphFile.Create(origin, translation.Graph, translation.Constants, inPython, initial);
+        if (model.IsTask)
+            return TranslatedTask.Create(program, model, inPython, file, task);
+        return TranslatedModel.Create(file, module.Options, task);
     }
 
     private Translation Translate(Request request)
@@ -129,7 +140,22 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         }
     }
 
-    private float[] DrawInitialValues(PythonModel model, Architecture inPython, ulong seed)
+    // Returns null if the fork is gone or has failed. The portable worker then repeats the attempt, and reports any error.
+    private float[]? DrawInFork(PythonModel model, Architecture inPython, ulong seed)
+    {
+        if (!program.HasPortableFork || model.GivenBuffers.Count > 0)
+            return null;
+        using var file = new ExchangeFile();
+        var moduleSeed = PythonModule.DrawSeed(new RandomKey(seed).Stream(Purpose.Initialisation));
+        var isWritten = program.With(
+            model.IsTask ? model : null,
+            process => process.Ask("write_portable_start", model.Description, model.Traits, moduleSeed, file.Path).GetBoolean());
+        if (!isWritten || SafeTensorsReader.Read(file.Path) is not [var start] || start.Data.Length != inPython.Layout.Dim)
+            return null;
+        return start.Data.ToArray();
+    }
+
+    private float[] DrawInWorker(PythonModel model, Architecture inPython, ulong seed)
     {
         try
         {

@@ -103,7 +103,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         {
             if (i == 0)
             {
-                var seed = (long)(random.NextUInt64() >> 1);
+                var seed = DrawSeed(random);
                 lend(process =>
                 {
                     process.Prepare(model, dim, vectors: 2, others: 0);
@@ -119,6 +119,9 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
             start.AsSpan(slot.Offset, slot.Length).CopyTo(tensor);
         }))];
     }
+
+    /// <summary>Returns the seed with which a module is created, from the stream for initial values.</summary>
+    public static long DrawSeed(RandomStream random) => (long)(random.NextUInt64() >> 1);
 
     private sealed record Findings(JsonElement Report, IReadOnlyList<SafeTensor> Buffers);
 }

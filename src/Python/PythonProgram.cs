@@ -40,6 +40,7 @@ internal sealed class PythonProgram : IDisposable
         var description = pool.Describe(this);
         var content = description.Content;
         Signature = description.Signature;
+        HasPortableFork = content.TryGetProperty("has_portable_fork", out var hasFork) && hasFork.GetBoolean();
         _kinds = new(this, content, isEarlier: false);
         var source = new ProgramSource(description.Code.Name, pool.Path, description.Sha256)
         {
@@ -60,6 +61,9 @@ internal sealed class PythonProgram : IDisposable
     }
 
     public WorkerPool Pool { get; }
+
+    /// <summary>Whether the first worker has started a fork that can do the job of the <see cref="PortableWorker"/>.</summary>
+    public bool HasPortableFork { get; }
 
     /// <summary>The file, and those beside it that it reads code from.</summary>
     public ProgramSource Source { get; }

@@ -3,7 +3,7 @@ using Starling.Training.Graphs;
 
 namespace Starling.Python;
 
-/// <summary>A worker's translation of a module, after the native kernels have been compared with PyTorch.</summary>
+/// <summary>A worker's translation of a module, and the comparison of the native kernels with PyTorch.</summary>
 /// <param name="Graph">The graph, as JSON.</param>
 /// <param name="Constants">The constants that it names.</param>
 /// <param name="Reason">Null, or why the module stays in Python. It completes "Net runs in Python, because".</param>
@@ -13,7 +13,10 @@ internal sealed record Translation(string Graph, IReadOnlyList<SafeTensor> Const
     private const double OutputTolerance = 1e-2;
     private const double GradientTolerance = 0.2;
 
-    /// <summary>Reads the answer of <c>translation_report</c> in native_worker.py, and makes the second numerical check.</summary>
+    /// <summary>The second numerical check, which runs in the background. Its result is null, or why the module stays in Python.</summary>
+    public Task<string?> Difference { get; private init; } = Task.FromResult<string?>(null);
+
+    /// <summary>Reads the answer of <c>translation_report</c> in native_worker.py, and starts the second numerical check.</summary>
     /// <param name="report">The answer.</param>
     /// <param name="path">The file to which the worker has written the constants and PyTorch's side of the check.</param>
     /// <exception cref="InputException">The engine rejects the graph, or a value is not finite.</exception>
@@ -26,9 +29,10 @@ internal sealed record Translation(string Graph, IReadOnlyList<SafeTensor> Const
         var constantValues = constants.ToDictionary(tensor => tensor.Name, tensor => tensor.Data.ToArray());
         var trialGraph = GraphReader.Read(report.GetProperty("trial").GetString()!, constantValues, "its graph");
         var expected = tensors.ToDictionary(tensor => tensor.Name, tensor => tensor.Data);
-        if (Compare(trialGraph, expected) is { } difference)
-            return Reject(difference);
-        return new(report.GetProperty("graph").GetString()!, constants, Reason: null);
+        return new(report.GetProperty("graph").GetString()!, constants, Reason: null)
+        {
+            Difference = Task.Run(() => Compare(trialGraph, expected)),
+        };
     }
 
     public static Translation Reject(string reason) => new("", [], reason);
