@@ -1,10 +1,12 @@
 """A task without its own loss, loop or batching trains on the native kernels, and Python only reads its samples."""
 
 import importlib
+import shutil
 
 import pytest
 import torch
 from conftest import call, run_all, write_all
+from test_served_code import Server
 from torch.nn import functional as F
 
 from starling import tensors
@@ -124,6 +126,20 @@ def test_random_transforms_give_one_hash_with_two_workers_and_after_resume(runs)
     assert runs["one_worker"].hash == runs["two_workers"].hash
     assert runs["one_worker"].hash in output
     assert "Augmented runs on Starling's native kernels" in output
+
+
+@pytest.mark.engine_only
+def test_a_server_with_the_plug_in_gives_the_local_hash(runs, folder):
+    for name in "native_tasks.py", "one_worker.yaml":
+        shutil.copy(runs[0] / name, folder)
+    server = Server()
+    server.start("native_tasks.py")
+    try:
+        status = server.finish(server.submit("native_tasks.py", "one_worker.yaml"))
+    finally:
+        server.stop()
+
+    assert status["final_hash"] == runs[1]["one_worker"].hash
 
 
 def test_a_task_with_its_own_loss_or_frozen_parameters_stays_in_python(runs):
