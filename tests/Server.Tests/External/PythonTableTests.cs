@@ -91,7 +91,7 @@ public sealed class PythonTableTests : IDisposable
         return "evaluation: { every: 0 }\n" + string.Join('\n', Digits.Of(entry.Name, rounds: 2).Split('\n').Select(line => line.Split(':')[0] switch
         {
             "data" => $"data: {{ {data} }}",
-            "model" => $"model: {{ kind: {kind}, {keys} }}",
+            "model" => $"model: {{ kind: {kind}, cpu_backend: python, {keys} }}",
             "participation" => entry.NeedsSingleUploads ? "devices: { kind: durations, seconds: [2, 3] }\nschedule: { kind: asynchronous }" : "",
             _ => line,
         })) + "\n";
