@@ -226,7 +226,8 @@ def test_the_reported_accuracy_is_that_of_the_saved_model(home, runs, kind):
 def test_notes_explain_metrics_that_are_missing_or_misleading(runs):
     assert [kind for kind, note in NOTES.items() if note not in runs[kind].notes] == []
     assert np.isnan([runs["ScalingWithNoise"]["test_accuracy"], runs["ScalingInFit"]["test_accuracy"], runs["WithoutLoss"]["test_loss"]]).all()
-    assert {runs[kind].notes for kind in ("Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central", "Classifying", "earlier")} == {""}
+    for kind in "Scaling", "Mixing", "Flower", "FixedSize", "Loaders", "Central", "Classifying", "earlier":
+        assert re.fullmatch(r"\w+ runs (in Python|on Starling's native kernels), .*", runs[kind].notes), kind
 
 
 def test_micro_batch_restores_evaluation_batches_of_64_and_leaves_training_alone(runs):
