@@ -57,10 +57,12 @@ internal static class MemoryBudget
             if (HasRoom(bytes))
                 return false;
             var needed = CollectGarbage() + bytes + Step;
+            var freed = Evict(needed - Target);
 
-            // If the caches are empty and the heap is still too large, do not collect again for every allocation.
-            _nextCheck = Math.Min(needed - (Step / 2), Limit - Step);
-            return Evict(needed - Target);
+            // If the caches are empty and the heap is still too large, do not collect again for every allocation. Evicted memory stays
+            // in the pool, so counting it would let the heap grow with every check.
+            _nextCheck = Math.Min(needed - freed - (Step / 2), Limit - Step);
+            return freed > 0;
         }
     }
 
@@ -96,10 +98,13 @@ internal static class MemoryBudget
         if (bytes < CheckedBytes)
             return GC.AllocateUninitializedArray<float>(length, pinned: true);
         MakeRoom(bytes);
+
+        // A state is encoded before it is spilled, and nothing could be freed if that buffer were denied.
+        var available = _isEvicting ? Limit : Limit - ReservedBytes;
         return RetryIfExhausted(() =>
         {
             // Without a configured limit, the allocation would succeed and the operating system would kill the process later.
-            if (GC.GetTotalMemory(forceFullCollection: false) + bytes > Limit - ReservedBytes)
+            if (GC.GetTotalMemory(forceFullCollection: false) + bytes > available)
                 throw new InsufficientMemoryException(Exhausted);
             return GC.AllocateUninitializedArray<float>(length, pinned: true);
         });
@@ -128,7 +133,8 @@ internal static class MemoryBudget
         return GC.GetTotalMemory(forceFullCollection: false);
     }
 
-    private static bool Evict(long bytes)
+    // Returns the bytes that the caches have given up.
+    private static long Evict(long bytes)
     {
         // Eviction itself allocates a buffer.
         _isEvicting = true;
@@ -137,7 +143,7 @@ internal static class MemoryBudget
             long freed = 0;
             foreach (var cache in _caches.Select(entry => entry.Key).OrderByDescending(cache => cache.ResidentBytes))
                 freed += cache.Evict(bytes - freed);
-            return freed > 0;
+            return freed;
         }
         finally
         {
