@@ -10,11 +10,26 @@ import signal
 import sys
 import threading
 import time
+from importlib.machinery import FileFinder, SourceFileLoader
+from types import CodeType
+from typing import Optional
 
 _NAMES_CLIENT = re.compile(rb"starling\.Client\b|from starling import [^\n]*\bClient\b")
 
 # After SIGTERM, a worker lives at most this long, so that a stuck one cannot keep the engine from stopping.
 _STOP_SECONDS = 60
+
+
+class _CachingLoader(SourceFileLoader):
+    """Caches the bytecode of Starling's own modules. A worker writes no other bytecode, so that the user's directories stay clean."""
+
+    def get_code(self, fullname: str) -> Optional[CodeType]:
+        setting = sys.dont_write_bytecode
+        sys.dont_write_bytecode = False
+        try:
+            return super().get_code(fullname)
+        finally:
+            sys.dont_write_bytecode = setting
 
 
 def _fault(name: str, package: str) -> str:
@@ -85,6 +100,7 @@ def _main() -> None:
     here = os.path.dirname(os.path.realpath(__file__))
     working = [] if preamble["is_submitted"] else [""]
     sys.path[:] = [os.path.dirname(here), *working, *(folder for folder in sys.path if os.path.realpath(folder) != here)]
+    sys.path_importer_cache[here] = FileFinder(here, (_CachingLoader, [".py"]))
 
     # PyTorch's import creates many objects that never die. Garbage collections that scan them take a third of a worker's start.
     gc.disable()
