@@ -125,7 +125,8 @@ def _describe(value: Any) -> bytes:
     if isinstance(value, (dict, list, tuple, set, deque)):
         return b"[%d]" % len(value)
     if isinstance(value, np.ndarray) and not value.dtype.hasobject:
-        return bytes(value.flat[::value.size // _ELEMENTS | 1].tobytes())
+        elements = np.asarray(value).reshape(-1) if value.flags.c_contiguous else value.flat
+        return bytes(elements[::value.size // _ELEMENTS | 1].tobytes())
     if is_torch(value, "Tensor"):
         torch = sys.modules["torch"]
         sample = value.detach().reshape(-1)[::value.numel() // _ELEMENTS | 1]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import dataclasses
 import enum
 import io
@@ -14,6 +15,9 @@ from typing import Any, List, Sequence
 import numpy as np
 import torch
 from torch import Tensor
+
+# The limit of ctypes.string_at.
+_MAX_TENSOR_BYTES = 2**31 - 1
 
 _ORDINARY = (
     type, FunctionType, BuiltinFunctionType, tuple, OrderedDict, UserDict, defaultdict, SimpleNamespace, enum.Enum, PurePath, complex,
@@ -50,18 +54,22 @@ class _SamplePickler(pickle.Pickler):
 
 def _reduce_tensor(tensor: Tensor) -> Any:
     is_plain = tensor.device.type == "cpu" and tensor.layout == torch.strided and not (tensor.is_quantized or tensor.requires_grad)
-    if not is_plain or vars(tensor):
+    if not is_plain or tensor.is_conj() or tensor.is_neg() or vars(tensor):
         raise pickle.PicklingError("a special tensor")
-    memory = tensor.as_strided((_measure_span(tensor.shape, tensor.stride()),), (1,))
-    content = memory.view(torch.uint8).numpy().tobytes() if len(memory) else b""
-    return _rebuild_tensor, (content, len(memory), tensor.dtype, tuple(tensor.shape), tensor.stride())
+    shape = tuple(tensor.shape)
+    strides = tensor.stride()
+    size = _measure_span(shape, strides) * tensor.element_size()
+    if size > _MAX_TENSOR_BYTES:
+        raise pickle.PicklingError("a large tensor")
+    # For a small image, making views and arrays takes several times as long as copying its bytes.
+    content = ctypes.string_at(tensor.data_ptr(), size)
+    return _rebuild_tensor, (content, tensor.dtype, shape, strides)
 
 
-def _rebuild_tensor(content: bytes, span: int, dtype: torch.dtype, shape: Sequence[int], strides: Sequence[int]) -> Tensor:
-    memory = torch.empty(span, dtype=dtype, device="cpu")
-    if content:
-        memory.view(torch.uint8).numpy()[:] = np.frombuffer(content, np.uint8)
-    return memory.as_strided(shape, strides)
+def _rebuild_tensor(content: bytes, dtype: torch.dtype, shape: Sequence[int], strides: Sequence[int]) -> Tensor:
+    tensor = torch.empty_strided(shape, strides, dtype=dtype, device="cpu")
+    ctypes.memmove(tensor.data_ptr(), content, len(content))
+    return tensor
 
 
 def _reduce_array(array: Any) -> Any:

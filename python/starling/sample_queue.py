@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 from collections import Counter, deque
 from typing import Any, Deque, List, Mapping, Optional, Sequence
 
@@ -10,7 +11,9 @@ from .dataset_watch import DatasetWatch
 from .loader_process import LoaderFailure, LoaderProcess
 from .task_data import Reference, TaskData
 
+# Each chunk has a fixed cost, but the announced batches must yield chunks for all loaders.
 _CHUNK_SAMPLES = 8
+_CHUNK_SAMPLES_OF_SINGLE_LOADER = 16
 
 # What is read ahead takes at most about this much memory, but each loader gets two chunks.
 _MAX_BYTES = 1 << 28
@@ -30,7 +33,8 @@ class SampleQueue:
 
     def __init__(self, data: TaskData, watches: Mapping[int, DatasetWatch], count: int, sample_bytes: int, patience: float) -> None:
         self._patience = patience
-        self._chunk_samples = max(1, min(_CHUNK_SAMPLES, _MAX_BYTES // (2 * count * sample_bytes)))
+        preferred = _CHUNK_SAMPLES_OF_SINGLE_LOADER if count == 1 else _CHUNK_SAMPLES
+        self._chunk_samples = max(1, min(preferred, _MAX_BYTES // (2 * count * sample_bytes)))
         self._max_chunks = max(2 * count, min(_MAX_CHUNKS, _MAX_BYTES // (self._chunk_samples * sample_bytes)))
         self._numbers = itertools.count(1)
         self._waiting: Deque[Reference] = deque()
@@ -90,17 +94,23 @@ class SampleQueue:
         loader = self._get_loader(chunk)
         values = loader.receive(chunk.number, timeout=0)
         if values is None:
-            # The loaders are behind, so the worker takes over this loader's next chunk. Otherwise it would wait for that one too.
-            if len(self._sent) > len(self._loaders):
-                self._withdraw(self._sent[len(self._loaders)])
+            self._take_over_chunks()
             values = loader.receive(chunk.number, self._patience)
         if values is None:
             raise LoaderFailure
         chunk.values = deque(values)
 
+    # The loaders are behind. While the worker reads its share of the chunks that they have not begun, they regain their lead.
+    def _take_over_chunks(self) -> None:
+        begun = len(self._loaders)
+        share = max(1, (len(self._sent) - begun) // (begun + 2))
+        for chunk in itertools.islice(self._sent, begun, begun + share):
+            self._withdraw(chunk)
+
     def _send_chunks(self) -> None:
         while self._waiting and len(self._sent) < self._max_chunks:
-            samples = [self._waiting.popleft() for _ in range(min(self._chunk_samples, len(self._waiting)))]
+            chunks = math.ceil(len(self._waiting) / self._chunk_samples)
+            samples = [self._waiting.popleft() for _ in range(len(self._waiting) // chunks)]
             chunk = _Chunk(next(self._numbers), samples)
             self._sent.append(chunk)
             chunk.is_withdrawn = not self._get_loader(chunk).try_request(chunk.number, samples)

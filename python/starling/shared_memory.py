@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import functools
 import mmap
 import os
 import sys
@@ -66,10 +67,15 @@ class SharedFile:
             ) from error
 
 
+@functools.lru_cache(maxsize=None)
+def _load_libc() -> ctypes.CDLL:
+    return ctypes.CDLL(None)
+
+
 def _in_memory() -> Optional[int]:
     if sys.platform != "linux" or not os.path.isdir("/proc/self/fd"):
         return None
     # A Python that was built for an old glibc, such as conda's, has no os.memfd_create, although the C library that it runs on does.
-    libc = ctypes.CDLL(None)
+    libc = _load_libc()
     descriptor: int = libc.memfd_create(b"starling", _CLOSE_ON_EXEC) if hasattr(libc, "memfd_create") else -1
     return descriptor if descriptor >= 0 else None
