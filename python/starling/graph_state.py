@@ -157,6 +157,9 @@ def _find_package(module_name: Any) -> str:
 
 
 def _list_children(value: Any) -> Children:
+    # Most objects of a module are plain containers, which have neither attributes nor slots.
+    if type(value) in (dict, list, tuple, set):
+        return _list_contents(value)
     if isinstance(value, ModuleType):
         is_user_module = is_user_file(vars(value).get("__file__") or os.__file__)
         return [(f".{name}", item) for name, item in vars(value).items() if isinstance(item, SCALARS)] if is_user_module else []

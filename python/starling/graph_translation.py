@@ -32,24 +32,31 @@ _EVALUATION_SIZES = (1, 100, 255, 256, 1000, 1024, 4096)
 _CHECKED_SAMPLES = 4
 
 
-def translate(module: nn.Module, samples: Samples, modes: Modes, buffers: Sequence[str], batch_sizes: Sequence[int]) -> Translation:
+def translate(
+    module: nn.Module, samples: Samples, modes: Modes, buffers: Sequence[str], batch_sizes: Sequence[int],
+    on_traced: Callable[[Translation], None] = lambda _: None,
+) -> Translation:
     """
     Return the graph of a module, or raise Unsupported. The module and the global random generators are left as they were.
 
     `samples(n)` returns n float32 samples. `modes` has a function that puts the module into each mode: "training", "evaluation" and
     optionally "frozen". `buffers` names the buffers that training changes, and `batch_sizes` are the sizes that a training batch can have.
+    `on_traced` receives the graph before it is compared with the module.
     """
     try:
         with seeds.preserved(), warnings.catch_warnings(), torch.enable_grad():
             warnings.simplefilter("ignore")
-            return _translate(module, samples, modes, buffers, batch_sizes)
+            return _translate(module, samples, modes, buffers, batch_sizes, on_traced)
     except Unsupported:
         raise
     except Exception as error:
         raise Unsupported(f"its translation failed with {describe_error(error)}") from error
 
 
-def _translate(module: nn.Module, samples: Samples, modes: Modes, buffers: Sequence[str], batch_sizes: Sequence[int]) -> Translation:
+def _translate(
+    module: nn.Module, samples: Samples, modes: Modes, buffers: Sequence[str], batch_sizes: Sequence[int],
+    on_traced: Callable[[Translation], None],
+) -> Translation:
     if callable(getattr(module, "loss", None)):
         raise Unsupported("it defines its own loss")
     graph_guards.check_parameters(module)
@@ -63,6 +70,8 @@ def _translate(module: nn.Module, samples: Samples, modes: Modes, buffers: Seque
             sizes = sorted({*batch_sizes, *_EVALUATION_SIZES}) if mode == "evaluation" else batch_sizes
             traces[mode] = tracer.trace(set_mode, sizes)
         _check_outputs([trace.program for trace in traces.values()])
+        translation = _assemble(tensors, list(x.shape[1:]), {mode: trace.program for mode, trace in traces.items()})
+        on_traced(translation)
 
         # In place, so that a supposed constant that shares its memory with a parameter changes, too.
         graph_checks.perturb(tensors.parameters.values(), tensors.buffers.values())
@@ -74,7 +83,7 @@ def _translate(module: nn.Module, samples: Samples, modes: Modes, buffers: Seque
             graph_checks.compare_with_module(module, tensors, trace.program, trained, x)
             if trace.squeezes:
                 graph_checks.compare_with_module(module, tensors, trace.program, trained, x[:1], may_fail=True)
-    return _assemble(tensors, list(x.shape[1:]), {mode: trace.program for mode, trace in traces.items()})
+    return translation
 
 
 @contextmanager

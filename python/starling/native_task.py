@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple
 
 import numpy as np
@@ -12,7 +11,8 @@ from torch import Tensor
 from torch.utils.data import default_collate
 
 from . import seeds
-from .native_worker import translation_report
+from .connection import Connection
+from .native_worker import Request, report_translation
 from .task_data import Reference, references
 from .task_network import TaskNetwork
 from .task_trial import choose_samples
@@ -24,27 +24,19 @@ _TRIAL_SAMPLES = 4
 class NativeTask:
     """Translates the module of the worker's task, and writes its samples to shared memory."""
 
-    def __init__(self, worker: Worker) -> None:
+    def __init__(self, worker: Worker, connection: Connection) -> None:
         self._worker = worker
+        self._connection = connection
 
-    def translate_task(
-        self, model: Dict[str, Any], batch_sizes: List[int], freezes: bool, path: str,
-    ) -> Dict[str, str]:
-        """Return a `translation_report` for a new copy of the module."""
+    def translate_task(self, model: Dict[str, Any], request: Dict[str, Any]) -> Dict[str, str]:
+        """Return the result of `report_translation` for a new copy of the module."""
         with seeds.preserved():
             samples = choose_samples(self._network, model["task"]["trial"], _TRIAL_SAMPLES)
             if reason := self._find_obstacle(model, samples):
                 return {"reason": reason}
             shape = self._network.data.samples(samples[:1])[0][0].shape
             copy = self._worker.create_copy()
-            generator = torch.Generator().manual_seed(0)
-
-            # Values below 2 are valid indices, too.
-            def draw_samples(count: int) -> Tensor:
-                return 2 * torch.rand(count, *shape, generator=generator)
-
-            sizes = range(batch_sizes[0], batch_sizes[1] + 1)
-            report = translation_report(copy.module, copy.buffers, draw_samples, sizes, freezes, Path(path))
+            report = report_translation(copy.module, copy.buffers, shape, Request(**request), self._connection)
         if "graph" in report and _evaluates_with_batch_statistics(report["graph"]):
             return {"reason": "its BatchNorm layers use the statistics of each evaluation batch"}
         return report

@@ -4,81 +4,87 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import Any, Callable, Dict, List, Optional
+from typing import Any, Callable, Dict, NamedTuple, Optional, Sequence
 
 import torch
 from torch import Tensor, nn
 
 from . import seeds, tensors
 from .buffers import Buffers
+from .connection import Connection
 from .network import Traits
 from .worker import Worker
 
 _TRIAL_SAMPLES = 16
 
 
+class Request(NamedTuple):
+    """What the engine needs from a translation."""
+
+    smallest_batch: int
+    largest_batch: int
+    freezes: bool
+    """Whether the run also trains with frozen buffers."""
+    constants_path: str
+    trial_path: str
+    """The file for PyTorch's results of the trial step."""
+
+
 class NativeWorker:
     """Translates a new copy of a module, so that the worker's own is unaffected."""
 
-    def __init__(self, worker: Worker) -> None:
+    def __init__(self, worker: Worker, connection: Connection) -> None:
         self._worker = worker
+        self._connection = connection
 
-    def translate(
-        self, model: Dict[str, Any], traits: Dict[str, Any], buffers: Optional[str],
-        batch_sizes: List[int], freezes: bool, path: str,
-    ) -> Dict[str, str]:
-        """Return a `translation_report`. `buffers` is a file with those of `model.init`."""
+    def translate(self, model: Dict[str, Any], traits: Dict[str, Any], buffers: Optional[str], request: Dict[str, Any]) -> Dict[str, str]:
+        """Return the result of `report_translation`. `buffers` is a file with those of `model.init`."""
         with seeds.preserved():
             network = self._worker.create_network(model, 0, Traits(**traits), buffers)
-            generator = torch.Generator().manual_seed(0)
-
-            # Values below 2 are valid indices, too.
-            def draw_samples(count: int) -> Tensor:
-                return 2 * torch.rand(count, *network.shape, generator=generator)
-
-            sizes = range(batch_sizes[0], batch_sizes[1] + 1)
-            return translation_report(
-                network.module, network.buffers, draw_samples, sizes, freezes, Path(path))
+            return report_translation(network.module, network.buffers, network.shape, Request(**request), self._connection)
 
 
-def translation_report(
-    module: nn.Module, buffers: Buffers, samples: Callable[[int], Tensor],
-    batch_sizes: range, freezes: bool, path: Path,
-) -> Dict[str, str]:
+def report_translation(module: nn.Module, buffers: Buffers, shape: Sequence[int], request: Request, connection: Connection) -> Dict[str, str]:
     """
-    Return the graph and its form for the trial step, or the reason why there is none.
+    Return the graph for samples of a shape, or the reason why there is none.
 
-    The constants and PyTorch's results of the trial step are written to `path`.
+    The engine gets the trial step as soon as the module is traced, and repeats it on its kernels while the worker checks the graph.
     """
     # Runs in Python need not pay for these imports.
-    from .graph_translation import Unsupported, make_trial, translate
+    from .graph_translation import Translation, Unsupported, make_trial, translate
 
+    generator = torch.Generator().manual_seed(0)
+
+    # Values below 2 are valid indices, too.
+    def draw_samples(count: int) -> Tensor:
+        return 2 * torch.rand(count, *shape, generator=generator)
+
+    def send_trial(traced: Translation) -> None:
+        inputs = draw_samples(_TRIAL_SAMPLES)
+        trial = make_trial(traced, module, inputs)
+        results = dict(model=trial.model, inputs=inputs, output_deltas=trial.output_deltas, outputs=trial.outputs, gradient=trial.gradient)
+        tensors.write(Path(request.trial_path), {**traced.constants, **results})
+        connection.ask("trial", _to_json(trial.graph))
+
+    modes = _list_modes(module, buffers, request.freezes)
+    batch_sizes = range(request.smallest_batch, request.largest_batch + 1)
+    try:
+        translation = translate(module, draw_samples, modes, list(buffers.tensors), batch_sizes, send_trial)
+    except Unsupported as reason:
+        return {"reason": str(reason)}
+    tensors.write(Path(request.constants_path), translation.constants)
+    return {"graph": _to_json(translation.graph)}
+
+
+def _list_modes(module: nn.Module, buffers: Buffers, freezes: bool) -> Dict[str, Callable[[], Any]]:
     def train(are_frozen: bool) -> None:
         buffers.are_frozen = are_frozen
         buffers.train()
 
-    def evaluate() -> None:
-        module.eval()
-
-    modes: Dict[str, Callable[[], Any]] = {"training": lambda: train(False), "evaluation": evaluate}
+    modes: Dict[str, Callable[[], Any]] = {"training": lambda: train(False), "evaluation": module.eval}
     if freezes and buffers.dim > 0:
         modes["frozen"] = lambda: train(True)
-    try:
-        translation = translate(module, samples, modes, list(buffers.tensors), batch_sizes)
-        train(False)
-        inputs = samples(_TRIAL_SAMPLES)
-        trial = make_trial(translation, module, inputs)
-    except Unsupported as reason:
-        return {"reason": str(reason)}
-    results = {
-        "model": trial.model,
-        "inputs": inputs,
-        "output_deltas": trial.output_deltas,
-        "outputs": trial.outputs,
-        "gradient": trial.gradient,
-    }
-    tensors.write(path, {**translation.constants, **results})
-    return {"graph": _to_json(translation.graph), "trial": _to_json(trial.graph)}
+    return modes
 
 
 def _to_json(graph: Dict[str, Any]) -> str:

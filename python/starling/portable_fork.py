@@ -12,11 +12,16 @@ import os
 import socket
 import sys
 import weakref
+from contextlib import suppress
 from pathlib import Path
-from typing import Any, Dict, Optional
+from typing import TYPE_CHECKING, Any, Dict, Optional
 
+from . import tensors
 from .forks import detach_from_worker, end_process
 from .program import Program
+
+if TYPE_CHECKING:
+    from torch import Tensor
 
 _MESSAGE_BYTES = 1 << 20
 _IDLE_SECONDS = 60
@@ -51,6 +56,11 @@ class PortableFork:
             return None
         return fork if fork._receive_confirmation() else None
 
+    def prepare_start(self, model: Dict[str, Any], traits: Dict[str, Any], seed: int) -> None:
+        """Let the fork create the values for a later `try_write_start`, without waiting for it."""
+        with suppress(OSError):
+            self._connection.send(json.dumps([model, traits, seed, None]).encode())
+
     def try_write_start(self, model: Dict[str, Any], traits: Dict[str, Any], seed: int, path: str) -> bool:
         """Have the initial parameters and changing buffers written to a file, as the tensor `start`. Returns whether that worked."""
         try:
@@ -70,25 +80,33 @@ class PortableFork:
         return is_confirmed
 
 
-def _serve(connection: socket.socket, program: Program) -> None:
-    import torch
+def read_instruction_set() -> str:
+    """Return the vector instructions that PyTorch uses, such as AVX2. It cannot choose others afterwards."""
+    configuration: str = sys.modules["torch"].__config__.show()
+    return configuration.split("CPU capability usage: ")[-1].splitlines()[0]
 
+
+def _serve(connection: socket.socket, program: Program) -> None:
     os.environ["ATEN_CPU_CAPABILITY"] = "default"
-    configuration: str = torch.__config__.show()  # type: ignore[no-untyped-call]
-    instructions = configuration.split("CPU capability usage: ")[-1]
-    if not instructions.startswith(("NO AVX", "DEFAULT")):
+    if not read_instruction_set().startswith(("NO AVX", "DEFAULT")):
         return
     connection.settimeout(_IDLE_SECONDS)
     connection.send(_YES)
+    prepared = None
     while request := connection.recv(_MESSAGE_BYTES):
-        _write_start(program, *json.loads(request))
-        connection.send(_YES)
+        *arguments, path = json.loads(request)
+        key = json.dumps(arguments)
+        if key != prepared:
+            start = _create_start(program, *arguments)
+            prepared = key
+        if path is not None:
+            tensors.write(Path(path), {"start": start})
+            connection.send(_YES)
 
 
-def _write_start(program: Program, model: Dict[str, Any], traits: Dict[str, Any], seed: int, path: str) -> None:
+def _create_start(program: Program, model: Dict[str, Any], traits: Dict[str, Any], seed: int) -> Tensor:
     import torch
 
-    from . import tensors
     from .network import Traits
     from .task_network import TaskNetwork, TaskTraits
     from .worker import create_network
@@ -100,4 +118,4 @@ def _write_start(program: Program, model: Dict[str, Any], traits: Dict[str, Any]
     else:
         network = create_network(program, model, seed, Traits(buffers=traits["buffers"]))
         parts = [network.start, network.buffers.first]
-    tensors.write(Path(path), {"start": torch.cat(parts)})
+    return torch.cat(parts)

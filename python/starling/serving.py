@@ -13,7 +13,7 @@ from . import engine, seeds
 from .client_worker import ClientWorker
 from .connection import Arena, Connection
 from .imports import when_imported
-from .portable_fork import PortableFork
+from .portable_fork import PortableFork, read_instruction_set
 from .program import Program
 from .state_check import StateCheck
 from .task_data import TaskData
@@ -33,6 +33,11 @@ class PlugInCalls:
             self._fork = PortableFork.try_start(self._program)
         return {**content, "has_portable_fork": self._fork is not None}
 
+    def prepare_portable_start(self, model: Dict[str, Any], traits: Dict[str, Any], seed: int) -> None:
+        """See `PortableFork.prepare_start`."""
+        if self._fork is not None:
+            self._fork.prepare_start(model, traits, seed)
+
     def write_portable_start(self, model: Dict[str, Any], traits: Dict[str, Any], seed: int, path: str) -> bool:
         """See `PortableFork.try_write_start`. Only the first worker has a fork."""
         return self._fork is not None and self._fork.try_write_start(model, traits, seed, path)
@@ -48,7 +53,7 @@ class PlugInCalls:
         python = f"python {sys.version.split()[0]}"
         if (torch := sys.modules.get("torch")) is None:
             return f"{python}; numpy {np.__version__}"
-        instructions = torch.__config__.show().split("CPU capability usage: ")[-1].split()[0].lower()
+        instructions = read_instruction_set().split()[0].lower()
         return f"{python}; torch {torch.__version__}; {instructions}"
 
     def task_samples(
@@ -101,4 +106,4 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena) -> 
     arena.on_resize = worker.place
     algorithms = AlgorithmWorker(program, connection, worker)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
-    return [clients, worker, worker.gpu, algorithms, NativeWorker(worker), NativeTask(worker), *checks]
+    return [clients, worker, worker.gpu, algorithms, NativeWorker(worker, connection), NativeTask(worker, connection), *checks]

@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using System.Text.Json;
 
 namespace Starling.Training.Formats;
@@ -20,6 +21,14 @@ public static class SafeTensorsReader
     internal static IReadOnlyList<SafeTensor> Read(string path, Func<string, bool> isRaw) =>
         InputFile.Read(path, stream => Read(path, stream, isRaw));
 
+    /// <summary>Reads every tensor as a flat array, by name.</summary>
+    /// <exception cref="InputException">As for <see cref="Read(string)"/>.</exception>
+    internal static Dictionary<string, float[]> ReadArrays(string path) => InputFile.Read(path, stream =>
+    {
+        var entries = ReadEntries(path, stream, _ => false);
+        return entries.ToDictionary(entry => entry.Name, entry => entry.ReadValues(path, stream));
+    });
+
     /// <summary>A text of the header's <c>__metadata__</c>; null where there is none of this name.</summary>
     /// <exception cref="InputException">The file is missing or damaged.</exception>
     internal static string? ReadMetadata(string path, string key) => InputFile.Read(path, stream =>
@@ -37,11 +46,14 @@ public static class SafeTensorsReader
         }
     });
 
-    private static List<SafeTensor> Read(string path, FileStream stream, Func<string, bool> isRaw)
+    private static List<SafeTensor> Read(string path, FileStream stream, Func<string, bool> isRaw) =>
+        ReadEntries(path, stream, isRaw).ConvertAll(entry => entry.Load(path, stream));
+
+    private static List<Entry> ReadEntries(string path, FileStream stream, Func<string, bool> isRaw)
     {
         var entries = Parse(path, Header(path, stream), isRaw);
         CheckOffsets(path, entries, stream.Length - stream.Position);
-        return entries.ConvertAll(entry => entry.Load(path, stream));
+        return entries;
     }
 
     private static byte[] Header(string path, FileStream stream)
@@ -131,6 +143,11 @@ public static class SafeTensorsReader
                 return new(Name, Shape, default) { Raw = new(RawType, new(raw)) };
             }
 
+            return new SafeTensor(Name, Shape, ReadValues(path, stream)) { IsInteger = Type.IsInteger };
+        }
+
+        public float[] ReadValues(string path, Stream stream)
+        {
             const int piece = 1 << 16;
             var data = new float[(End - Begin) / Type.Size];
             var bytes = new byte[piece * Type.Size];
@@ -141,9 +158,10 @@ public static class SafeTensorsReader
                 Type.ToSingles(part, rest);
             }
 
-            if (Array.FindIndex(data, value => !float.IsFinite(value)) is >= 0 and var wrong)
-                throw new InputException($"{path}, tensor '{Name}': element {wrong} is {data[wrong]}; replace values that are not finite.");
-            return new SafeTensor(Name, Shape, data) { IsInteger = Type.IsInteger };
+            if (data.Length == 0 || TensorPrimitives.IsFiniteAll<float>(data))
+                return data;
+            var wrong = Array.FindIndex(data, value => !float.IsFinite(value));
+            throw new InputException($"{path}, tensor '{Name}': element {wrong} is {data[wrong]}; replace values that are not finite.");
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Starling.Python;
 internal sealed class BackendChoice(PythonProgram program, PythonDefinition definition)
 {
     // The runs of a study share the translation of a module, because it does not depend on the seed.
-    private readonly ConcurrentDictionary<Request, Lazy<Translation>> _translations = [];
+    private readonly ConcurrentDictionary<TranslationRequest, Lazy<Translation>> _translations = [];
 
     /// <summary><c>cpu_backend</c>, unless the class has its own argument of that name.</summary>
     public IReadOnlyList<Option> Keys { get; } =
@@ -70,11 +70,11 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
     {
         var smallestBatch = inPython.HasBatchNorm ? 2 : 1;
         var largestBatch = Math.Max(smallestBatch, task.Context.LargestBatch);
-        var request = new Request(model, inPython.Parameters.Dim, smallestBatch, largestBatch, task.Context.FreezesBuffers)
+        var request = new TranslationRequest(model, inPython.Parameters.Dim, smallestBatch, largestBatch, task.Context.FreezesBuffers)
         {
             Seed = model.IsTask ? task.Context.Seed : null,
         };
-        var cached = _translations.GetOrAdd(request, _ => new(() => Translate(request)));
+        var cached = _translations.GetOrAdd(request, _ => new(() => Translate(request, task.Context.Seed)));
         if (cached.IsValueCreated && cached.Value.Reason is not null)
         {
             reason = cached.Value.Reason;
@@ -114,25 +114,17 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         return TranslatedModel.Create(file, module.Options, task);
     }
 
-    private Translation Translate(Request request)
+    private Translation Translate(TranslationRequest request, ulong seed)
     {
         var model = request.Model;
-        using var buffers = new ExchangeFile();
-        using var results = new ExchangeFile();
         try
         {
-            if (model.GivenBuffers.Count > 0)
-                SafeTensorsWriter.Write(buffers.Path, model.GivenBuffers);
-            var given = model.GivenBuffers.Count > 0 ? buffers.Path : null;
-            int[] sizes = [request.SmallestBatch, request.LargestBatch];
-            var report = program.With(model.IsTask ? model : null, process =>
+            return program.With(model.IsTask ? model : null, process =>
             {
-                if (!model.IsTask)
-                    return process.Ask("translate", model.Description, model.Traits, given, sizes, request.Freezes, results.Path);
-                process.Prepare(model, request.Dim, vectors: 2, others: 0);
-                return process.Ask("translate_task", model.Description, sizes, request.Freezes, results.Path);
+                if (!model.IsTask && CanDrawInFork(model))
+                    process.Ask("prepare_portable_start", model.Description, model.Traits, DrawModuleSeed(seed));
+                return Translation.Obtain(request, process);
             });
-            return Translation.Check(report, results.Path);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
@@ -140,19 +132,24 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
         }
     }
 
+    private bool CanDrawInFork(PythonModel model) => program.HasPortableFork && model.GivenBuffers.Count == 0;
+
+    private static long DrawModuleSeed(ulong seed) => PythonModule.DrawSeed(new RandomKey(seed).Stream(Purpose.Initialisation));
+
     // Returns null if the fork is gone or has failed. The portable worker then repeats the attempt, and reports any error.
     private float[]? DrawInFork(PythonModel model, Architecture inPython, ulong seed)
     {
-        if (!program.HasPortableFork || model.GivenBuffers.Count > 0)
+        if (!CanDrawInFork(model))
             return null;
         using var file = new ExchangeFile();
-        var moduleSeed = PythonModule.DrawSeed(new RandomKey(seed).Stream(Purpose.Initialisation));
+        var moduleSeed = DrawModuleSeed(seed);
         var isWritten = program.With(
             model.IsTask ? model : null,
             process => process.Ask("write_portable_start", model.Description, model.Traits, moduleSeed, file.Path).GetBoolean());
-        if (!isWritten || SafeTensorsReader.Read(file.Path) is not [var start] || start.Data.Length != inPython.Layout.Dim)
+        if (!isWritten)
             return null;
-        return start.Data.ToArray();
+        var start = SafeTensorsReader.ReadArrays(file.Path)["start"];
+        return start.Length == inPython.Layout.Dim ? start : null;
     }
 
     private float[] DrawInWorker(PythonModel model, Architecture inPython, ulong seed)
@@ -177,10 +174,4 @@ internal sealed class BackendChoice(PythonProgram program, PythonDefinition defi
 
     private static string DescribeFailure(Exception failure) =>
         $"the translation failed ({failure.Message.Split('\n')[0].TrimEnd('.')})";
-
-    private sealed record Request(PythonModel Model, int Dim, int SmallestBatch, int LargestBatch, bool Freezes)
-    {
-        /// <summary>The seed with which a task creates its module, or null for a plain module.</summary>
-        public ulong? Seed { get; init; }
-    }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Starling.Training.Graphs;
 
 namespace Starling.Python;
@@ -16,35 +15,51 @@ internal sealed record Translation(string Graph, IReadOnlyList<SafeTensor> Const
     /// <summary>The second numerical check, which runs in the background. Its result is null, or why the module stays in Python.</summary>
     public Task<string?> Difference { get; private init; } = Task.FromResult<string?>(null);
 
-    /// <summary>Reads the answer of <c>translation_report</c> in native_worker.py, and starts the second numerical check.</summary>
-    /// <param name="report">The answer.</param>
-    /// <param name="path">The file to which the worker has written the constants and PyTorch's side of the check.</param>
-    /// <exception cref="InputException">The engine rejects the graph, or a value is not finite.</exception>
-    public static Translation Check(JsonElement report, string path)
+    /// <summary>Has a worker translate a module, and starts the second numerical check as soon as the worker has traced it.</summary>
+    /// <param name="request">The module, and the batches and modes that the graph must cover.</param>
+    /// <param name="process">The worker.</param>
+    /// <exception cref="StarlingException">The worker has failed, or a constant is not finite.</exception>
+    public static Translation Obtain(TranslationRequest request, PythonProcess process)
     {
-        if (report.TryGetProperty("reason", out var reason))
-            return Reject(reason.GetString()!);
-        var tensors = SafeTensorsReader.Read(path);
-        SafeTensor[] constants = [.. tensors.Where(tensor => tensor.Name.StartsWith('#'))];
-        var constantValues = constants.ToDictionary(tensor => tensor.Name, tensor => tensor.Data.ToArray());
-        var trialGraph = GraphReader.Read(report.GetProperty("trial").GetString()!, constantValues, "its graph");
-        var expected = tensors.ToDictionary(tensor => tensor.Name, tensor => tensor.Data);
-        return new(report.GetProperty("graph").GetString()!, constants, Reason: null)
+        using var constants = new ExchangeFile();
+        var trial = new ExchangeFile();
+        Task<string?>? difference = null;
+        try
         {
-            Difference = Task.Run(() => Compare(trialGraph, expected)),
-        };
+            var report = request.Send(process, constants.Path, trial.Path, message =>
+            {
+                var graph = message[1].GetString()!;
+                difference = Task.Run(() => Compare(graph, ReadAndDelete(trial)));
+            });
+            if (report.TryGetProperty("reason", out var reason))
+                return Reject(reason.GetString()!);
+            var translated = report.GetProperty("graph").GetString()!;
+            return new(translated, SafeTensorsReader.Read(constants.Path), Reason: null) { Difference = difference! };
+        }
+        finally
+        {
+            if (difference is null)
+                trial.Dispose();
+        }
     }
 
     public static Translation Reject(string reason) => new("", [], reason);
 
-    private static string? Compare(LayerGraph graph, Dictionary<string, ReadOnlyMemory<float>> expected)
+    private static Dictionary<string, float[]> ReadAndDelete(ExchangeFile file)
     {
-        var found = GraphTrial.Compute(
-            graph, GraphMode.Training, expected["model"].ToArray(), expected["inputs"].ToArray(), expected["output_deltas"].ToArray());
-        if (!Agree(found.Outputs, expected["outputs"].Span, OutputTolerance))
+        using (file)
+            return SafeTensorsReader.ReadArrays(file.Path);
+    }
+
+    private static string? Compare(string trialGraph, Dictionary<string, float[]> expected)
+    {
+        var constants = expected.Where(tensor => tensor.Key.StartsWith('#')).ToDictionary();
+        var graph = GraphReader.Read(trialGraph, constants, "its graph");
+        var found = GraphTrial.Compute(graph, GraphMode.Training, expected["model"], expected["inputs"], expected["output_deltas"]);
+        if (!Agree(found.Outputs, expected["outputs"], OutputTolerance))
             return "the native kernels gave other outputs than PyTorch in a trial step";
         var dim = graph.ParameterDim;
-        if (!Agree(found.Gradient.AsSpan(0, dim), expected["gradient"].Span[..dim], GradientTolerance))
+        if (!Agree(found.Gradient.AsSpan(0, dim), expected["gradient"].AsSpan(0, dim), GradientTolerance))
             return "the native kernels gave another gradient than PyTorch in a trial step";
         return null;
     }

@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using System.Text.Json;
 using Starling.Training.Graphs;
 
@@ -19,12 +20,14 @@ internal sealed class GraphFile
     private const int MaxMetadataBytes = 14 << 20;
 
     private readonly Lazy<Content> _content;
+    private readonly Lazy<LayerGraph> _graph;
 
     private GraphFile(string source, GraphOrigin origin, Func<Content> load)
     {
         Source = source;
         Origin = origin;
         _content = new(load);
+        _graph = new(ParseGraph);
     }
 
     /// <summary>What error messages call it.</summary>
@@ -66,7 +69,7 @@ internal sealed class GraphFile
         var metadataBytes = JsonEncodedText.Encode(originText + graph + stateDict).EncodedUtf8Bytes.Length;
         if (metadataBytes > MaxMetadataBytes || !ModuleMetadata.HasRoomFor(inPython))
             throw new InputException($"{source}: the graph or the constant buffers are too large");
-        if (!Array.TrueForAll(start, float.IsFinite))
+        if (!TensorPrimitives.IsFiniteAll<float>(start))
             throw new InputException($"{source}: an initial value is not finite");
         var content = new Content(graph, stateDict, [.. PlugInModule.TensorsOf(inPython.Layout, start), .. constants]);
         return new(source, GraphOrigin.Parse(originText, source), () => content);
@@ -105,7 +108,9 @@ internal sealed class GraphFile
 
     /// <summary>Reads and checks the graph with its constants.</summary>
     /// <exception cref="InputException">The file is damaged.</exception>
-    public LayerGraph ReadGraph()
+    public LayerGraph ReadGraph() => _graph.Value;
+
+    private LayerGraph ParseGraph()
     {
         var content = _content.Value;
         if (content.Tensors.DistinctBy(tensor => tensor.Name).Count() != content.Tensors.Count)

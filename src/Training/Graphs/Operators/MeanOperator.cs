@@ -32,7 +32,7 @@ internal sealed unsafe class GlobalAverageLayer<F>(Value output, Value input) : 
     private readonly int _channels = input.Shape.Channels;
     private readonly int _positions = input.Shape.Positions;
 
-    /// <summary>Adds the layer for a node. All operators that can express this mean use it, so that they have the same bits.</summary>
+    /// <summary>Adds the layer for a node. All operators that can express this mean use it, so that they are bit-identical.</summary>
     public static void Lower(Node node, Lowering lowering)
     {
         var input = lowering.Read(node.Input, ValueLayout.ChannelsLast);
