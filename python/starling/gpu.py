@@ -51,7 +51,7 @@ class Gpu:
         return self._arena.offer(file)
 
     def operations(self, queue: List[List[Any]]) -> Optional[int]:
-        """Execute operations in order. Returns the bits of the last one's float64 result, if it has one."""
+        """Execute operations in order. Returns the bits of the last one's int64 or float64 result, if it has one."""
         result = None
         try:
             with torch.no_grad():
@@ -61,7 +61,11 @@ class Gpu:
             # The engine must tell this from a failure of the call that follows in the same message.
             notes.report("operations_failed")
             raise
-        return None if result is None else struct.unpack("q", struct.pack("d", result.item()))[0]
+        if result is None:
+            return None
+        if result.dtype == torch.int64:
+            return int(result.item())
+        return int(struct.unpack("q", struct.pack("d", result.item()))[0])
 
     def view(self, name: List[int]) -> Tensor:
         """Return a vector."""

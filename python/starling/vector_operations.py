@@ -11,6 +11,13 @@ from typing import Optional
 import torch
 from torch import Tensor
 
+# The constants of SplitMix64, as signed integers.
+_INCREMENT = 0x9E3779B97F4A7C15 - 2**64
+_MULTIPLIERS = (0xBF58476D1CE4E5B9 - 2**64, 0x94D049BB133111EB - 2**64)
+
+# An element takes four times its size in temporaries.
+_CHECKSUM_PARTS = 4
+
 
 def copy(z: Tensor, x: Tensor) -> None:
     z.copy_(x)
@@ -88,6 +95,21 @@ def norm1(x: Tensor) -> Tensor:
 
 def all_finite(x: Tensor) -> Tensor:
     return x.isfinite().all()
+
+
+def checksum(x: Tensor) -> Tensor:
+    """Return the sum modulo 2⁶⁴ of a hash of each element's bits and position. It is exact, so the order of summation does not matter."""
+    total = torch.zeros((), dtype=torch.int64, device=x.device)
+    start = 1
+    for bits in x.view(torch.int32).chunk(_CHECKSUM_PARTS):
+        hashes = torch.arange(start, start + len(bits), device=x.device)
+        hashes.mul_(_INCREMENT).add_(bits)
+        for multiplier in _MULTIPLIERS:
+            hashes.mul_(multiplier)
+            hashes.bitwise_xor_(hashes.bitwise_right_shift(32).bitwise_and_(0xFFFFFFFF))
+        total.add_(hashes.sum())
+        start += len(bits)
+    return total
 
 
 def peak_bytes(x: Tensor) -> Tensor:

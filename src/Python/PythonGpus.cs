@@ -15,12 +15,12 @@ internal sealed class PythonGpus(ModelWorkers workers, CancellationToken cancell
             $"device: results would depend on which GPU trains a client ({string.Join("; ", names)}); use GPUs of one model."),
     };
 
-    /// <summary>Copies numbers to a new vector on a GPU.</summary>
-    public Vector Place(int gpu, float[] values) => With(gpu, process =>
+    /// <summary>Copies numbers to a new vector on the GPU of a model.</summary>
+    public Vector Place(PythonModel model, float[] values) => With(model.Gpus[0], process =>
     {
         Open(process);
         return process.GpuVectors!;
-    }).Place(values, cancellation);
+    }).Place(values, new(model.HashesOnGpu, cancellation));
 
     /// <summary>Makes a process use its GPU, unless it does already, and returns the GPU's description.</summary>
     /// <exception cref="InputException">The GPU cannot be used.</exception>

@@ -24,6 +24,9 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     /// <summary>Whether the engine's vectors are on its GPU. With several GPUs, they stay in host memory.</summary>
     public bool KeepsVectorsOnGpu => Gpus.Count == 1 && !task.Context.NeedsHostVectors;
 
+    /// <summary>Whether the GPU reduces those vectors for the state hash. Runs of earlier workers keep the hash of their bytes.</summary>
+    public bool HashesOnGpu => KeepsVectorsOnGpu && Run.WorkerVersion >= 4;
+
     /// <summary>The experiment that uses it.</summary>
     public PlugInRun Run => task.Context.Run;
 

@@ -12,8 +12,9 @@ internal sealed class PythonProgram : IDisposable
     /// The version of the workers' behaviour, which a run's manifest records. Workers of version 1, which is not recorded, seeded only
     /// PyTorch, left an algorithm's <c>server</c> unseeded, and did not follow parameters that user code had moved. Those of version 2
     /// rejected no hidden state, evaluated a task in batches of 64, and did not unfreeze what a training loop had frozen.
+    /// Up to version 3, vectors on a GPU were copied to the host for the state hash.
     /// </summary>
-    public const int WorkerVersion = 3;
+    public const int WorkerVersion = 4;
 
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
     private readonly PythonKinds _kinds;
@@ -79,7 +80,7 @@ internal sealed class PythonProgram : IDisposable
     public Architecture OnDevices(PythonModel model, Architecture architecture) => architecture with
     {
         Dependencies = Signature + DescribeGpus(model) + DescribePrecision(model, architecture.Layout.Dim - model.BufferDim),
-        Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model.Gpus[0], values) : null,
+        Place = model.KeepsVectorsOnGpu ? values => _gpus.Place(model, values) : null,
         CheckSaved = (x, data) => new PythonNetwork(this, model, x.Length - model.BufferDim).CheckSaved(x, data),
         GpuIdleShare = model.Gpus.Count > 0 ? model.Load.IdleShare : null,
     };
@@ -139,7 +140,9 @@ internal sealed class PythonProgram : IDisposable
     {
         if (model.Gpus.Count == 0)
             return "";
-        return $"; cuda {_gpus.Describe(model.Gpus)}{(model.KeepsVectorsOnGpu ? ", with vectors" : "")}";
+        var checksums = model.HashesOnGpu ? ", with checksums" : "";
+        var vectors = model.KeepsVectorsOnGpu ? ", with vectors" : "";
+        return $"; cuda {_gpus.Describe(model.Gpus)}{checksums}{vectors}";
     }
 
     // The plug-in may set flags while it creates the model.

@@ -8,8 +8,8 @@ internal sealed class WorkerStorage : VectorStorage
     private readonly bool _isView;
 
     /// <summary>Allocates a tensor with undefined content.</summary>
-    public WorkerStorage(WorkerVectors vectors, int length, CancellationToken cancellation)
-        : this(new Allocation(vectors, length, cancellation), offset: 0, length, isView: false)
+    public WorkerStorage(WorkerVectors vectors, int length, VectorOwner owner)
+        : this(new Allocation(vectors, length, owner), offset: 0, length, isView: false)
     {
     }
 
@@ -26,14 +26,14 @@ internal sealed class WorkerStorage : VectorStorage
     public WorkerVectors Vectors => _tensor.Vectors;
 
     /// <summary>The token of the experiment that it belongs to.</summary>
-    public CancellationToken Cancellation => _tensor.Cancellation;
+    public CancellationToken Cancellation => _tensor.Owner.Cancellation;
 
     /// <summary>How the worker finds the numbers: the ID of the tensor, the offset and the length.</summary>
     public long[] Name => [_tensor.Id, _offset, Length];
 
     internal override object Device => Vectors;
 
-    public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, Cancellation);
+    public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, _tensor.Owner);
 
     public override void Recycle()
     {
@@ -85,7 +85,9 @@ internal sealed class WorkerStorage : VectorStorage
 
     public override bool AllFinite() => Vectors.Compute("all_finite", this) != 0;
 
-    private sealed class Allocation(WorkerVectors vectors, int length, CancellationToken cancellation) : IDisposable
+    internal override long? ComputeChecksum() => _tensor.Owner.HashesOnGpu ? Vectors.ComputeBits("checksum", this) : null;
+
+    private sealed class Allocation(WorkerVectors vectors, int length, VectorOwner owner) : IDisposable
     {
         private int _isFreed;
 
@@ -93,7 +95,7 @@ internal sealed class WorkerStorage : VectorStorage
 
         public WorkerVectors Vectors => vectors;
 
-        public CancellationToken Cancellation => cancellation;
+        public VectorOwner Owner => owner;
 
         public long Id { get; } = vectors.Allocate(length);
 
@@ -110,3 +112,8 @@ internal sealed class WorkerStorage : VectorStorage
         }
     }
 }
+
+/// <summary>The experiment to which a <see cref="WorkerStorage"/> belongs. Several experiments may share a worker.</summary>
+/// <param name="HashesOnGpu">See <see cref="PythonModel.HashesOnGpu"/>.</param>
+/// <param name="Cancellation">Its token.</param>
+internal sealed record VectorOwner(bool HashesOnGpu, CancellationToken Cancellation);

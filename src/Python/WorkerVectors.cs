@@ -24,9 +24,9 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     public bool HoldsAny => Interlocked.Read(ref _numbers) > 0;
 
     /// <summary>Copies numbers to a new vector on the GPU.</summary>
-    public Vector Place(float[] values, CancellationToken cancellation)
+    public Vector Place(float[] values, VectorOwner owner)
     {
-        var vector = new Vector(new WorkerStorage(this, values.Length, cancellation));
+        var vector = new Vector(new WorkerStorage(this, values.Length, owner));
         vector.Storage.CopyFromHost(values);
         return vector;
     }
@@ -66,11 +66,15 @@ internal sealed class WorkerVectors(PythonProcess process, ModelWorkers workers)
     }
 
     /// <summary>Runs an operation that returns a number, and waits for it.</summary>
-    public double Compute(string name, WorkerStorage vector, params object?[] others)
+    public double Compute(string name, WorkerStorage vector, params object?[] others) =>
+        BitConverter.Int64BitsToDouble(ComputeBits(name, vector, others));
+
+    /// <summary>Runs an operation that returns 64 bits, and waits for it.</summary>
+    public long ComputeBits(string name, WorkerStorage vector, params object?[] others)
     {
         object?[] arguments = [vector, .. others];
         using var lease = Lease(vector.Cancellation);
-        return BitConverter.Int64BitsToDouble(Flush([name, .. arguments.Select(Encoded)], arguments)!.Value);
+        return Flush([name, .. arguments.Select(Encoded)], arguments)!.Value;
     }
 
     public void Upload(WorkerStorage into, ReadOnlySpan<float> values)

@@ -17,13 +17,13 @@ internal sealed class VectorCodec : FieldCodec
 
     public override void Digest(object value, Fingerprint into)
     {
-        if (((Vector)value).Storage is FlatStorage flat)
-        {
+        var storage = ((Vector)value).Storage;
+        if (storage is FlatStorage flat)
             into.Append(MemoryMarshal.AsBytes(flat.Values));
-            return;
-        }
-
-        base.Digest(value, into);
+        else if (storage.ComputeChecksum() is { } checksum)
+            into.Append(BitConverter.GetBytes(checksum));
+        else
+            base.Digest(value, into);
     }
 
     public override object Read(ref WireReader from) => from.ReadVector();

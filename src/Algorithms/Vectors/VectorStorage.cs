@@ -12,6 +12,9 @@ public abstract class VectorStorage
     /// <summary>Equal for storages that can be combined on one device. Null in host memory.</summary>
     internal virtual object? Device => null;
 
+    /// <summary>Returns a checksum that stands for the values in a state's fingerprint, or null if their bytes must be hashed.</summary>
+    internal virtual long? ComputeChecksum() => null;
+
     /// <summary>A storage of the same kind with undefined content.</summary>
     /// <param name="length">Number of elements.</param>
     public abstract VectorStorage Allocate(int length);

@@ -35,8 +35,11 @@ internal static class DeviceSetup
     /// <exception cref="InputException">Neither libtorch nor the workers can use one of the devices.</exception>
     public static ComputeTarget[] OfServer(string devices, Catalogue catalogue)
     {
-        var (names, gpus) = (devices.Split(',', StringSplitOptions.TrimEntries), ComputeTarget.GpusOf(devices));
-        var forWorkers = gpus.Length > 0 ? ComputeTarget.OfWorkers(devices).Device : names.Contains("auto") ? "auto" : "cpu";
+        var names = devices.Split(',', StringSplitOptions.TrimEntries);
+        var gpus = ComputeTarget.GpusOf(devices);
+        var forWorkers = names.Contains("auto") ? "auto" : "cpu";
+        if (gpus.Length > 0)
+            forWorkers = ComputeTarget.OfWorkers(devices).Device;
         var hasWorkers = catalogue.Program?.Workers is not null || catalogue.GraphWorkers is not null;
         var mayUseWorkers = gpus.Length == names.Length && (hasWorkers || catalogue.CodeLoader is not null);
         var fault = mayUseWorkers ? names.Select(ComputeTarget.FindGpuFault).OfType<string>().FirstOrDefault() : null;
