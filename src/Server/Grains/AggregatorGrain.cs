@@ -165,7 +165,9 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         _commits ??= new(run, Context, commit => Committed(id, commit));
         try
         {
-            return await Task.Run(() => run.Run(cancellation.Token));
+            var round = Task.Run(() => run.Run(cancellation.Token));
+            await _views.MakeIfStalled(run, round, Context);
+            return await round;
         }
         catch (Exception)
         {

@@ -91,6 +91,14 @@ internal sealed class CommittedRun
         }
     }
 
+    /// <summary>Loads the same rounds into another engine, without changing the store. They must all be committed.</summary>
+    public CommittedRun LoadCopy(AggregatorContext context)
+    {
+        var copy = new CommittedRun(Experiment, context, Commits.Count);
+        copy.Restore(Commits.Count);
+        return copy;
+    }
+
     /// <summary>Deletes the commit of a round with a damaged record, and all later ones. Do not use this object afterwards.</summary>
     /// <returns>False if another process has committed further rounds in the meantime. Nothing is deleted then.</returns>
     public bool RollBack(int round)

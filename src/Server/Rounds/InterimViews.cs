@@ -5,13 +5,37 @@ namespace Starling.Server.Rounds;
 /// </summary>
 internal sealed class InterimViews(SiloResources silo, ILogger log)
 {
+    private static readonly TimeSpan _stallTime = TimeSpan.FromSeconds(3);
+
     private readonly Throttle _throttle = new();
+    private readonly Throttle _stallThrottle = new();
+    private int _roundShown;
 
     /// <summary>Whether it is time to make them.</summary>
     public bool AreDue(CommittedRun run) => _throttle.IsDue && !run.IsOver && run.IsDrawable;
 
     /// <summary>Makes them, after a committed round.</summary>
-    public Task Make(CommittedRun run) => Task.Run(() => _throttle.Do(() => RunPublisher.PublishInterim(silo, run)));
+    public Task Make(CommittedRun run) => Task.Run(() => _throttle.Do(() => Publish(run)));
+
+    /// <summary>Brings the views up to date while a round waits for external clients, which it may do indefinitely.</summary>
+    /// <param name="round">The round in progress. Do not commit it before this method has returned.</param>
+    public async Task MakeIfStalled(CommittedRun run, Task round, AggregatorContext context)
+    {
+        // The round may change the engine at any moment, so the views need a copy, for which a large model leaves no room.
+        if (!run.Experiment.Setup.HasExternalClients || run.Experiment.IsLarge || run.Executor.DefersCommits)
+            return;
+        if (run.Commits.Count == 0 || run.Commits.Count == _roundShown)
+            return;
+        do
+        {
+            await round.WaitAsync(_stallTime, silo.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!round.IsCompleted && !_stallThrottle.IsDue);
+
+        if (!round.IsCompleted && run.IsDrawable)
+            await Task.Run(() => _stallThrottle.Do(() => Publish(run.LoadCopy(context))));
+    }
 
     /// <summary>Makes those after the last round of an experiment that was cancelled or has failed. A fault is logged.</summary>
     /// <param name="load">Loads its committed rounds.</param>
@@ -29,6 +53,12 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
         {
             log.ViewsNotMade(e, id);
         }
+    }
+
+    private void Publish(CommittedRun run)
+    {
+        RunPublisher.PublishInterim(silo, run);
+        _roundShown = run.Commits.Count;
     }
 
     // A cancelled experiment may already be deleted, or complete if it was being published.

@@ -13,6 +13,8 @@ internal sealed class FederationHost : IAsyncDisposable
 
     public Uri Address => _server.GrpcUrl;
 
+    public Uri HttpAddress => _server.HttpUrl;
+
     public SiloResources Resources => Service<SiloResources>();
 
     public ExperimentStore Store => Resources.Store;
