@@ -20,6 +20,10 @@ public sealed record GraphView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDirected { get; init; }
 
+    /// <summary>All graphs of a topology that repeats a sequence; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CycleView? Cycle { get; init; }
+
     /// <summary>The graph of a run.</summary>
     /// <param name="mixing">Its mixing matrices.</param>
     /// <param name="mixings">Mixings in a round.</param>
@@ -28,11 +32,23 @@ public sealed record GraphView(
     {
         var (w, report, mean) = (mixing.First, TopologyReport.Of(mixing), models.Model);
         double[] distances = [.. models.NodeModels.Select(model => Distance(Numbers(model), Numbers(mean)))];
-        var edges = report.Messages > (report.Symmetric ? 2 : 1) * MostEdges ? [] : Enumerable.Range(0, w.Nodes)
-            .SelectMany(node => w.Row(node).Where(edge => report.Symmetric ? edge.From < node : edge.From != node)
-                .Select(edge => new GraphEdge(edge.From, node, edge.Weight)));
-        return new(w.Nodes, report.Lambda, report.Fixed, mixings, distances, [.. edges]) { IsDirected = !report.Symmetric };
+        var maxMessages = report.Symmetric ? 2 * MostEdges : MostEdges;
+        var edges = report.Messages > maxMessages ? [] : ListEdges(w, report.Symmetric);
+        return new(w.Nodes, report.Lambda, report.Fixed, mixings, distances, edges)
+        {
+            IsDirected = !report.Symmetric,
+            Cycle = CycleView.FromMixing(mixing),
+        };
     }
+
+    /// <summary>Returns the off-diagonal entries of a matrix. If it is symmetric, each edge is listed once.</summary>
+    internal static GraphEdge[] ListEdges(MixingMatrix matrix, bool isSymmetric) =>
+    [
+        .. from node in Enumerable.Range(0, matrix.Nodes)
+           from edge in matrix.Row(node)
+           where isSymmetric ? edge.From < node : edge.From != node
+           select new GraphEdge(edge.From, node, edge.Weight),
+    ];
 
     // In host memory where they lie, else as a copy.
     private static ReadOnlySpan<float> Numbers(Vector model) => model.Storage is FlatStorage flat ? flat.Values : model.ToArray();

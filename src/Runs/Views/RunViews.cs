@@ -36,6 +36,7 @@ public sealed record RunViews
         Data = ClientsView.FromRun(run),
         Accuracies = ClientAccuracies.Read(folder),
         Graph = run.Setup.Mixing is { } mixing ? GraphView.FromMixing(mixing, run.Setup.Gossip.Phases, run.Models) : null,
+        Hierarchy = HierarchyView.FromRun(run),
         Timeline = timeline is null ? [] : TimedRound.FromTimeline(timeline),
         Traffic = TrafficView.FromRecords(run.Setup, run.Records),
     };
@@ -66,6 +67,10 @@ public sealed record RunViews
 
     /// <summary>The graph of a decentralised run.</summary>
     public GraphView? Graph { get; init; }
+
+    /// <summary>The edge servers of a hierarchical run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HierarchyView? Hierarchy { get; init; }
 
     /// <summary>The first rounds in simulated time.</summary>
     public IReadOnlyList<TimedRound> Timeline { get; init; } = [];
