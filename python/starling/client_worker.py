@@ -13,7 +13,7 @@ from .client import Arrays, Client
 from .connection import Arena
 from .program import Program
 from .task import check_metric_names
-from .task_data import FIELDS, Reference, TaskData, references
+from .task_data import FIELDS, Reference, TaskData, has_trial_samples, references
 from .variable_watch import VariableWatch
 
 # A trial evaluation on so many samples reveals the names of the metrics. With a few, metrics that need every class would fail.
@@ -33,7 +33,7 @@ class ClientWorker:
             if getattr(type(self._client), method) is getattr(Client, method):
                 raise TypeError(f"{self._name} must define {method}(self, parameters, samples, config)")
         names: List[str] = []
-        if model["task"]["is_evaluated"]:
+        if model["task"]["is_evaluated"] and has_trial_samples(self._data, model):
             dataset = model["task"]["trial"]
             count = len(self._data.dataset(dataset))
             rows = sorted({i * count // _TRIAL_SAMPLES for i in range(_TRIAL_SAMPLES)})

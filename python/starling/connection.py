@@ -41,7 +41,7 @@ class Connection:
                 try:
                     self._say(["ok", self.dispatch(name, arguments), notes.take()])
                 except (Exception, SystemExit) as failure:
-                    self._say(["error", explain(failure), notes.take()])
+                    self._say(["error", explain(failure), notes.take(), type(failure).__name__])
 
     def dispatch(self, name: str, arguments: Sequence[Any]) -> Any:
         """Return the answer to a call."""

@@ -140,7 +140,8 @@ def run(
 def join(
     server: Union[str, Sequence[str]], kind: Optional[Callable[..., Any]] = None, *, client: int, state: AnyPath,
     data: Union[AnyPath, Dataset[Any], None] = None, experiment: str = "", token_file: Optional[AnyPath] = None, secure: Optional[int] = None,
-    device: Optional[str] = None,
+    device: Optional[str] = None, test_data: Union[AnyPath, Dataset[Any], None] = None, evaluate: bool = False, label: Optional[str] = None,
+    follow: bool = False, share_errors: bool = False, retry_seconds: Optional[int] = None,
 ) -> str:
     """
     Join a server's experiment as an external client, and train until it ends. The samples are never sent to the server.
@@ -157,9 +158,16 @@ def join(
         token_file: A file with this client's authentication token. By default, the token is read from $STARLING_TOKEN, if that is set.
         secure: Take part only in secure aggregation over at least this many clients (3 to 151). By default, the experiment decides.
         device: Where to train: "cpu", "cuda" or "cuda:N". By default, a Python model trains on the CPU.
+        test_data: This client's test samples, in the same forms as `data`. The server receives their number and the model's mean metrics.
+        evaluate: For a task or a `Client`, evaluate on its `data(False)`.
+        label: The label column of the .csv files. By default, it has the name that the experiment uses, or "label".
+        follow: Take part in all experiments of the server, one after another. This trusts every administrator of the server.
+        share_errors: Send the text of exceptions to the server, although it may quote samples. By default, only their type is sent.
+        retry_seconds: How long to wait for the server, or for an experiment. The default is 300, and with `follow` there is no limit.
 
     Returns:
-        The SHA-256 of the final parameters.
+        The SHA-256 of the final parameters. With `follow`, that of the last complete experiment, or "" if there was none.
+        With `federation.share_model`, the model is in STATE/EXPERIMENT-CLIENT/model.safetensors.
 
     Raises:
         RuntimeError: The server rejected the client, or the experiment did not complete. The message contains the reason.
@@ -167,16 +175,17 @@ def join(
     line = [*server_options(server, token_file), "--client-id", str(client), "--state", os.fspath(state)]
     if experiment:
         line += ["--experiment", experiment]
-    if secure is not None:
-        line += ["--secure", str(secure)]
-    if device is not None:
-        line += ["--device", device]
+    for option, value in {"--secure": secure, "--device": device, "--label": label, "--retry-seconds": retry_seconds}.items():
+        if value is not None:
+            line += [option, str(value)]
+    line += [flag for flag, is_set in {"--evaluate": evaluate, "--follow": follow, "--share-errors": share_errors}.items() if is_set]
     definitions = Definitions()
     definitions.plain("kind", kind)
-    with definitions.plug_in() as program, _stored(data) as samples_option:
+    with definitions.plug_in() as program, _stored("--data", data) as samples_option, _stored("--test-data", test_data) as test_option:
         output: List[str] = []
-        command.call(["join", *program, *samples_option, *line], output.append, definitions.environment)
-    return "".join(output).split()[-1]
+        command.call(["join", *program, *samples_option, *test_option, *line], output.append, definitions.environment)
+    words = "".join(output).split()
+    return words[-1] if words else ""
 
 
 def server_options(server: Union[str, Sequence[str], None], token_file: Optional[AnyPath]) -> List[str]:
@@ -208,13 +217,13 @@ def _experiment_file(path: Optional[AnyPath]) -> Iterator[str]:
 
 
 @contextmanager
-def _stored(data: Union[AnyPath, Dataset[Any], None]) -> Iterator[List[str]]:
+def _stored(option: str, data: Union[AnyPath, Dataset[Any], None]) -> Iterator[List[str]]:
     if data is None or isinstance(data, (str, os.PathLike)):
-        yield [] if data is None else ["--data", os.fspath(data)]
+        yield [] if data is None else [option, os.fspath(data)]
         return
     with tempfile.TemporaryDirectory() as folder:
         with open(Path(folder, "samples.npz"), "wb") as file:
             arrays = samples.write(file, {"": (data, None)})
         for note in samples.notes_on(type(data).__name__, arrays, {"": (data, None)}):
             warnings.warn(note)
-        yield ["--data", file.name]
+        yield [option, file.name]

@@ -58,11 +58,15 @@ class PlugInCalls:
 
     def task_samples(
         self, kind: str, options: Dict[str, Any], train: List[int], test: List[int], as_numpy2: bool, methods: Optional[List[str]],
-        needs_labels: bool,
+        needs_labels: bool, is_optional: bool,
     ) -> Dict[str, Any]:
         task = self._program.task(kind, options)
         has_weights = "sample_weights" in TaskMethods(task, methods).names
-        return TaskData(task, {}).describe(train, test, as_numpy2, has_weights, needs_labels)
+        data = TaskData(task, {})
+        if is_optional:
+            train = [client for client in train if data.is_available(2 * client)]
+            test = [client for client in test if data.is_available(2 * client + 1)]
+        return data.describe(train, test, as_numpy2, has_weights, needs_labels)
 
 
 def main(path: str, files: Dict[str, bytes], torch_fault: str) -> None:

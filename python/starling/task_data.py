@@ -49,6 +49,7 @@ class TaskData:
         self._task, self._name, self._expected = task, type(task).__name__, dict(fingerprints)
         self._datasets: Dict[int, Any] = {}
         self._is_repeatable = True
+        self._absence: Optional[str] = None
         self.loaders: Dict[int, LoaderSettings] = {}
 
     @property
@@ -73,6 +74,18 @@ class TaskData:
                 raise TypeError(f"{self._name}.data returned a pair (X, y); return the samples, such as list(zip(X, y))")
             self._datasets[number] = data
         return self._datasets[number]
+
+    def is_available(self, number: int) -> bool:
+        """Whether a dataset can be read here. If all clients are external, only their machines need the data."""
+        try:
+            data = self.dataset(number)
+            if data is None or len(data) == 0:
+                return number % 2 == 1
+            self._read(Reference(number, 0, 0))
+            return True
+        except Exception as failure:
+            self._absence = f"{self._describe_call(number)} raised {type(failure).__name__}"
+            return False
 
     def samples(self, samples: Sequence[Reference]) -> List[Any]:
         """Read samples. Their seeds determine every random transform."""
@@ -113,6 +126,8 @@ class TaskData:
         if len(train) > 1 and self._is_repeatable and len({part["fingerprint"] for part in parts[:len(train)]}) == 1:
             notes.append(f"{self._name}.data seems to return the same samples for every client; to generate others, seed a generator with client.")
         notes.extend(self._note_test_sets(parts))
+        if self._absence:
+            notes.append(f"{self._absence}, so the server runs without these samples. Clients that join with --evaluate report test metrics.")
         if any(loader.epoch_length != len(loader.dataset) for loader in self.loaders.values()):
             notes.append(f"{self._name}.data: the sampler's num_samples is ignored; set local.steps to choose the length of a round.")
         return dict(parts=parts, class_names=self._number_classes(parts), notes=notes, is_later=bool(unlabelled or self.loaders))
@@ -239,6 +254,12 @@ class TaskData:
         for part in parts:
             part["labels"] = [numbers[label] for label in part["labels"]]
         return list(map(str, names))
+
+
+def has_trial_samples(data: TaskData, description: Dict[str, Any]) -> bool:
+    """Whether this machine has samples on which a task can be tried."""
+    task = description["task"]
+    return str(task["trial"]) in task["fingerprints"] or data.is_available(task["trial"])
 
 
 def find_target(value: Any, keys: Sequence[str]) -> Any:

@@ -9,7 +9,7 @@ from typing import Any, Dict, List, Optional, Sequence
 
 import torch
 from torch import Tensor
-from torch.nn.modules.batchnorm import _BatchNorm
+from torch.nn.modules.batchnorm import _BatchNorm, _NormBase
 
 from . import seeds
 from .buffers import restore_changed
@@ -17,7 +17,7 @@ from .declared_state import DeclaredState
 from .placement import are_equal
 from .precision import has_low_precision
 from .task import Step
-from .task_data import Reference
+from .task_data import Reference, has_trial_samples
 from .task_evaluation import list_metrics
 from .task_evaluation_probe import EvaluationProbe
 from .task_fit import call_fit, create_optimizer
@@ -54,20 +54,47 @@ class TaskProbe:
         self._is_rounded = False
         self._notes = methods.notes + self._state.notes
         network.traits = TaskTraits(methods=methods.names, evaluation_size=self._local["batch_size"] if is_recent else None)
+        self._needs_correction = False
+        if has_trial_samples(network.data, description):
+            self._run_trials(description)
+        else:
+            self._adopt_buffers(self._predict_buffers())
+
+    def _adopt_buffers(self, changing: List[str]) -> None:
+        network = self._network
+        network.adopt(network.traits._replace(buffers=changing, base=base_hash(network.untrained, changing)))
+        self._has_batch_norm = any(isinstance(part, _BatchNorm) and part.training for part in network.buffers.train().modules())
+
+    # Each site repeats the trial with its data, and cannot join if it finds other buffers, because the base hash then differs.
+    def _predict_buffers(self) -> List[str]:
+        module = self._network.module
+        module.train()
+        layers = {name for name, layer in module.named_modules() if isinstance(layer, _NormBase) and layer.training and layer.track_running_stats}
+        statistics = [key for key, _ in module.named_buffers() if key.rpartition(".")[0] in layers]
+        changing = list(dict.fromkeys([*statistics, *self._state.names]))
+        if others := [key for key, _ in module.named_buffers() if key not in changing]:
+            self._notes.append(
+                f"{self._name}: there are no samples for a trial here, so buffers such as {others[0]} are assumed to be constant. If "
+                "training changes them, sites cannot join; let data return a few synthetic training samples on the server."
+            )
+        return changing
+
+    def _run_trials(self, description: Dict[str, Any]) -> None:
+        network = self._network
         samples = choose_samples(network, self._dataset, _SAMPLES)
         # Two samples are the least for BatchNorm.
         self._batch = samples[:2]
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
-            changing = self._try_training()
-            network.adopt(network.traits._replace(buffers=changing, base=base_hash(network.untrained, changing)))
-            self._has_batch_norm = any(isinstance(part, _BatchNorm) and part.training for part in network.buffers.train().modules())
+            self._adopt_buffers(self._try_training())
             self._note_frozen_layers()
             self._note_device()
             with torch.no_grad():
-                self._evaluation = EvaluationProbe(network, description, self._batch)
-                self._evaluation.complete_traits(self._has_plain_inputs)
+                evaluation = EvaluationProbe(network, description, self._batch)
+                evaluation.complete_traits(self._has_plain_inputs)
                 network.traits = network.traits._replace(splits_batches="fit" not in network.methods and self._splits_batches(samples))
+        self._notes += evaluation.notes
+        self._needs_correction = evaluation.needs_correction
 
     def report(self) -> Dict[str, Any]:
         """Return the findings for the engine."""
@@ -75,9 +102,9 @@ class TaskProbe:
         return dict(
             layout=[(name, list(p.shape)) for name, p in network.memory.named.items()], changing=network.buffers.describe(),
             traits=network.traits._asdict(), width=network.traits.width, batch_norm=self._has_batch_norm, unused=self._unused,
-            notes=self._notes + self._evaluation.notes, whole_batch=True, whole_evaluation="evaluate" in network.methods,
+            notes=self._notes, whole_batch=True, whole_evaluation="evaluate" in network.methods,
             metrics=list_metrics(network.traits), has_loss=network.traits.evaluates_loss or "loss" in network.traits.evaluated,
-            needs_correction=self._evaluation.needs_correction, has_state=bool(self._state.names),
+            needs_correction=self._needs_correction, has_state=bool(self._state.names),
             has_gradient="fit" not in network.methods or network.defines("loss") or network.traits.evaluates_loss,
         )
 

@@ -131,10 +131,14 @@ public sealed record EvaluationSection(
 /// <summary>
 /// The <c>federation</c> section: deadlines and limits for external clients. It has no effect if all clients are simulated.
 /// </summary>
-/// <param name="MinClients">Minimum number of replies, at least 1. A round with fewer is not committed and is retried.</param>
+/// <param name="MinClients">Minimum number of replies, at least 1. A round with fewer is retried or skipped.</param>
 /// <param name="RoundDeadlineSeconds">Seconds after which a straggler is dropped from the round, greater than 0.</param>
 /// <param name="MaxUpdateNorm">Updates with a larger L2 norm are rejected. Greater than 0, or null for no limit.</param>
-public sealed record FederationSection(int MinClients, double RoundDeadlineSeconds, double? MaxUpdateNorm);
+public sealed record FederationSection(int MinClients, double RoundDeadlineSeconds, double? MaxUpdateNorm)
+{
+    /// <summary>Whether external clients that have joined receive the final model. The default is false.</summary>
+    public bool ShareModel { get; init; }
+}
 
 /// <summary>The <c>output</c> section: output files and checkpoints.</summary>
 /// <param name="Directory">Absolute path of the directory in which <c>name/time-hash/</c> is created.</param>

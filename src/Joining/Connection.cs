@@ -7,7 +7,6 @@ namespace Starling.Joining;
 /// <param name="work">Data, state and algorithm of the client, which outlive connections.</param>
 internal sealed class Connection(JoinRequest request, RequestWork work, TimeProvider time) : IDisposable
 {
-    private const uint Protocol = 1;
     private readonly Outbox<ClientMessage> _outbox = new(chunk => new() { Chunk = chunk });
     private long _heard = time.GetTimestamp();
     private Welcome? _welcome;
@@ -19,6 +18,10 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     private CancellationTokenSource _cancellation = new();
     private BlobSource? _reply;
     private int _steps;
+    private ModelDownload? _finalModel;
+
+    /// <summary>The path of the final model, once it has been received.</summary>
+    public string? FinalModelFile { get; private set; }
 
     public bool HasJoined => _welcome is not null;
 
@@ -35,10 +38,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         using var call = new Federation.FederationClient(channel).Join(headers, cancellationToken: cancellation);
         using var over = new CancellationTokenSource();
         var (sending, beating) = (_outbox.Run(call.RequestStream, over.Token), Task.CompletedTask);
-        _outbox.Post(new()
-        {
-            Hello = new() { Protocol = Protocol, Experiment = work.Experiment, Client = (uint)request.Client, SecureSums = 1 },
-        });
+        _outbox.Post(new() { Hello = work.CreateHello() });
         try
         {
             while (await call.ResponseStream.MoveNext(cancellation))
@@ -46,7 +46,11 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 _heard = time.GetTimestamp();
                 var message = call.ResponseStream.Current;
                 if (message.Finished is { } finished)
+                {
+                    FinalModelFile = _finalModel?.Complete();
                     return finished;
+                }
+
                 if (message.Welcome is { } welcome && !HasJoined)
                     beating = Beat(call, welcome.HeartbeatSeconds, over.Token);
                 await Take(message);
@@ -61,12 +65,19 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         }
     }
 
-    public void Dispose() => _cancellation.Dispose();
+    public void Dispose()
+    {
+        _cancellation.Dispose();
+        _finalModel?.Dispose();
+    }
 
     private async Task Take(ServerMessage message)
     {
         switch (message.ContentCase)
         {
+            // An earlier server offers an experiment again although it was skipped.
+            case Content.Welcome when work.Skipped?.Contains(message.Welcome.Experiment) == true:
+                throw new RpcException(new(StatusCode.NotFound, "No other experiment is waiting for clients."));
             case Content.Welcome when !HasJoined:
                 _welcome = message.Welcome;
                 work.Enter(_welcome.Experiment);
@@ -82,6 +93,12 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
             case Content.Want when _reply is { } reply && reply.Sha256 == message.Want.Sha256 && message.Want.Offset <= (ulong)reply.Length:
                 _outbox.Send(reply, (int)message.Want.Offset);
                 break;
+            case Content.FinalModel when _finalModel is null:
+                _finalModel = work.BeginDownload(message.FinalModel);
+                break;
+            case Content.Chunk when _finalModel is not null:
+                _finalModel.Append(message.Chunk);
+                break;
             case Content.Chunk when _isDownloading && work.Downloads.Take(message.Chunk):
                 await Downloaded();
                 break;
@@ -89,7 +106,8 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 HasSucceeded = true;
                 break;
             case Content.Excluded:
-                request.Report($"dropped from a round: {message.Excluded.Reason}");
+                var what = _order?.Kind == Order.Types.Kind.Evaluate ? "an evaluation" : "a round";
+                request.Report($"dropped from {what}: {message.Excluded.Reason}");
                 if (_order?.Number == message.Excluded.Order)
                     await _cancellation.CancelAsync();
                 break;
@@ -151,6 +169,12 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     {
         try
         {
+            if (order.Kind == Order.Types.Kind.Evaluate)
+            {
+                Evaluate(order, cancellation);
+                return;
+            }
+
             var step = work.Do(order, steps => Volatile.Write(ref _steps, steps), cancellation);
             if (!cancellation.IsCancellationRequested)
                 Reply(order, step);
@@ -159,22 +183,36 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         {
             Fail(order, e.Message, lostState: false, e.Unopened);
         }
-        catch (StarlingException e) when (work.IsSecure)
-        {
-            // The message may tell of the update, such as in which step it diverged.
-            request.Report(e.Message);
-            Fail(order, "The client could not complete its work; see the client's own output for the reason.", lostState: false);
-        }
-        catch (StarlingException e)
-        {
-            Fail(order, e.Message, lostState: false);
-        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The message names a path of this machine, which is not for the server.
             request.Report(e.Message);
             Fail(order, "The client cannot read or write its state directory.", lostState: false);
         }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            request.Report(e.Message);
+            Fail(order, DescribeForServer(e), lostState: false);
+        }
+    }
+
+    // A message may quote samples. With secure aggregation, even the type may tell of the update, such as that it diverged.
+    private string DescribeForServer(Exception failure)
+    {
+        if (work.IsSecure)
+            return "The client could not complete its work; see the client's own output for the reason.";
+        if (request.SharesErrors)
+            return failure.Message;
+        var type = (failure as StarlingException)?.PythonType ?? failure.GetType().Name;
+        return $"{type}; see the client's own output for the message.";
+    }
+
+    private void Evaluate(Order order, CancellationToken cancellation)
+    {
+        var result = work.Evaluate(order, cancellation);
+        var metrics = result.Metrics.Select(metric => FormattableString.Invariant($"{metric.Name} {metric.Value:g4}"));
+        request.Report($"round {order.Round}: {string.Join(", ", metrics)} on {result.Samples} test samples");
+        _outbox.Post(new() { Reply = new() { Order = order.Number, Evaluation = result } });
     }
 
     private void Reply(Order order, RequestReply step)
@@ -205,6 +243,8 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
             LaterKeys = { _welcome!.LaterKeys },
             ProgramSha256 = work.ProgramHash,
             LeastSum = (uint)(request.Secure ?? 0),
+            Evaluates = work.Evaluates,
+            ColumnHashes = ByteString.CopyFrom(work.ColumnHashes),
         },
     });
 

@@ -4,7 +4,7 @@ namespace Starling.Joining;
 /// <param name="Server">URL of the server.</param>
 /// <param name="Experiment">The experiment ID. If empty, the client joins the only experiment that is waiting for clients.</param>
 /// <param name="Client">The client ID, 0-based. The experiment determines which IDs belong to external clients.</param>
-/// <param name="Samples">The client's training samples. They are never sent to the server. Empty if a Python task provides them.</param>
+/// <param name="Samples">The client's training samples. They are never sent to the server. Empty if a file or task has them.</param>
 /// <param name="StateFolder">
 /// The directory for the client state between rounds. It is created if it does not exist. A client that loses its state cannot resume.
 /// </param>
@@ -15,6 +15,27 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     /// <see cref="Server"/> again. The default is none.
     /// </summary>
     public IReadOnlyList<Uri> FallbackServers { get; init; } = [];
+
+    /// <summary>
+    /// A CSV or NPZ file that replaces <see cref="Samples"/>. It is read for each experiment, whose columns and classes are matched by
+    /// name. The default is null.
+    /// </summary>
+    public string? DataFile { get; init; }
+
+    /// <summary>
+    /// A CSV or NPZ file of test samples. The server receives their number and the model's mean loss and accuracy on them. With the
+    /// default, null, the client does not evaluate.
+    /// </summary>
+    public string? TestDataFile { get; init; }
+
+    /// <summary>The label column of CSV files. The default, null, is that of the experiment, or else <c>label</c>.</summary>
+    public string? LabelColumn { get; init; }
+
+    /// <summary>Whether the client evaluates on the test samples of its Python task. The default is false.</summary>
+    public bool EvaluatesTask { get; init; }
+
+    /// <summary>Whether the server gets the text of exceptions, which may quote samples. By default, it gets only their type.</summary>
+    public bool SharesErrors { get; init; }
 
     /// <summary>The token that the server issued for this client, or null if the server does not require authentication.</summary>
     public string? Token { get; init; }
@@ -64,7 +85,11 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
 /// <summary>The outcome of taking part in an experiment.</summary>
 /// <param name="Reason">The reason why the client stopped.</param>
 /// <param name="Message">The final hash of a complete experiment, 64 hexadecimal digits; otherwise an explanation.</param>
-public sealed record JoinEnd(JoinEndReason Reason, string Message);
+public sealed record JoinEnd(JoinEndReason Reason, string Message)
+{
+    /// <summary>The path of the final model, a safetensors file, or null if the server did not share it.</summary>
+    public string? FinalModelFile { get; init; }
+}
 
 /// <summary>The reason why a client stopped taking part in an experiment.</summary>
 public enum JoinEndReason

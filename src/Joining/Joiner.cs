@@ -33,6 +33,22 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
     public async Task<JoinEnd> Run(CancellationToken cancellation)
     {
         using var work = new RequestWork(request);
+        return (await TakePart(work, cancellation)).End;
+    }
+
+    /// <summary>
+    /// Takes part in the server's experiments one after another, oldest first, and returns the outcome of each. It passes over those that
+    /// do not fit this client, and ends when no experiment has come for <see cref="JoinRequest.Retry"/>, or the server rejects the token.
+    /// Every administrator of the server can then train on this client's samples.
+    /// </summary>
+    /// <param name="cancellation">Disconnects the client. Its state is kept, so it can follow again.</param>
+    /// <exception cref="InputException">The request names an experiment, or requires secure aggregation.</exception>
+    /// <exception cref="StarlingException">Another process is running as this client with the same state directory.</exception>
+    public IAsyncEnumerable<JoinEnd> Follow(CancellationToken cancellation) => new Follower(request, this).Run(cancellation);
+
+    /// <summary>Takes part in one experiment. The status is OK if the experiment ended, and otherwise says why the client left.</summary>
+    internal async Task<(JoinEnd End, StatusCode Status)> TakePart(RequestWork work, CancellationToken cancellation)
+    {
         var (lost, pause, told) = (_time.GetTimestamp(), _firstPause, new Dictionary<Uri, string>());
         Uri[] servers = [request.Server, .. request.FallbackServers];
         for (var (next, failures) = (0, 0); ; next = (next + 1) % servers.Length)
@@ -44,14 +60,14 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
             try
             {
                 if (await connection.Run(server, cancellation) is { } finished)
-                    return EndOf(finished);
+                    return (EndOf(finished) with { FinalModelFile = connection.FinalModelFile }, StatusCode.OK);
             }
             catch (RpcException e)
             {
                 cancellation.ThrowIfCancellationRequested();
                 isEarly = e.StatusCode == StatusCode.NotFound && work.Experiment == "" && _time.GetElapsedTime(lost) < request.Retry;
                 if (_final.Contains(e.StatusCode) && !isEarly && !((work.HasJoined || failures < servers.Length - 1) && IsOfProxy(e)))
-                    return new(JoinEndReason.Refused, $"{server} rejected client {request.Client}: {e.Status.Detail}");
+                    return (new(JoinEndReason.Refused, $"{server} rejected client {request.Client}: {e.Status.Detail}"), e.StatusCode);
                 why = ServerChannel.Explain(e, server, "");
             }
 
@@ -63,8 +79,8 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
 
             // Every server is tried once before the client pauses or gives up.
             var hasTriedAll = failures % servers.Length == 0;
-            if (hasTriedAll && _time.GetElapsedTime(lost) > request.Retry)
-                return Unreachable(servers, why);
+            if (hasTriedAll && !isEarly && _time.GetElapsedTime(lost) > request.Retry)
+                return (Unreachable(servers, why), StatusCode.Unavailable);
             if (news != told.GetValueOrDefault(server))
                 request.Report(told[server] = news);
             if (!hasTriedAll)

@@ -1,13 +1,29 @@
+using System.Security.Cryptography;
+using System.Text;
+using Starling.Training.Data.Sources;
+
 namespace Starling.Joining;
 
 /// <summary>Executes a client's orders. Holds what outlives a connection: data, algorithm and state.</summary>
 internal sealed class RequestWork(JoinRequest request) : IDisposable
 {
+    private const uint Protocol = 1;
     private const long MaxInitialBytes = int.MaxValue - 64;
     private StateFolder? _folder;
     private ExternalSetup? _setup;
     private ClientAlgorithm? _algorithm;
     private SecureWork? _secure;
+    private PersonalTensors? _personal;
+    private LocalEvaluation? _evaluation;
+
+    /// <summary>If the client follows the server's experiments, those that it passes over; otherwise null.</summary>
+    public IReadOnlyCollection<string>? Skipped { get; init; }
+
+    /// <summary>Whether the client has test samples; known after <see cref="Prepare"/>.</summary>
+    public bool Evaluates => _evaluation is not null;
+
+    /// <summary>The value of <c>Ready.column_hashes</c>; known after <see cref="Prepare"/>.</summary>
+    public byte[] ColumnHashes { get; private set; } = [];
 
     /// <summary>Id of the experiment; may be empty until the server has told it.</summary>
     public string Experiment { get; private set; } = request.Experiment;
@@ -41,12 +57,32 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
 
     private ClientAlgorithm Algorithm => _algorithm ?? throw new InvalidOperationException("The client is not ready.");
 
+    public Hello CreateHello() => new()
+    {
+        Protocol = Protocol,
+        Experiment = Experiment,
+        Client = (uint)request.Client,
+        SecureSums = 1,
+        Follow = Skipped is not null,
+        Skipped = { Skipped ?? [] },
+        WantsFinalModel = true,
+    };
+
     /// <summary>Opens the state folder, once the server has named the experiment. Further calls do nothing.</summary>
     /// <exception cref="StarlingException">Another process works as this client.</exception>
     public void Enter(string experiment)
     {
         if (_folder is null)
             (_folder, Experiment) = (new StateFolder(request.StateFolder, experiment, request.Client), experiment);
+        if (Skipped is not null)
+            _folder.BeginFollowing();
+    }
+
+    /// <summary>Starts to receive the final model. If the experiment ended earlier, there has been no Welcome.</summary>
+    public ModelDownload BeginDownload(FinalModel model)
+    {
+        Enter(Experiment);
+        return new(model, Folder);
     }
 
     /// <summary>Sets up model, data and algorithm, once x₀ has been downloaded.</summary>
@@ -60,10 +96,27 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         using var graph = welcome.Graph is { } blob ? new OfferedGraph(Downloads.Read(blob)) : null;
         var catalogue = ClientCatalogue.Create(request.Catalogue, request.ModelFile);
         catalogue = graph?.AddTo(catalogue, request.Device) ?? catalogue;
+        var data = DescribeData(welcome);
         _setup = ExternalSetup.ForClient(
-            welcome.Configuration, x0, request.Samples, request.Client, target: null, catalogue, request.Device, welcome.KernelSignature);
+            welcome.Configuration, x0, data, request.Client, target: null, catalogue, request.Device, welcome.KernelSignature);
         _secure = SecureWork.Create(_setup, request, Experiment, Folder);
+        _personal = PersonalTensors.Create(_setup, request.Report);
+        PrepareEvaluation(_setup, welcome);
+        if (data.Reader!.OwnColumns?.Select(Names.KeyOf).ToArray() is { } columns)
+            ColumnHashes = [.. HashNames(columns.Order(StringComparer.Ordinal)), .. HashNames(columns)];
         _algorithm = new ClientAlgorithm(_setup, request.Client);
+    }
+
+    /// <summary>Evaluates the model of an order, once it has been downloaded. No state changes.</summary>
+    /// <exception cref="StarlingException">The client has no test samples, or the evaluation fails.</exception>
+    public SiteEvaluation Evaluate(Order order, CancellationToken cancellation)
+    {
+        if (_evaluation is null || order.Message is null)
+            throw new CodecException("The server requested an evaluation that this client did not offer.");
+        var state = _personal is null || StartsAnew(order)
+            ? null
+            : Committed(order) ?? throw new StarlingException($"Round {order.StateRound} is not in this client's state directory.");
+        return _evaluation.Evaluate(Downloads.Read(order.Message), state?.State, cancellation);
     }
 
     /// <summary>The reply to an order that has been executed already, or null.</summary>
@@ -86,6 +139,10 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
             Folder.Prune(order.StateRound, order.Round);
         var step = Algorithm.Do(order, StateBefore(order)?.State, Downloads.Read, progress, cancellation);
         step = step with { Fingerprint = FingerprintOf(order) };
+
+        // The final model may arrive in a later process, which cannot decode the state because it gets no configuration.
+        if (order.Kind == Algorithm.LastKind && order.Phase == Algorithm.LastPhase)
+            _personal?.Write(Folder.LocatePersonal(order.Round), step.State);
         Folder.Keep(order.Round, order.Phase, order.Kind, step);
         return ReplyOf(order, step);
     }
@@ -94,6 +151,36 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     {
         _secure?.Dispose();
         _folder?.Dispose();
+    }
+
+    private static byte[] HashNames(IEnumerable<string> names) => SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', names)));
+
+    private SiteData DescribeData(Welcome welcome)
+    {
+        int[] doubleColumns = [.. welcome.Float64Columns.Select(column => (int)column)];
+        var inputs = new SiteInputs(welcome.Columns, welcome.ClassNames, welcome.LabelColumn, doubleColumns);
+        return new(request.Samples)
+        {
+            Reader = new(inputs, request.LabelColumn, request.Report),
+            TrainFile = request.DataFile,
+            TestFile = request.TestDataFile,
+            EvaluatesTask = request.EvaluatesTask,
+        };
+    }
+
+    private void PrepareEvaluation(ExternalSetup setup, Welcome welcome)
+    {
+        if (setup.Test is not { } test)
+            return;
+        if (IsSecure)
+        {
+            throw new InputException(
+                $"Experiment {Experiment} uses secure_aggregation, but metrics are not masked; join without --test-data and --evaluate.");
+        }
+
+        if (!welcome.SupportsEvaluation)
+            request.Report("note: the server runs an earlier version, which does not ask clients to evaluate.");
+        _evaluation = new(setup, test, _personal);
     }
 
     // With secure sums no digest either: by it, the server could confirm any guess of the client's data.

@@ -6,12 +6,15 @@ namespace Starling.Joining;
 /// <summary>
 /// Files of one client in one experiment, in FOLDER/EXPERIMENT-CLIENT: results of orders as ROUND-PHASE-KIND.step, from the last committed
 /// round on, and partial downloads. A step is written atomically and flushed to the disk before its reply is sent. An empty file
-/// ROUND.masked tells the last round of which a masked update was given.
+/// ROUND.masked tells the last round of which a masked update was given. ROUND-personal.safetensors has the personal tensors after a
+/// round, and the empty file "following" marks an experiment whose end a follower has not seen yet.
 /// </summary>
 internal sealed partial class StateFolder : IDisposable
 {
     private const string Ending = ".step";
     private const string Masked = ".masked";
+    private const string Personal = "-personal.safetensors";
+    private const string Following = "following";
     private readonly string _home;
     private readonly FileStream _lock;
 
@@ -23,7 +26,7 @@ internal sealed partial class StateFolder : IDisposable
     {
         if (!Id().IsMatch(experiment) || experiment.Contains("..", StringComparison.Ordinal))
             throw new StarlingException("The experiment ID sent by the server is not a valid directory name.");
-        _home = Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{experiment}-{client}"));
+        _home = LocateHome(folder, experiment, client);
         Directory.CreateDirectory(_home);
         try
         {
@@ -40,6 +43,24 @@ internal sealed partial class StateFolder : IDisposable
     }
 
     public Downloads Downloads { get; }
+
+    public string FinalModelFile => Path.Combine(_home, "model.safetensors");
+
+    /// <summary>Returns the experiments that a client has followed without seeing their end.</summary>
+    public static IEnumerable<string> ListFollowed(string folder, int client)
+    {
+        var suffix = string.Create(CultureInfo.InvariantCulture, $"-{client}");
+        var homes = Directory.Exists(folder) ? Directory.GetDirectories(folder, "*" + suffix) : [];
+        return homes.Where(home => File.Exists(Path.Combine(home, Following))).Order(StringComparer.Ordinal)
+            .Select(home => Path.GetFileName(home)[..^suffix.Length]);
+    }
+
+    public static void EndFollowing(string folder, string experiment, int client) =>
+        File.Delete(Path.Combine(LocateHome(folder, experiment, client), Following));
+
+    public void BeginFollowing() => AtomicFile.Write(Path.Combine(_home, Following), "");
+
+    public string LocatePersonal(uint round) => Path.Combine(_home, string.Create(CultureInfo.InvariantCulture, $"{round}{Personal}"));
 
     /// <summary>The result of an order, or null if there is none or its file is damaged.</summary>
     /// <exception cref="StarlingException">A newer version wrote the file.</exception>
@@ -63,7 +84,7 @@ internal sealed partial class StateFolder : IDisposable
     /// <param name="round">The round that begins.</param>
     public void Prune(uint state, uint round)
     {
-        foreach (var path in Directory.EnumerateFiles(_home, "*" + Ending))
+        foreach (var path in Directory.EnumerateFiles(_home, "*" + Ending).Concat(Directory.EnumerateFiles(_home, "*" + Personal)))
         {
             var number = uint.Parse(Path.GetFileName(path).Split('-')[0], CultureInfo.InvariantCulture);
             if (number != state && number != round)
@@ -89,6 +110,9 @@ internal sealed partial class StateFolder : IDisposable
         Downloads.Dispose();
         _lock.Dispose();
     }
+
+    private static string LocateHome(string folder, string experiment, int client) =>
+        Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{experiment}-{client}"));
 
     private string PathOf(uint round, uint phase, Order.Types.Kind kind) =>
         Path.Combine(_home, string.Create(CultureInfo.InvariantCulture, $"{round}-{phase}-{kind}{Ending}").ToLowerInvariant());

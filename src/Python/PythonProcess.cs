@@ -111,7 +111,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
             if (_isIdle && answer.GetArrayLength() > 2 && answer[2].GetArrayLength() > 0)
                 HandleFindings(answer[2]);
             if (_isIdle)
-                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw Failed(answer[1].GetString()!, isFirstCall);
+                return answer[0].GetString() == "ok" ? answer[1].Clone() : throw ReadFailure(answer, isFirstCall);
             serve(answer);
             start = Stopwatch.GetTimestamp();
             pipe.WriteLine("");
@@ -258,6 +258,13 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
         pipe.Dispose();
         _arena?.Dispose();
         GpuVectors?.Dispose();
+    }
+
+    private StarlingException ReadFailure(JsonElement answer, bool isFirstCall)
+    {
+        var failure = Failed(answer[1].GetString()!, isFirstCall);
+        failure.PythonType = answer.GetArrayLength() > 3 ? answer[3].GetString() : null;
+        return failure;
     }
 
     private void HandleFindings(JsonElement findings)

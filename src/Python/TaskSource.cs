@@ -39,12 +39,13 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
     {
         var (context, clients) = (task.Context!, options.IntegerOrNull("clients") ?? 1);
         int[] train = !HasClientDatasets ? [0] : context.OwnClient is { } own ? [own] : [.. Enumerable.Range(0, clients)];
-        int[] test = context.OwnClient is not null ? []
-            : [.. Enumerable.Range(0, HasClientDatasets ? clients + context.ExternalClients : 1)];
+        int[] test = [.. Enumerable.Range(0, HasClientDatasets ? clients + context.ExternalClients : 1)];
+        if (context.OwnClient is not null)
+            test = context.ReadsOwnTest ? train : [];
         object?[] arguments =
         [
             definition.Name, definition.Arguments(context.Model, context.SetsOptionsFirst), train, test, task.LaterRules.ReadsAsBefore,
-            context.Methods, context.NeedsLabels,
+            context.Methods, context.NeedsLabels, clients == 0,
         ];
         var text = JsonSerializer.Serialize(arguments);
         lock (_lock)
@@ -64,7 +65,7 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
             parts.ToDictionary(part => part.Dataset, part => part.Fingerprint),
             Array.Find(parts, part => part.Count > 0)?.Dataset ?? 0,
             HasLabelIndices: classes > 0 && names is null,
-            IsEvaluated: context.OwnClient is null)
+            IsEvaluated: context.OwnClient is null || context.ReadsOwnTest)
         {
             Weights = parts.Where(part => part.Weights is not null).ToDictionary(part => part.Dataset, part => part.Weights!),
             Loaders = [.. parts.Select(part => part.Loader).OfType<LoaderSettings>().Distinct()],
@@ -88,7 +89,7 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
             return data with { Owners = OwnersOf(train), Clients = clients, TestOwners = areSimulated ? OwnersOf(test) : null };
         }
 
-        return HasGroups && train[0].Groups is { } groups
+        return HasGroups && train is [{ Groups: { } groups }, ..]
             ? data.OwnedBy(groups, $"{definition.Name}.groups", data.Test is null ? null : test[0].Groups)
             : data;
 

@@ -5,18 +5,20 @@ import argparse
 import asyncio
 import ipaddress
 import itertools
+import math
 import os
 import sys
 import time
-from typing import Optional
+from pathlib import Path
+from typing import List, Optional, Tuple
 from urllib.parse import SplitResult, urlsplit
 
 import grpc
 
-import samples
 from blobs import ProtocolError
 from member import Member
 from session import Session
+from states import FOLLOWING
 
 COMPLETE, FAILED, BAD_INPUT, DIVERGED, REFUSED, INTERRUPTED = 0, 1, 2, 3, 4, 130
 FIRST_PAUSE, LONGEST_PAUSE = 0.2, 10.0  # seconds between connection attempts
@@ -31,7 +33,10 @@ FINAL = {
 def main():
     arguments = parse_arguments()
     try:
-        return asyncio.run(take_part(arguments))
+        check_arguments(arguments)
+        if arguments.follow:
+            return asyncio.run(follow(arguments))
+        return asyncio.run(take_part(arguments, Member(arguments.experiment, arguments)))[0]
     except (ValueError, KeyError, OSError) as error:
         report(f"error: {error}")
         return BAD_INPUT
@@ -49,27 +54,62 @@ def parse_arguments():
     parser.add_argument("--experiment", default="", metavar="ID", help="experiment to join (default: the only one that is waiting for clients)")
     parser.add_argument("--client-id", type=int, required=True, metavar="N", help="ID of this client in the experiment")
     parser.add_argument("--data", required=True, metavar="FILE", help="training data: an .npz file with X and y, or a .csv file with a header row")
-    parser.add_argument("--label", default="label", metavar="COLUMN", help="label column of a .csv file (default: %(default)s)")
+    parser.add_argument("--test-data", metavar="FILE", help="test data; the server receives its size and the model's loss and accuracy on it")
+    parser.add_argument("--label", metavar="COLUMN", help="label column of a .csv file (default: that of the experiment, or label)")
+    parser.add_argument("--follow", action="store_true", help="join all experiments in turn; this trusts every administrator of the server")
+    parser.add_argument("--share-errors", action="store_true", help="send the text of exceptions to the server, although it may quote samples")
     parser.add_argument("--state", required=True, metavar="DIR", help="directory that stores the client state between rounds")
     parser.add_argument("--secure", type=int, metavar="N", help="require secure aggregation over at least N clients (3 to 151)")
     parser.add_argument(
-        "--retry-seconds", type=float, default=300, metavar="S", help="how long to wait for the server and the experiment (default: %(default)s)")
-    return parser.parse_args()
+        "--retry-seconds", type=float, metavar="S", help="how long to wait for server and experiment (default: 300; with --follow, no limit)")
+    arguments = parser.parse_args()
+    if arguments.retry_seconds is None:
+        arguments.retry_seconds = math.inf if arguments.follow else 300
+    return arguments
 
 
-async def take_part(arguments):
-    """Joins the experiment and reconnects after a lost connection, until the experiment ends. Returns the exit code."""
+def check_arguments(arguments: argparse.Namespace) -> None:
     if arguments.secure is not None and not (3 <= arguments.secure <= 151 and Member.can_mask):
         raise ValueError("--secure must be an integer from 3 to 151, and it requires the cryptography package")
-    x, y = samples.load(arguments.data, arguments.label)
-    member = Member(arguments.experiment, arguments.client_id, x, y, arguments.state, arguments.secure or 0)
+    if arguments.follow and (arguments.secure or arguments.experiment):
+        raise ValueError("--follow cannot be combined with --secure or --experiment")
+    for path in filter(None, (arguments.data, arguments.test_data)):
+        open(path, "rb").close()
+
+
+async def follow(arguments: argparse.Namespace) -> int:
+    """Takes part in one experiment after another. Returns the exit code."""
+    suffix = f"-{arguments.client_id}"
+    # An experiment may have ended while this client was down, and its final model is still to be fetched.
+    interrupted = [mark.parent.name[:-len(suffix)] for mark in Path(arguments.state).glob(f"*{suffix}/{FOLLOWING}")]
+    skipped: List[str] = []
+    while True:
+        member = Member(interrupted.pop() if interrupted else "", arguments, skipped)
+        try:
+            code, status = await take_part(arguments, member)
+        except ValueError as error:
+            report(f"error: {error}")
+            code, status = BAD_INPUT, grpc.StatusCode.FAILED_PRECONDITION
+        member.close()
+        if status == grpc.StatusCode.NOT_FOUND and not member.experiment:
+            return REFUSED if skipped else COMPLETE
+        if not member.experiment or status not in (grpc.StatusCode.OK, grpc.StatusCode.NOT_FOUND, grpc.StatusCode.FAILED_PRECONDITION):
+            return code
+        Path(arguments.state, Path(member.experiment + suffix).name, FOLLOWING).unlink(missing_ok=True)
+        if status != grpc.StatusCode.OK:
+            report(f"skipping {member.experiment} until this client is restarted")
+            skipped.append(member.experiment)
+
+
+async def take_part(arguments: argparse.Namespace, member: Member) -> Tuple[int, grpc.StatusCode]:
+    """Joins one experiment and reconnects after a lost connection, until it ends. Returns the exit code and the last stream's status."""
     servers = [parse_server(text.strip()) for text in arguments.server.split(",")]
     away, pause, has_joined, failures = time.monotonic(), FIRST_PAUSE, False, 0
     for server in itertools.cycle(servers):
         async with open_channel(server, arguments.ca) as channel:
             session = Session(channel, member, metadata_of(arguments), report)
             try:
-                return exit_code(await session.run())
+                return exit_code(await session.run()), grpc.StatusCode.OK
             except grpc.aio.AioRpcError as error:
                 has_joined |= session.has_joined
                 is_left = time.monotonic() - away < arguments.retry_seconds
@@ -78,7 +118,7 @@ async def take_part(arguments):
                 is_away = error.code() == grpc.StatusCode.UNIMPLEMENTED and (has_joined or failures < len(servers) - 1)
                 if error.code() in FINAL and not is_early and not is_away:
                     report(f"rejected: {error.details()}")
-                    return REFUSED
+                    return REFUSED, error.code()
                 why = error.details()
             except asyncio.TimeoutError:
                 why = "no message from the server for three heartbeat intervals"
@@ -93,7 +133,7 @@ async def take_part(arguments):
         has_tried_all = failures % len(servers) == 0
         if has_tried_all and time.monotonic() - away > arguments.retry_seconds:
             report(f"{arguments.server} is unreachable: {why}")
-            return REFUSED
+            return REFUSED, grpc.StatusCode.UNAVAILABLE
         report(f"not connected ({why}); reconnecting")
         if has_tried_all:
             await asyncio.sleep(pause)

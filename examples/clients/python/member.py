@@ -3,54 +3,67 @@
 import dataclasses
 import hashlib
 import importlib.util
+from pathlib import Path
 
 import numpy as np
 import torch
 import yaml
 
 import algorithms
+import federation_pb2 as wire
 import models
 import samples
 import states
 import training
 
 
+class NotFinite(ArithmeticError):
+    """A vector is infinite or NaN. The message quotes no sample, so the server may see it."""
+
+
 class Member:
     """Holds this client's experiment configuration and state, and does its work.
 
     experiment: the experiment ID, or an empty string for the only experiment that is waiting for clients.
-    client: the ID of this client in the experiment.
-    x, y: the features and labels of the samples.
-    folder: the state directory.
-    least: require secure aggregation over at least this many clients. With 0, the client follows the experiment's settings.
+    options: the parsed command line.
+    skipped: with --follow, the experiments to pass over.
     """
 
     kernel_signature = f"pytorch {torch.__version__} cpu"
     can_mask = importlib.util.find_spec("cryptography") is not None
 
-    def __init__(self, experiment, client, x, y, folder, least=0):
-        self.experiment, self.client, self.least = experiment, client, least
+    def __init__(self, experiment, options, skipped=()):
+        self.experiment, self.client, self.least = experiment, options.client_id, options.secure or 0
+        self.options = options
+        self.skipped = skipped
         self.secure = None  # a SecurePart if the experiment uses secure aggregation
-        self._samples, self._folder = (x, y), folder
+        self.column_hashes = b""
+        self._test = None
+        self._states = None
         self._trainer = None
         self.download = None  # the part of the latest request's message that has been received
 
     @property
     def sample_count(self):
-        return len(self._samples[0])
+        return len(self._trainer.x)
 
-    def enter(self, welcome):
+    def enter(self, welcome, report):
         """Prepares the model, the algorithm and the client state. Raises ValueError if this client cannot take part."""
         if self._trainer is None:
+            self.experiment = welcome.experiment
+            self._open_states()
             configuration = yaml.safe_load(welcome.configuration)
             is_secure = bool(configuration.get("secure_aggregation"))
             if self.least and not is_secure:
                 raise ValueError("the experiment has no secure_aggregation section, so the server would see this client's updates")
             self._algorithm = algorithms.of(configuration)
-            x, y = samples.fit(*self._samples, configuration)
+            if is_secure and self.options.test_data:
+                raise ValueError("the experiment uses secure_aggregation, but metrics are not masked; join without --test-data")
+            reader = samples.Reader(welcome, configuration, self.options.label, report)
+            x, y = reader.read(self.options.data)
+            self._test = reader.read(self.options.test_data) if self.options.test_data else None
+            self.column_hashes = reader.column_hashes
             self._trainer = training.Trainer(models.build(configuration), x, y, configuration)
-            self._states = states.StateFolder(self._folder, welcome.experiment, self.client)
-            self.experiment = welcome.experiment
             if is_secure:
                 from secure import SecurePart  # imported here because only secure aggregation needs the cryptography package
                 self.secure = SecurePart(welcome, configuration, self.sample_count, self.least or 3, self._states)
@@ -81,6 +94,26 @@ class Member:
         self._states.keep(order.round, kept)
         return self._reply(order, kept)
 
+    def evaluate(self, message: bytes) -> wire.SiteEvaluation:
+        """Returns the metrics of the server's model on the test samples."""
+        x, y = self._test
+        means = self._trainer.evaluate(_finite(message, "the model"), x, y)
+        return wire.SiteEvaluation(samples=len(x), metrics=[wire.SiteMetric(name=name, value=value) for name, value in means.items()])
+
+    def save_model(self, content: bytes) -> Path:
+        """Stores the final model, and returns its path."""
+        self._open_states()
+        return self._states.save_model(content)
+
+    def close(self) -> None:
+        if self._states:
+            self._states.lock.close()
+
+    def _open_states(self) -> None:
+        self._states = self._states or states.StateFolder(self.options.state, self.experiment, self.client)
+        if self.options.follow:
+            (self._states.path / states.FOLLOWING).touch()
+
     def _reply(self, order, kept):
         return dataclasses.replace(kept, message=self.secure.keys(order, kept.message)) if self.secure else kept
 
@@ -95,7 +128,7 @@ def _identity(order):
 def _finite(message, what):
     vector = np.frombuffer(message, "<f4").astype(np.float32)
     if not np.isfinite(vector).all():
-        raise ArithmeticError(f"{what} contains a value that is infinite or NaN")
+        raise NotFinite(f"{what} contains a value that is infinite or NaN")
     return vector
 
 

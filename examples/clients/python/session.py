@@ -6,6 +6,7 @@ import grpc
 
 import federation_pb2 as wire
 from blobs import Download, ProtocolError, Refused, Upload
+from member import NotFinite
 from training import Stopped, Work
 
 PROTOCOL = 1
@@ -27,13 +28,15 @@ class Session:
         self._outgoing = asyncio.Queue()  # iterables of messages: a single message, or the chunks of a blob
         self._heartbeat = 10.0  # seconds; the default until the server sends its interval
         self._order = self._upload = self._work = self._working = None
+        self._final_model = None
         self.has_joined = self.has_succeeded = False
 
     async def run(self):
         """Returns how the experiment ended. Raises AioRpcError or TimeoutError if the connection ends first."""
         writing = asyncio.create_task(self._write())
         self._send(hello=wire.Hello(
-            protocol=PROTOCOL, experiment=self._member.experiment, client=self._member.client, secure_sums=int(self._member.can_mask)))
+            protocol=PROTOCOL, experiment=self._member.experiment, client=self._member.client, secure_sums=int(self._member.can_mask),
+            follow=self._member.options.follow, skipped=self._member.skipped, wants_final_model=True))
         try:
             while True:
                 message = await asyncio.wait_for(self._call.read(), 3 * self._heartbeat)
@@ -41,6 +44,8 @@ class Session:
                     raise ProtocolError("the server closed the stream before the experiment ended")
                 kind = message.WhichOneof("content")
                 if kind == "finished":
+                    if self._final_model:
+                        self._report(f"final model: {self._member.save_model(self._final_model.content())}")
                     return message.finished
                 if answer := getattr(self, f"_take_{kind}", None):
                     await answer(getattr(message, kind))
@@ -68,14 +73,22 @@ class Session:
         return wire.ClientMessage(heartbeat=wire.Heartbeat())
 
     async def _take_welcome(self, welcome):
-        self._member.enter(welcome)
+        if welcome.experiment in self._member.skipped:
+            raise ProtocolError("the server runs an earlier version, which offers a skipped experiment again")
+        self._member.enter(welcome, self._report)
+        if self._member.options.test_data and not welcome.supports_evaluation:
+            self._report("note: the server runs an earlier version, which does not ask clients to evaluate")
         self._heartbeat = min(max(welcome.heartbeat_seconds, 1), 3600)
         self.has_joined = True
         self._report(f"joined {welcome.experiment} as client {welcome.client} of {welcome.clients}")
         # If the experiment uses other later keys, the server rejects this client.
         later = sorted(KNOWN.intersection(welcome.later_keys))
         self._send(ready=wire.Ready(
-            samples=self._member.sample_count, kernel_signature=self._member.kernel_signature, later_keys=later, least_sum=self._member.least))
+            samples=self._member.sample_count, kernel_signature=self._member.kernel_signature, later_keys=later, least_sum=self._member.least,
+            evaluates=bool(self._member.options.test_data), column_hashes=self._member.column_hashes))
+
+    async def _take_final_model(self, model: wire.FinalModel) -> None:
+        self._final_model = Download(model.file)
 
     async def _take_order(self, order):
         await self._give_up()
@@ -85,6 +98,8 @@ class Session:
                 await self._fetch(order.message)
             else:
                 self._begin(b"")
+        elif order.kind == wire.Order.KIND_EVALUATE and order.message.length == self._member.message_bytes:
+            await self._fetch(order.message)
         elif order.kind != wire.Order.KIND_LOCAL or order.delta:
             self._fail("this client supports only local training on the full model")
         elif kept := self._member.kept_for(order):
@@ -104,7 +119,9 @@ class Session:
 
     async def _take_chunk(self, chunk):
         download = self._member.download
-        if download and chunk.sha256 == download.sha256:  # other chunks belong to an earlier request
+        if self._final_model:
+            self._final_model.append(chunk)
+        elif download and chunk.sha256 == download.sha256:  # other chunks belong to an earlier request
             download.append(chunk)
             self._begin_if_complete()
 
@@ -118,6 +135,9 @@ class Session:
 
     async def _do(self, order, message, work):
         try:
+            if order.kind == wire.Order.KIND_EVALUATE:
+                self._send(reply=wire.Reply(order=order.number, evaluation=await asyncio.to_thread(self._member.evaluate, message)))
+                return
             kept = await asyncio.to_thread(self._member.do, order, message, work)
             if not work.is_stopped:
                 self._reply(kept)
@@ -130,6 +150,9 @@ class Session:
             if self._member.secure:  # the error text could reveal information about the update
                 self._report(reason)
                 reason = "the client could not complete its work; see the client's own output for the reason"
+            elif not (self._member.options.share_errors or isinstance(error, NotFinite)):  # the error text could quote samples
+                self._report(reason)
+                reason = f"{type(error).__name__}; see the client's own output for the message"
             self._fail(reason)
 
     async def _give_up(self):
@@ -159,7 +182,8 @@ class Session:
     async def _take_accepted(self, accepted):
         self.has_succeeded = True
         if self._order and accepted.order == self._order.number:
-            self._report(f"round {self._order.round}: the update was accepted")
+            what = "evaluation" if self._order.kind == wire.Order.KIND_EVALUATE else "update"
+            self._report(f"round {self._order.round}: the {what} was accepted")
 
     async def _take_excluded(self, excluded):
         if self._order and excluded.order == self._order.number:

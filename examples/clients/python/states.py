@@ -10,6 +10,8 @@ from zipfile import BadZipFile
 
 import numpy as np
 
+FOLLOWING = "following"  # an empty file that marks an experiment whose end a follower has not seen yet
+
 
 @dataclass(frozen=True)
 class Kept:
@@ -33,7 +35,7 @@ class StateFolder:
         try:
             fcntl.flock(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise ValueError(f"{self.path}: another process is running as client {client}") from None
+            raise OSError(f"{self.path}: another process is running as client {client}") from None
 
     def find(self, round):
         """Returns the stored result of a round, or None if it is missing or damaged."""
@@ -54,6 +56,14 @@ class StateFolder:
             os.fsync(file.fileno())
         os.replace(temporary, self.path / f"{round}.npz")
         self._sync()
+
+    def save_model(self, content: bytes) -> Path:
+        temporary = self.path / "model.tmp"
+        with open(temporary, "wb") as file:
+            file.write(content)
+            file.flush()
+            os.fsync(file.fileno())
+        return temporary.replace(self.path / "model.safetensors")
 
     def forget_all_but(self, *rounds):
         """Deletes states older than the committed one, and pending states whose replies were not accepted."""

@@ -2,6 +2,7 @@
 
 import itertools
 import math
+from typing import Dict
 
 import numpy as np
 import torch
@@ -56,6 +57,16 @@ class Trainer:
                 clip_grad_norm_(self.model.parameters(), self.local["clip_norm"])
             solver.step()
         return (parameters_to_vector(self.model.parameters()).detach() - start).numpy()
+
+    def evaluate(self, parameters: np.ndarray, x: torch.Tensor, y: torch.Tensor) -> Dict[str, float]:
+        """Returns the mean loss of the parameters on some samples, and for classification their accuracy."""
+        vector_to_parameters(torch.from_numpy(parameters), self.model.parameters())
+        with torch.no_grad():
+            outputs = torch.cat([self.model(batch) for batch in x.split(256)])
+        means = {"loss": self.loss(outputs, y).item()}
+        if not y.is_floating_point():
+            means["accuracy"] = (outputs.argmax(1) == y).double().mean().item()
+        return means
 
     def _batch_size(self):
         size = self.local["batch_size"]

@@ -78,7 +78,9 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
 
     public Vector Model(EstimateState server) => server.X;
 
-    private double Eta(int d) => eta ?? Math.Min(0.1, compressor?.Contraction(d) ?? 1);
+    public static double ComputeDefaultEta(ICompressor? compressor, int d) => Math.Min(0.1, compressor?.Contraction(d) ?? 1);
+
+    private double Eta(int d) => eta ?? ComputeDefaultEta(compressor, d);
 
     /// <summary>
     /// Worker state: the error e_i and the gradient estimate h_i, each of shape (d). If h_i is initialised from a gradient, it is null

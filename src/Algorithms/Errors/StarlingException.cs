@@ -14,6 +14,9 @@ public class StarlingException : Exception
         : base(message, inner)
     {
     }
+
+    /// <summary>The type of the Python exception that caused it, or null. Unlike the message, it cannot quote a sample.</summary>
+    internal string? PythonType { get; set; }
 }
 
 /// <summary>Encoded data does not have the expected format. None of it was used.</summary>

@@ -8,6 +8,9 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
     private readonly List<string> _warnings = [];
     private ulong? _firstSeed;
 
+    /// <summary>Whether a server runs the study, so that it may have external clients.</summary>
+    public bool IsRemote { get; init; }
+
     /// <summary>The notes of the validated runs that make their results misleading.</summary>
     public IEnumerable<string> Warnings => _warnings.Distinct();
 
@@ -35,6 +38,8 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
     /// <exception cref="InputException">It is invalid.</exception>
     public void ValidateTrial(CheckedFile file, string label)
     {
+        if (file.Experiment.Data.ExternalClients > 0)
+            throw new InputException($"{label}: tuning needs a validation split, which external clients do not make; use --vary instead.");
         var trial = Search.Trial(file.Experiment, _firstSeed ??= file.Experiment.Seed);
         if (FindErrors(file, trial, label) is [_, ..] errors)
             throw new InputException([.. errors.Select(error => $"{error} (in a tuning run, at seed {trial.Seed})")]);
@@ -45,7 +50,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
         cancellation.ThrowIfCancellationRequested();
         try
         {
-            var setup = file.Naming(() => Simulator.Load(experiment));
+            var setup = file.Naming(() => IsRemote ? ExperimentSetup.Load(experiment) : Simulator.Load(experiment));
             string[] notes = [.. EarlierStudyNotes.DescribeRun(setup), .. DesignNotes.Collect(setup)];
             if (setup.Architecture.Module?.Fallback is { } fallback && BackendSetup.FindModuleBackend(experiment) is null)
                 _warnings.Add(fallback);

@@ -19,7 +19,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     public async Task ExecuteAsync(
         ParseResult parsed, StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
     {
-        var validator = new RunValidator(request.Seeds, cancellation);
+        var validator = new RunValidator(request.Seeds, cancellation) { IsRemote = server is not null };
         var loader = new ArmLoader(request, catalogue, StudyFile.Read(folder), validator);
         var study = await Task.Run(() => Plan(loader.Load(cancellation)), cancellation);
         foreach (var warning in validator.Warnings.Concat(study.Warnings))

@@ -16,7 +16,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     public string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
     {
         experiment = SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult();
-        var setup = Simulator.Load(experiment);
+        var setup = ExperimentSetup.Load(experiment);
         if (known.FindComplete(setup) is { } there)
             return there.Path;
         if (known.Find(setup) is { } earlier && Manifest.Read(earlier.Manifest).Status == "diverged")
@@ -31,8 +31,35 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
 
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
         var record = new RemoteRunRecord(experiment.Output.Directory, setup);
+        if (setup.HasExternalClients)
+            return RunWithSitesAsync(experiment, setup, record, observer, cancellation).GetAwaiter().GetResult();
         var file = SubmittedModule.Resolve(experiment, setup.Architecture);
-        return RunAsync(experiment, file, record, observer, cancellation).GetAwaiter().GetResult();
+        var directory = RunAsync(experiment, file, record, new(observer), cancellation).GetAwaiter().GetResult();
+        lock (_followed)
+            record.Delete();
+        return directory;
+    }
+
+    // The record is kept, because the run has another hash than here if the server lacks the model's code or this machine's data.
+    private async Task<string> RunWithSitesAsync(
+        Experiment experiment, RunSetup setup, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)
+    {
+        var output = experiment.Output.Directory;
+        if (record.ReadId() is { } id && Path.Combine(output, experiment.Name, id) is var fetched && Directory.Exists(fetched))
+            return fetched;
+        using var fitted = new FittedFiles(server);
+        var file = await RetryAsync(() => fitted.Resolve(experiment, cancellation), cancellation);
+        var display = new Rounds(observer) { Report = text => terminal.Error.WriteLine($"{experiment.Name}: {text}") };
+        if (await RunAsync(experiment, file, record, display, cancellation) is { } directory)
+            return directory;
+
+        // A diverged run cannot be repeated here without the clients' data.
+        var folder = RunFolder.Create(output, experiment.Name, TimeProvider.System.GetUtcNow(), setup.File.Hash);
+        var files = new RunFiles(folder, setup);
+        files.Begin(output);
+        new MetricsCsv(folder.Metrics, display.Records).Dispose();
+        files.Stopped("diverged", display.Records);
+        return folder.Path;
     }
 
     // A server would also record the spectral gap of a cycle by another definition.
@@ -40,19 +67,12 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
         && (EarlierStudyNotes.DescribeRun(setup).Any() || setup.Mixing?.Period.Count > 1);
 
     private async Task<string?> RunAsync(
-        Experiment experiment, ResolvedFile file, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)
+        Experiment experiment, ResolvedFile file, RemoteRunRecord record, Rounds display, CancellationToken cancellation)
     {
-        var display = new Rounds(observer);
         var id = await AttachAsync(record, cancellation) ?? await SubmitAsync(file, record, cancellation);
         var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(
             id, experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
-        if (code is ExitCode.Done or ExitCode.Diverged)
-        {
-            lock (_followed)
-                record.Delete();
-        }
-
         return code == ExitCode.Diverged ? null
             : display.Directory ?? throw new ServerException("The study was stopped; run the same command again to resume it.", code);
     }
@@ -96,14 +116,14 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     }
 
     // A server that has responded before is expected to come back.
-    private async Task<Api.Experiment> RetryAsync(Func<Task<Api.Experiment>> call, CancellationToken cancellation)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> call, CancellationToken cancellation)
     {
         for (var patience = new RetryPolicy(TimeProvider.System); ; await patience.PauseAsync(cancellation))
         {
             try
             {
                 var response = await call();
-                _hasAnswered = true;
+                _hasAnswered |= response is Api.Experiment;
                 return response;
             }
             catch (ServerException e) when (e.IsAway && _hasAnswered && patience.IsLeft)
@@ -116,7 +136,18 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server)
     {
         public string? Directory { get; private set; }
 
-        public void Finished(RoundRecord round, RunProgress progress) => observer.RoundFinished(round);
+        /// <summary>Receives what the experiment is waiting for.</summary>
+        public Action<string>? Report { get; init; }
+
+        public List<RoundRecord> Records { get; } = [];
+
+        public void Waits(string why) => Report?.Invoke(why);
+
+        public void Finished(RoundRecord round, RunProgress progress)
+        {
+            Records.Add(round);
+            observer.RoundFinished(round);
+        }
 
         public void Ended(RunEnd end, RunProgress progress) => Directory = end.Directory;
     }

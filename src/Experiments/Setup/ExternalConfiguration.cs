@@ -9,6 +9,9 @@ public static partial class ExternalConfiguration
 {
     private const string Folder = "runs";
 
+    // gRPC libraries accept messages of 4 MiB by default.
+    private const int MaxNameBytes = 1 << 20;
+
     /// <summary>Returns the configuration as text that <see cref="ExternalSetup.Load"/> can read.</summary>
     /// <param name="setup">The loaded experiment.</param>
     public static string Write(RunSetup setup)
@@ -32,6 +35,21 @@ public static partial class ExternalConfiguration
         return [.. Later(ExperimentSchema.Root(told.Catalogue), told, ""), .. LaterLoss(setup.Experiment.Model)];
     }
 
+    /// <summary>Returns how clients must read their files.</summary>
+    internal static SiteInputs DescribeInputs(RunSetup setup)
+    {
+        var data = setup.Data;
+        var section = setup.Experiment.Data;
+
+        // A client could not tell the class named 1, such as a folder of images, from the class with that index.
+        var areAmbiguous = section.Source != ExternalSource.Kind.Name && data.ClassNames?.All(name => name.All(char.IsAsciiDigit)) == true;
+        var classes = areAmbiguous || data.IsText || data.Train is { IsText: true } or { Task: not null } ? null : data.ClassNames;
+        return new(LimitNames(data.Columns), LimitNames(classes), section.Options["label"] as string ?? "", data.DoubleColumns);
+    }
+
+    private static IReadOnlyList<string> LimitNames(IReadOnlyList<string>? names) =>
+        names?.Sum(name => Encoding.UTF8.GetByteCount(name) + 2L) <= MaxNameBytes ? names : [];
+
     // The one younger word of an older key that clients may take for another: they had to know two losses.
     private static string[] LaterLoss(ModelSection model) => model.Loss == "logistic" ? ["model.loss"] : [];
 
@@ -44,14 +62,17 @@ public static partial class ExternalConfiguration
             _ => [],
         });
 
-    private static Experiment ForClients(RunSetup setup) => setup.Experiment with
+    private static Experiment ForClients(RunSetup setup) => ComputedDefaults.WriteOut(setup) with
     {
         Catalogue = ClientCatalogue.Create(setup.Experiment.Catalogue, file: null),
         Device = "auto",
         Parallelism = null,
         Data = DataOf(InputShape.Of(setup.Data.Train), setup.Clients) with
         {
-            Normalise = setup.Data.Normalisation?.Section,
+            // A server without samples has rounded the given means to float32.
+            Normalise = setup.Data is { Train.Count: 0, DoubleColumns.Count: > 0 }
+                ? setup.Experiment.Data.Normalise
+                : setup.Data.Normalisation?.Section,
             Augment = setup.Experiment.Data.Augment,
         },
         Model = BackendSetup.WithoutBackend(setup.Experiment).Model with { Init = new(StartOf(setup.Experiment), null) },
@@ -70,6 +91,7 @@ public static partial class ExternalConfiguration
         Evaluation = setup.Experiment.Evaluation with { Metrics = null, PerClient = false, ClientTestFraction = 0, Adversarial = null },
         Output = new(Folder, Trajectory: false, State: false, Tensorboard: false, Mlflow: false, CheckpointSeconds: 2),
         MaxMemory = null,
+        Federation = setup.Experiment.Federation with { ShareModel = false },
         Compression = BookkeepingSetup.ResolveFeedback(setup.Experiment),
         Corrections = setup.Experiment.Lists(Corrections.PythonOptions) ? new([Corrections.PythonOptions.Name]) : null,
     };

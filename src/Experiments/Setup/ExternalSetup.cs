@@ -20,6 +20,9 @@ public sealed record ExternalSetup(
     /// <summary>Number of clients N of the experiment, simulated and external.</summary>
     public int Clients => Experiment.Data.ExternalClients;
 
+    /// <summary>This client's preprocessed test samples, or null if it does not evaluate.</summary>
+    internal Dataset? Test { get; private init; }
+
     /// <summary>Prepares a client for its first request from the server.</summary>
     /// <param name="configuration">The text from <see cref="ExternalConfiguration"/>, at most 1 MiB.</param>
     /// <param name="x0">The server's initial parameters x₀, shape (d), followed by those of the LoRA adapters.</param>
@@ -31,37 +34,30 @@ public sealed record ExternalSetup(
     /// </exception>
     public static ExternalSetup Load(
         string configuration, float[] x0, Dataset data, ComputeTarget? target = null, Catalogue? catalogue = null) =>
-        ForClient(configuration, x0, data, client: null, target, catalogue);
+        ForClient(configuration, x0, new(data), client: null, target, catalogue);
 
-    /// <summary>Prepares a client. If <paramref name="data"/> is empty, the experiment's Python task provides its samples.</summary>
+    /// <summary>Prepares a client. If it has neither samples nor a file, the experiment's Python task provides its samples.</summary>
     internal static ExternalSetup ForClient(
-        string configuration, float[] x0, Dataset data, int? client, ComputeTarget? target, Catalogue? catalogue, string? device = null,
+        string configuration, float[] x0, SiteData data, int? client, ComputeTarget? target, Catalogue? catalogue, string? device = null,
         string? serverKernels = null)
     {
         var experiment = Read(configuration, ClientCatalogue.Create(catalogue ?? Catalogue.BuiltIn, file: null));
         experiment = BackendSetup.ForKernels(experiment, serverKernels);
         experiment = PlugInChecks.StartRun(experiment, isExternal: true);
         target = DeviceSetup.TargetOf(experiment with { Device = device ?? experiment.Device }, target);
-        var input = ExternalSource.ShapeOf(experiment.Data.Options);
-        var samples = (TaskSetup.IsTask(experiment), data.Count) switch
-        {
-            (true, 0) when client is { } id => TaskSetup.OwnSamples(experiment, id, input.Classes),
-            (true, _) =>
-                throw new InputException($"--data: the task {experiment.Model.Kind} has its own samples; join without this option."),
-            (false, 0) when client is not null =>
-                throw new InputException("--data: missing; give this client's samples, as an .npz or .csv file."),
-            _ => Fit(data, input, experiment.Model.HasClasses),
-        };
+        var (samples, test) = data.Load(experiment, client);
         experiment = SamplingSetup.FollowLoaders(experiment, samples);
-        input = samples.Task is null ? input : InputShape.Of(samples);
-        if (experiment.Data.Normalise is { } numbers)
-            samples = samples.Normalised(Normalisation.Given(numbers, input));
-        if (experiment.Data.Augment is { } changes)
-            samples = samples.AugmentedBy(Augmentation.From(changes, input));
+        var input = samples.Task is null ? ExternalSource.ShapeOf(experiment.Data.Options) : InputShape.Of(samples);
+
+        // The configuration omits this correction, because training does not need it.
+        if (test?.Task is not null)
+            experiment = experiment with { Corrections = new([.. experiment.Corrections ?? new([]), Corrections.TaskEvaluation.Name]) };
 
         // The server has decided how the model is trained, also if an earlier version started the experiment.
         var architecture = ExperimentSetup.ModelOf(experiment with { LaterRules = LaterRules.OfStored() }, input, target);
         architecture.Check(samples);
+        if (test is not null)
+            architecture.Check(test);
         experiment = BufferSetup.Resolved(experiment, architecture);
         var parts = PartsSetup.LayoutOf(experiment, architecture, experiment.Data.ExternalClients);
         BufferSetup.CheckSamples(experiment, parts?.Buffers, count: 1, _ => ("this client", samples.Count));
@@ -80,7 +76,7 @@ public sealed record ExternalSetup(
         runtime = SecureSetup.RuntimeOf(experiment, runtime.With(runtime.Settings with { IsExternal = true }), simulated: null);
         var objective = new ClientObjective(architecture, architecture.CreateNetwork(), samples);
         var own = objective.Of(Enumerable.Range(0, samples.Count).ToArray());
-        return new(experiment, runtime, architecture, own, KernelSignature.From(architecture, target));
+        return new(experiment, runtime, architecture, own, KernelSignature.From(architecture, target)) { Test = test };
     }
 
     private static Experiment Read(string configuration, Catalogue catalogue)
@@ -111,24 +107,6 @@ public sealed record ExternalSetup(
                 "This client does not support the experiment. Update the client, or join with the plug-in that the experiment uses.";
             throw new InputException([.. e.Faults, remedy]);
         }
-    }
-
-    private static Dataset Fit(Dataset data, InputShape input, bool hasClasses)
-    {
-        if (data.Features != input.Features)
-        {
-            throw new InputException(
-                $"data: the samples have {data.Features} features, but the model expects {input.Features}; "
-                + "provide them in the shape that the experiment uses.");
-        }
-
-        if (!hasClasses)
-            return data;
-        return data.Classes > 0 && data.Classes <= input.Classes
-            ? data.WithClasses(input.Classes)
-            : throw new InputException(data.Classes == 0
-                ? "data: the samples have regression targets, but the model needs class labels; store the labels as integers from 0."
-                : $"data: a sample has the label {data.Classes - 1}, but the model's classes are 0 to {input.Classes - 1}.");
     }
 
     private static void RequireParameters(float[] x0, int dim)

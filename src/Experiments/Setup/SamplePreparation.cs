@@ -30,7 +30,7 @@ internal static class SamplePreparation
         List<string> notes = [.. data.Notes];
         if (!isGiven && by.Count <= Shown)
             notes.Add($"data.normalise: {by}");
-        if (by.FindBlurred() is >= 0 and var feature)
+        if (data.Train.Count > 0 && by.FindBlurred() is >= 0 and var feature)
         {
             notes.Add(
                 $"data.normalise: feature {(data.Columns?.Count == by.Count ? $"'{data.Columns[feature]}'" : feature)} varies so little "

@@ -45,20 +45,20 @@ internal static class TaskSetup
             throw new InputException(faults);
     }
 
-    /// <summary>Loads the training samples of an external client.</summary>
+    /// <summary>Loads the samples of an external client.</summary>
     /// <param name="experiment">The experiment as the server has sent it.</param>
     /// <param name="client">The client's ID.</param>
-    /// <param name="classes">The number of classes that the server knows, or 0.</param>
-    public static Dataset OwnSamples(Experiment experiment, int client, int classes)
+    /// <param name="readsTest">Whether to load its test samples too.</param>
+    public static SourceData OwnSamples(Experiment experiment, int client, bool readsTest)
     {
         var context = new TaskContext(experiment.Model.Options, 0, client)
         {
             Methods = TaskMethods.GetListed(experiment) ?? [],
+            ReadsOwnTest = readsTest,
             SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions),
         };
         var task = new DataTask(default, new(DataFolders.Default)) { Context = context };
-        var samples = experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task).Samples;
-        return samples.Classes > 0 && samples.Classes < classes ? samples.WithClasses(classes) : samples;
+        return experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task);
     }
 
     /// <summary>Checks that the task can be evaluated as the experiment asks.</summary>
@@ -68,7 +68,8 @@ internal static class TaskSetup
         if (experiment.Task is not { } task)
             return;
         var name = experiment.Model.Kind;
-        if (experiment.Evaluation.StopAtAccuracy is not null && !task.HasAccuracy)
+        var isEvaluatedAtSites = experiment.Data.ExternalClients > 0 && data.Test is null;
+        if (experiment.Evaluation.StopAtAccuracy is not null && !task.HasAccuracy && !isEvaluatedAtSites)
             throw new InputException(
                 $"evaluation.stop_at_accuracy: {name} has no accuracy; define its outputs, or a metric named accuracy.");
         var impossible = experiment.Metrics.FirstOrDefault(metric =>

@@ -10,10 +10,11 @@ internal static class ClientsCsv
 
     private const string Timed = ",compute_seconds,down_seconds,up_seconds,idle_seconds,late,lost,probability";
 
-    public static void Write(string path, RunSoFar run)
+    public static void Write(string path, RunSoFar run, params IReadOnlyList<ClientColumn> added)
     {
         var (setup, totals, rounds, schedule) = (run.Setup, run.Totals, run.Records.Count, run.Schedule);
-        var more = setup.ListClientProperties(run.Models.Model).ToArray();
+        ClientColumn[] more =
+            [.. setup.ListClientProperties(run.Models.Model).Select(column => new ClientColumn(column.Name, column.ValueOf)), .. added];
         using var file = new AtomicFile(path);
         using (var writer = new StreamWriter(file.Stream, leaveOpen: true) { NewLine = "\n" })
         {
@@ -24,12 +25,22 @@ internal static class ClientsCsv
             foreach (var client in setup.Clients <= MaxListed ? Enumerable.Range(0, setup.Clients) : totals.Participants)
             {
                 var times = schedule is null ? "," : Timing(client, schedule, (double)totals.Of(client).Rounds / rounds);
-                var properties = more.Select(column => "," + column.ValueOf(client).ToString(null, CultureInfo.InvariantCulture));
+                var properties = more.Select(column => "," + FormatCell(column.ValueOf(client)));
                 writer.WriteLine(Row(client, setup, totals, rounds) + times + string.Concat(properties));
             }
         }
 
         file.Commit();
+    }
+
+    private static string FormatCell(object? value)
+    {
+        if (value is not string text)
+            return Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
+
+        // A spreadsheet runs a cell that begins like a formula, even in quotes. An apostrophe marks it as text.
+        var mark = text.TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "";
+        return $"\"{mark}{text.ReplaceLineEndings(" ").Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 
     private static IEnumerable<string> ClassCounts(int client, RunSetup setup) => setup.IsExternal(client)
@@ -64,3 +75,8 @@ internal static class ClientsCsv
 
     private static string Seconds(long nanoseconds) => (nanoseconds / 1_000_000_000m).ToString(CultureInfo.InvariantCulture);
 }
+
+/// <summary>A column of clients.csv.</summary>
+/// <param name="Name">Its header, which must need no quotes.</param>
+/// <param name="ValueOf">Returns a client's number or text, or null for an empty cell.</param>
+internal sealed record ClientColumn(string Name, Func<int, object?> ValueOf);

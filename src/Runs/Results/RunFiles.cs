@@ -16,6 +16,9 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <summary>What only the server knows about the run, one sentence each. The manifest lists it with the observations.</summary>
     internal IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The columns of clients.csv that only the server knows.</summary>
+    internal IReadOnlyList<ClientColumn> ClientColumns { get; init; } = [];
+
     /// <summary>The experiment as resolved, its inputs, and a manifest that says running.</summary>
     /// <param name="output">The output directory, whose runs share their inputs; null: the run has copies of its own.</param>
     public void Begin(string? output = null)
@@ -58,7 +61,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Program?.Imported?.WriteMissing(folder.Inputs);
         ModelFiles.Write(folder, setup, run.Models);
         ParticipationFile.Write(folder.In("participation.npz"), run);
-        ClientsCsv.Write(folder.In("clients.csv"), run);
+        ClientsCsv.Write(folder.In("clients.csv"), run, ClientColumns);
         var hash = ModelFiles.Hash(run.Models);
         var observed = ObservedRun.From(folder, setup, records, run.Totals) with
         {

@@ -16,7 +16,10 @@ internal static class StudyRules
         .. from file in arms.GroupBy(arm => arm.Name)
            from same in Duplicates(file.DistinctBy(arm => arm.Setting))
            select $"--vary: {string.Join(" and ", same.Select(arm => arm.Setting))} give the same experiment; remove {AllButOne(same)}.",
-        .. arms.Select(arm => measure?.ErrorFor(arm.File, [.. Measure.ColumnsOf(Simulator.Load(arm.Experiment))])).OfType<string>(),
+
+        // External clients name their metrics only when they report them.
+        .. arms.Where(arm => arm.Experiment.Data.ExternalClients == 0)
+            .Select(arm => measure?.ErrorFor(arm.File, [.. Measure.ColumnsOf(Simulator.Load(arm.Experiment))])).OfType<string>(),
     ];
 
     /// <summary>What will limit the conclusions of a study that can run.</summary>

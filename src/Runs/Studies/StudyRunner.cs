@@ -51,7 +51,10 @@ internal sealed class StudyRunner
 
         // Each run and each thread would hold its own activations and states in the GPU's memory.
         _usesGpu = elsewhere is null && runs.Any(run => DeviceSetup.UsesGpu(run.Experiment));
-        Places = Math.Min(_usesGpu ? 1 : _cores, runs.Count);
+
+        // An external client serves one experiment at a time, and would miss the deadlines of the others.
+        var hasExternalClients = runs.Any(run => run.Experiment.Data.ExternalClients > 0);
+        Places = Math.Min(_usesGpu || hasExternalClients ? 1 : _cores, runs.Count);
         Rounds = runs.Sum(run => (long)run.Experiment.Rounds);
     }
 

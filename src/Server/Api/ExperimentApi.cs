@@ -30,6 +30,9 @@ internal static class ExperimentApi
         group.MapGet("/{id}/rounds", Rounds).WithSummary(
             $"Lists committed rounds, starting at a given round, at most {RoundsAtOnce} per request.")
             .ProducesProblem(StatusCodes.Status404NotFound);
+        group.MapGet("/{id}/sites", (string id, SiteDirectory sites) => sites.List(id))
+            .WithSummary("Lists the external clients with their connection, last round, last error and metrics.")
+            .ProducesProblem(StatusCodes.Status404NotFound);
         group.MapPost("/{id}/cancel", Cancel).WithSummary("Cancels a queued or running experiment.")
             .ProducesProblem(StatusCodes.Status409Conflict);
         group.MapPost("/{id}/resume", Resume).WithSummary("Resumes a cancelled or failed experiment.")

@@ -2,7 +2,7 @@ namespace Starling.Server.Execution;
 
 /// <summary>
 /// Runs a synchronous round through the block grains and one grain per client or node. It repeats the round until enough clients have
-/// replied. Use it only within the aggregator's turns.
+/// replied, or it may be skipped. Use it only within the aggregator's turns.
 /// </summary>
 internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext context)
 {
@@ -13,6 +13,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     private readonly SiloResources _silo = context.Silo;
     private readonly SecureCoordinator? _secure = SecureCoordinator.Create(
         experiment, context.Silo, context.Grains, context.Waiting, context.Log);
+    private readonly AbsentClients _absentClients = new(experiment, context);
     private OpenRound? _open;
     private int _needed;
     private bool _isChecking;
@@ -25,6 +26,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
         int round, BroadcastMessage? message, Participant[] selected, int[] offline, CancellationToken cancellation)
     {
         _needed = _setup.NeedsFullParticipation ? selected.Length : Math.Min(_setup.Experiment.Federation.MinClients, selected.Length);
+        _absentClients.BeginRound();
         for (DroppedClient[] absent = []; ;)
         {
             int[] leftOut = [.. absent.Select(node => node.Client).Concat(offline).Order()];
@@ -39,12 +41,16 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
             var restarts = _setup.IsGossip && failed.Length > 0;
             var replies = restarts ? selected.Length - dropped.Length : blocks.Sum(block => block.Results.Length);
             var tooFew = secure is not null ? secure.TooFew : replies < _needed ? (replies, _needed) : null;
+            _absentClients.NoteReplies(blocks);
             if (tooFew is null && !restarts)
                 return new(blocks, dropped, secure?.Dropouts);
 
             absent = tooFew is null ? dropped : [];
-            if (tooFew is var (got, needed))
-                await WaitBeforeRetry(round, got, needed, dropped, cancellation);
+            if (tooFew is not var (got, needed))
+                continue;
+            if (await _absentClients.MaySkipRound(selected.Length, needed, dropped))
+                return new([], dropped, null);
+            await WaitBeforeRetry(round, got, needed, dropped, cancellation);
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed class ClientSession : IDisposable
     private readonly SessionServices _services;
     private readonly TaskCompletionSource<Status> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _heard;
+    private int _lastErrorRound;
     private volatile bool _isHandling;
 
     public ClientSession(StreamAddress address, Slot slot, SessionServices services)
@@ -44,6 +45,9 @@ internal sealed class ClientSession : IDisposable
     /// <summary>Completes with the status of the stream when it ends.</summary>
     public Task<Status> Ended => _ended.Task;
 
+    /// <summary>The last message, if it must still be sent after the final model; otherwise null.</summary>
+    public Finished? UnsentEnd { get; private set; }
+
     /// <summary>Sends a message; ends the session if the client does not read.</summary>
     public void Post(ServerMessage message)
     {
@@ -66,7 +70,10 @@ internal sealed class ClientSession : IDisposable
     /// <summary>Ends the session because the experiment is over.</summary>
     public void Finish(Finished finished)
     {
-        Post(new() { Finished = finished });
+        if (Slot.Setup.Experiment.Federation.ShareModel)
+            UnsentEnd = finished;
+        else
+            Post(new() { Finished = finished });
         Outbox.Close();
         _ended.TrySetResult(Status.DefaultSuccess);
     }
@@ -105,6 +112,15 @@ internal sealed class ClientSession : IDisposable
         _isHandling = false;
     }
 
+    /// <summary>Stores the first error of a round for the table of sites.</summary>
+    public void RecordError(SiteError error)
+    {
+        if (error.Round == _lastErrorRound)
+            return;
+        _lastErrorRound = error.Round;
+        Task.Run(() => Slot.Experiment.Sites.SetError(Slot.Client, error)).Ignore();
+    }
+
     public void Dispose() => Orders.Dispose();
 
     private Task Handle(ClientMessage message) => message.ContentCase switch
@@ -137,8 +153,33 @@ internal sealed class ClientSession : IDisposable
             SecureReplies.Admit(Slot, ready);
         if (Slot.HasOtherCode(ready))
             await Task.Run(() => _services.Silo.Store.RecordOtherCode(Slot.Experiment.Id, Slot.Client, ready.ProgramSha256));
+        await Task.Run(() => RegisterSite(ready));
         Ready = ready;
         await Attach();
+    }
+
+    private void RegisterSite(Ready ready)
+    {
+        if (!ready.ColumnHashes.IsEmpty)
+            CompareColumns(ready.ColumnHashes.Span);
+        var site = new JoinedSite(Slot.Name, (int)ready.Samples, Slot.Setup.Experiment.Federation.ShareModel);
+        Slot.Experiment.Sites.AddSite(Slot.Client, site, ready.Evaluates);
+    }
+
+    private void CompareColumns(ReadOnlySpan<byte> hashes)
+    {
+        const int half = BlobLimits.HashBytes;
+        if (hashes.Length != 2 * half)
+            throw Incoming.Violation($"Ready.column_hashes must have 0 or {2 * half} bytes.");
+        var own = new SiteColumns(Slot.Client, Convert.ToHexString(hashes[..half]), Convert.ToHexString(hashes[half..]));
+        var first = Slot.Experiment.Sites.AddColumns(own);
+        if (first.Names == own.Names && first.Order != own.Order)
+        {
+            throw new RpcException(new(
+                StatusCode.FailedPrecondition,
+                $"Client {first.Client} joined with the same columns in another order; use that order, or have the columns listed in the "
+                + "experiment's data.columns, so that they are matched by name."));
+        }
     }
 
     // Starling's own clients read the configuration strictly; the first of them did not say so.

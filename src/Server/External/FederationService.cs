@@ -3,11 +3,15 @@ using Starling.Protos.V1;
 namespace Starling.Server.External;
 
 /// <summary>The gRPC service over which external clients take part.</summary>
-internal sealed class FederationService(Gateway gateway, SessionServices services, ILogger<FederationService> log)
+internal sealed class FederationService(
+    Gateway gateway, SessionServices services, FinalModelSender finalModel, ILogger<FederationService> log)
     : Protos.V1.Federation.FederationBase
 {
     private const uint Protocol = 1;
     private const string Unloaded = "The server has unloaded the experiment; connect again.";
+
+    // An idle follower asks every few seconds, which is not worth a line in the log.
+    private const string NothingToFollow = "No experiment is waiting for this client.";
     private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
     private readonly SiloResources _silo = services.Silo;
 
@@ -16,16 +20,16 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
     {
         if (gateway.Obstacle is { } obstacle)
             throw Error(StatusCode.Unavailable, obstacle);
-        var (slot, status) = await Admit(requestStream, context);
+        var (slot, status, hello) = await Admit(requestStream, context);
         if (slot is null || !status.IsActive)
         {
-            await responseStream.WriteAsync(new() { Finished = status.ToFinished() });
+            await finalModel.Finish(hello, status.ToFinished(), responseStream, context.CancellationToken);
             return;
         }
 
         // The Hello of a broken connection may be read late, after the client has reconnected; it must not replace the new session.
         context.CancellationToken.ThrowIfCancellationRequested();
-        using var session = gateway.Open(slot);
+        using var session = gateway.Open(slot with { Name = context.GetHttpContext().Features.Get<Caller>()?.Name });
         using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, "The connection was lost."));
         using var unloaded = slot.Experiment.Unloaded.Register(() => EndIfVectorsAreLost(session).Ignore());
         using var writing = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
@@ -44,6 +48,8 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         _ = receiving;
         if (end.StatusCode != StatusCode.OK)
             throw new RpcException(end);
+        if (session.UnsentEnd is { } finished)
+            await finalModel.Finish(hello, finished, responseStream, context.CancellationToken);
     }
 
     // An active experiment is unloaded when its GPU worker is killed. The client then reconnects to the reloaded one.
@@ -68,7 +74,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 throw Error(StatusCode.PermissionDenied, $"The token does not belong to client {hello.Client}.");
             return await Find(hello);
         }
-        catch (RpcException e)
+        catch (RpcException e) when (e.Status.Detail != NothingToFollow)
         {
             services.Rejections.Add(new(ProblemKind.Hello, e.Status.Detail), context.Method);
             throw;
@@ -97,7 +103,9 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 $"The server uses protocol version {Protocol}, but the client uses version {hello.Protocol}; update the older one.");
         }
 
-        var id = hello.Experiment == "" ? await Task.Run(OnlyOne) : hello.Experiment;
+        var isNamed = hello.Experiment != "";
+        var id = isNamed ? hello.Experiment : await Task.Run(() => hello.Follow ? FindOldest(hello) : OnlyOne());
+        hello.Experiment = id;
         if (!ExperimentId.IsOne(id) || await Task.Run(() => _silo.Store.Submission(id)) is not { } submission)
             throw Error(StatusCode.NotFound, "There is no such experiment; run `starling list` to see all experiments.");
 
@@ -105,16 +113,25 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         if (await ReadStatus(id) is { IsActive: false } status)
         {
             RequireExternal(id, hello.Client, submission.Clients - submission.CountExternalClients(), submission.Clients);
-            return new(null, status);
+            return CreateAdmission(null, status);
         }
 
         var slot = new Slot(await _silo.LoadAsync(id), (int)hello.Client);
         RequireExternal(id, hello.Client, slot.Setup.SimulatedClients, slot.Setup.Clients);
         return !slot.IsSecure || hello.SecureSums >= 1
-            ? new(slot, await ReadStatus(id))
+            ? CreateAdmission(slot, await ReadStatus(id))
             : throw Error(
                 StatusCode.FailedPrecondition,
                 $"Experiment {id} uses secure_aggregation, but this client cannot mask its updates; update the client.");
+
+        // Without a Welcome, a client that named no experiment could not tell which one has just ended.
+        Admission CreateAdmission(Slot? found, ExperimentStatus now)
+        {
+            if (!isNamed && !now.IsActive && hello.Follow)
+                throw Error(StatusCode.NotFound, NothingToFollow);
+            hello.WantsFinalModel &= isNamed || now.IsActive;
+            return new(found, now, hello);
+        }
     }
 
     private static void RequireExternal(string id, uint client, int simulated, int clients)
@@ -153,6 +170,21 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
         };
     }
 
+    private string FindOldest(Hello hello)
+    {
+        var waiting =
+            from id in _silo.Store.Active().Except(hello.Skipped)
+            let submission = TryReadSubmission(id)
+            where submission is not null && IsExternal(submission, hello.Client)
+            where _silo.Store.Status(id).IsActive && (submission.ProgramName is null || _silo.Experiments.CanRun(submission))
+            orderby submission.SubmittedAt
+            select id;
+        return waiting.FirstOrDefault() ?? throw Error(StatusCode.NotFound, NothingToFollow);
+    }
+
+    private static bool IsExternal(Submission submission, uint client) => submission.CountExternalClients() is > 0 and var count
+        && (submission.Clients == 0 || (client >= submission.Clients - count && client < submission.Clients));
+
     private Submission? TryReadSubmission(string id)
     {
         try
@@ -171,6 +203,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
     {
         var slot = session.Slot;
         var (configuration, laterKeys, initial) = slot.Experiment.Invitation.Value;
+        var inputs = ExternalConfiguration.DescribeInputs(slot.Setup);
         session.Post(new()
         {
             Welcome = new()
@@ -185,6 +218,11 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
                 KernelSignature = slot.Kernels,
                 ProgramSha256 = slot.ProgramHash,
                 LaterKeys = { laterKeys },
+                Columns = { inputs.Columns },
+                ClassNames = { inputs.ClassNames },
+                LabelColumn = inputs.LabelColumn,
+                Float64Columns = { inputs.DoubleColumns.Select(column => (uint)column) },
+                SupportsEvaluation = true,
             },
         });
     }
@@ -222,7 +260,7 @@ internal sealed class FederationService(Gateway gateway, SessionServices service
     }
 
     // The slot is null if the experiment is over.
-    private sealed record Admission(Slot? Slot, ExperimentStatus Status);
+    private sealed record Admission(Slot? Slot, ExperimentStatus Status, Hello Hello);
 }
 
 /// <summary>Reads messages of clients.</summary>

@@ -3,6 +3,20 @@ namespace Starling.Server.External;
 /// <summary>Checks complete replies one at a time, so that memory does not grow with the number of clients.</summary>
 internal static class ReplyCheck
 {
+    /// <summary>Checks the declared length, before any byte is received.</summary>
+    public static ApiProblem? CheckLength(Slot slot, RemoteRequest order, long length)
+    {
+        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * slot.Setup.Gossip.FirstModel.Length : 0
+            : slot.IsSecure ? order.ReplyLength ?? KeyEntry.KeyBytes
+            : (long?)null;
+        var most = expected ?? Math.Min(BlobLimits.MessageBytes(slot.Dim), Array.MaxLength);
+        return length <= most && length >= (expected ?? 1)
+            ? null
+            : new(
+                ProblemKind.ReplyLength,
+                $"The client declared a message of {length} bytes, but the length must be {(expected is null ? "1 to " : "")}{most}.");
+    }
+
     /// <summary>Checks hash, form, finiteness and norm.</summary>
     /// <returns>The problem, or null if the reply is valid.</returns>
     public static async Task<ApiProblem?> Check(SiloResources silo, Slot slot, RemoteRequest order, int samples, ReplySink file)

@@ -12,6 +12,12 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
     {
         if (ready.LeastSum is not (0 or (>= SecureTerms.LeastClients and <= SecureTerms.MostHolders)))
             throw Incoming.Violation($"Ready.least_sum is {ready.LeastSum}; 0 and 3 to 151 are allowed.");
+        if (ready.Evaluates)
+        {
+            throw new RpcException(new(
+                StatusCode.FailedPrecondition, "This experiment uses secure_aggregation, but metrics are not masked; do not evaluate."));
+        }
+
         var grid = slot.Setup.Runtime.SecureSum!.Grid;
         var most = Math.Min(grid.Participants, slot.Setup.Clients - slot.Setup.SimulatedClients);
         var why = ready.Samples > grid.MaxSamples

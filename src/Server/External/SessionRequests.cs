@@ -44,6 +44,13 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
     /// <summary>Sends an order to the client. If the client has it already, only its answer, if there is one, is returned again.</summary>
     public async Task Deliver(RemoteRequest order)
     {
+        // The client may have reconnected without its test samples.
+        if (order.Work == RemoteWork.Evaluate && session.Ready is not { Evaluates: true })
+        {
+            await Return(RemoteReply.Failed(order, "It no longer offers to evaluate."));
+            return;
+        }
+
         RemoteReply? answer;
         bool isNew;
         lock (_gate)
@@ -120,7 +127,9 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
                 $"A reply's digest may have at most {MaxDigest} bytes, and the SHA-256 of its message must have {BlobLimits.HashBytes}.");
         }
 
-        if (CheckLength(order, (long)Math.Min(reply.Message?.Length ?? 0, long.MaxValue)) is { } problem)
+        if (order.Work == RemoteWork.Evaluate)
+            await TakeEvaluation(order, reply);
+        else if (ReplyCheck.CheckLength(Slot, order, (long)Math.Min(reply.Message?.Length ?? 0, long.MaxValue)) is { } problem)
             await Reject(order, reply.Order, problem);
         else if (reply.Message is null)
             await Accept(order, reply, null);
@@ -190,18 +199,9 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
         _blobs = blobs;
     }
 
-    private ApiProblem? CheckLength(RemoteRequest order, long length)
-    {
-        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * Slot.Setup.Gossip.FirstModel.Length : 0
-            : Slot.IsSecure ? order.ReplyLength ?? KeyEntry.KeyBytes
-            : (long?)null;
-        var most = expected ?? Math.Min(BlobLimits.MessageBytes(Slot.Dim), Array.MaxLength);
-        return length <= most && length >= (expected ?? 1)
-            ? null
-            : new(
-                ProblemKind.ReplyLength,
-                $"The client declared a message of {length} bytes, but the length must be {(expected is null ? "1 to " : "")}{most}.");
-    }
+    private Task TakeEvaluation(RemoteRequest order, Reply reply) => EvaluationCheck.FindFault(reply.Evaluation) is { } fault
+        ? Reject(order, reply.Order, new(ProblemKind.ReplyContent, fault))
+        : Answer(EvaluationCheck.CreateAnswer(order, Slot.Client, reply.Evaluation), new() { Accepted = new() { Order = reply.Order } });
 
     private async Task Fetch(RemoteRequest order, Reply reply)
     {
@@ -251,6 +251,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
     private Task Reject(RemoteRequest order, uint number, ApiProblem problem, SecureReply? secure = null)
     {
         Report(problem);
+        session.RecordError(new(order.At.Round, problem.Message));
         services.Silo.ReplyFiles.Remove(KeyOf(order));
         var answer = RemoteReply.Failed(order, problem.Message) with { Secure = secure };
         return Answer(answer, new() { Excluded = new() { Order = number, Reason = problem.Message } });

@@ -4,6 +4,9 @@ namespace Starling.Server.External;
 /// <param name="Client">Client or node, 0-based; an external one.</param>
 internal sealed record Slot(LoadedExperiment Experiment, int Client)
 {
+    /// <summary>The name of the client's token, or null.</summary>
+    public string? Name { get; init; }
+
     /// <summary>Number of parameters and buffer values that messages have.</summary>
     public int Dim => Setup.Problem.Layout.Dim + (Setup.Problem.AveragedBuffers?.Dim ?? 0);
 

@@ -25,7 +25,7 @@ internal sealed class ExternalNode(
             return false;
         var model = reply.Message is null ? null : await reply.Message.ReadOrRepeat(grains, transfers);
         if (model is not null)
-            await Task.Run(() => store.SetClient(experiment.Id, order.Who.Client, order.At.Round, model.Buffer));
+            await Task.Run(() => store.SetClient(experiment.Id, order.Who.Client, order.At.Round, model.Buffer, order.Who.StateRound));
         _result = new(
             order.At, order.Who.Client, reply.Samples, order.WantsModel ? model : null, 0, 0, reply.Digest, null, null, reply.IsForeign);
         return true;

@@ -35,6 +35,8 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
 
     public Task Attach(StreamAddress stream) => Remote.Attach(stream);
 
+    public Task<bool> IsConnected() => Task.FromResult(Remote.IsConnected);
+
     public Task Detach(StreamAddress stream)
     {
         Remote.Detach(stream);

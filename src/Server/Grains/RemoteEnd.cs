@@ -13,6 +13,8 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     private Pending? _pending;
     private (RemoteRequest Order, Task<RemoteReply> Reply)? _polled;
 
+    public bool IsConnected => _stream is not null;
+
     /// <summary>Attaches a stream, replacing any previous one, and sends the pending request over it.</summary>
     public async Task Attach(StreamAddress stream)
     {
@@ -49,7 +51,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     /// <returns>The reply, or a failure if none arrives in time. A newer request also ends this one.</returns>
     public async Task<RemoteReply> Do(RemoteRequest order)
     {
-        _pending?.Answer.TrySetResult(RemoteReply.Failed(_pending.Order, "A newer request has replaced this one."));
+        _pending?.Answer.TrySetResult(RemoteReply.Failed(_pending.Order, RemoteReply.Replaced));
         var pending = _pending = new(order, time.GetTimestamp(), time.GetUtcNow());
         await Deliver(pending);
         while (!pending.Answer.Task.IsCompleted && Left(pending) is var left && left > TimeSpan.Zero)

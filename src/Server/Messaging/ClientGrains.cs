@@ -72,6 +72,10 @@ internal interface IParticipantGrain : IGrainWithStringKey
     [Alias("Attach")]
     Task Attach(StreamAddress stream);
 
+    /// <summary>Returns whether an external client has a stream.</summary>
+    [Alias("IsConnected")]
+    Task<bool> IsConnected();
+
     [Alias("Detach")]
     Task Detach(StreamAddress stream);
 
@@ -79,7 +83,7 @@ internal interface IParticipantGrain : IGrainWithStringKey
     Task Return(RemoteReply reply);
 
     /// <summary>
-    /// Sends the request for a phase of secure aggregation, unless it is already pending, and waits up to two seconds for the reply.
+    /// Requests an evaluation or a phase of secure aggregation, unless it is already pending, and waits up to two seconds for the reply.
     /// </summary>
     [Alias("Exchange")]
     Task<PhaseProgress> Exchange(int client, RemoteRequest order);

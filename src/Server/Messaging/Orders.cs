@@ -203,6 +203,9 @@ internal enum RemoteWork
 
     /// <summary>Secure aggregation: the client sends one share for each neighbour.</summary>
     Unmask,
+
+    /// <summary>Evaluation on the client's test samples. It has the number of KIND_EVALUATE, which an earlier silo passes on.</summary>
+    Evaluate = 7,
 }
 
 /// <summary>A broadcast in the form for one client.</summary>

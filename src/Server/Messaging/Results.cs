@@ -128,6 +128,13 @@ internal sealed record RemoteReply(
     [property: Id(7)] string? Failure,
     [property: Id(8)] SecureReply? Secure = null)
 {
+    /// <summary>The failure of a request that was not answered before the next one.</summary>
+    public const string Replaced = "A newer request has replaced this one.";
+
+    /// <summary>The validated result of an evaluation, or null.</summary>
+    [Id(9)]
+    public SiteResult? Evaluation { get; init; }
+
     public static RemoteReply Failed(RemoteRequest order, string reason) =>
         new(order.At, order.Work, order.Phase, 0, null, [], false, reason);
 }

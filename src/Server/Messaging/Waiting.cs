@@ -53,6 +53,13 @@ internal sealed class Waiting
         _isPause = false;
     }
 
+    /// <summary>A finished round waits for an external client's metrics.</summary>
+    public void ForEvaluation(int round, AwaitedClient client)
+    {
+        Text = $"Round {round} is waiting for the evaluation of client {client.Client} {Word(client.Presence)}.";
+        _isPause = false;
+    }
+
     private static string Names(AwaitedClient[] clients)
     {
         var names = string.Join(", ", clients.Take(Named).Select(client => client.Client));

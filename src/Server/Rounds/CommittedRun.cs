@@ -7,6 +7,9 @@ internal sealed class CommittedRun
 {
     private readonly ExperimentStore _store;
     private readonly RoundEvaluation _evaluation;
+    private readonly SiteEvaluator _sites;
+    private SiteResult[]? _siteResults;
+    private double _siteSeconds;
     private int _roundsRun;
     private long _lap = Stopwatch.GetTimestamp();
 
@@ -26,6 +29,9 @@ internal sealed class CommittedRun
             Executor = new SynchronousExecutor(experiment, context);
             Engine = new SynchronousEngine(Setup, workers, Executor);
         }
+
+        _sites = new(experiment, context, Executor);
+        SiteMeans = new(Setup);
     }
 
     public LoadedExperiment Experiment { get; }
@@ -35,6 +41,8 @@ internal sealed class CommittedRun
     public ClusterExecutor Executor { get; }
 
     public RoundOutputs Outputs { get; }
+
+    public SiteMeans SiteMeans { get; }
 
     /// <summary>The finished rounds.</summary>
     public List<Commit> Commits { get; } = [];
@@ -112,7 +120,7 @@ internal sealed class CommittedRun
         return true;
     }
 
-    /// <summary>Runs the next round in memory. Call <see cref="Finish"/> next.</summary>
+    /// <summary>Runs the next round in memory, and lets external clients evaluate it. Call <see cref="Finish"/> next.</summary>
     public async Task<RoundOutcome> Run(CancellationToken cancellation)
     {
         // Streams release the previous broadcast at different times. Collect it now, or several large models would accumulate.
@@ -120,6 +128,9 @@ internal sealed class CommittedRun
             GC.Collect();
         var outcome = await Engine.RunAsync(NextRound, cancellation);
         _roundsRun++;
+        var trained = Stopwatch.GetTimestamp();
+        _siteResults = await _sites.Evaluate(NextRound, Engine, cancellation);
+        _siteSeconds = Stopwatch.GetElapsedTime(trained).TotalSeconds;
         return outcome;
     }
 
@@ -128,6 +139,8 @@ internal sealed class CommittedRun
     public (Commit Commit, WireBuffer? State) Finish(RoundOutcome outcome)
     {
         var (record, details) = _evaluation.Record(NextRound, outcome, Engine.Models);
+        if (_siteResults is not null)
+            record = SiteMeans.AddTo(record, _siteResults) with { EvaluationSeconds = record.EvaluationSeconds + _siteSeconds };
         Outputs.Store(NextRound, outcome, Engine);
         (var begin, _lap) = (_lap, Stopwatch.GetTimestamp());
         record = record with { WallSeconds = Stopwatch.GetElapsedTime(begin, _lap).TotalSeconds - record.EvaluationSeconds };
@@ -136,7 +149,7 @@ internal sealed class CommittedRun
         // Other silos record a mismatch in the store. Reading it in every round would slow small experiments down.
         if (_evaluation.IsLast(record))
             isMixed |= _store.HasOtherKernels(Experiment.Id);
-        Commits.Add(Commit.From(Setup, record, details, outcome, isMixed));
+        Commits.Add(Commit.From(Setup, record, details, outcome, isMixed) with { Evaluations = _siteResults });
         return (Commits[^1], Engine.Encode());
     }
 
@@ -150,6 +163,7 @@ internal sealed class CommittedRun
             Commits.Add(_store.Commit(Experiment.Id, round)
                 ?? throw new StorageException(new(Experiment.Id, Table.Commit, 0, round), "it is missing"));
             Executor.Restore(Commits[^1]);
+            SiteMeans.AddColumns(Commits[^1].Evaluations);
         }
 
         Engine.Restore(state, Commits.Select(commit => commit.ToOutcome()));

@@ -17,7 +17,7 @@ internal static class RunPublisher
             return silo.Files.Store(id, Table.RunFile, number, name, content);
         })]);
         silo.Store.SecureSums(id).DeleteBefore(run.NextRound);
-        return result;
+        return result with { Remark = string.Join(' ', [result.Remark, .. SiteSummary.ListNotes(run.Commits)]).Trim() };
     });
 
     /// <summary>Writes the rounds and the current model of an experiment that has stopped early. Its manifest has no final hash.</summary>
@@ -52,7 +52,11 @@ internal static class RunPublisher
     {
         var (soFar, timings) = Replay(store, run);
         var setup = soFar.Setup;
-        var files = new RunFiles(folder, setup) { Notes = store.DescribeOtherCode(run.Experiment.Id) };
+        var files = new RunFiles(folder, setup)
+        {
+            Notes = [.. store.DescribeOtherCode(run.Experiment.Id), .. SiteSummary.ListNotes(run.Commits)],
+            ClientColumns = [.. SiteSummary.ListColumns(run)],
+        };
         files.Begin();
         if (setup is { Time: not null, IsGossip: false })
             EventsFile.Write(folder, timings, soFar.Records);

@@ -13,6 +13,9 @@ internal sealed class ClientStates(string experiment, AlgorithmRuntime runtime, 
     private readonly List<int> _updated = [];
     private int _round;
 
+    /// <summary>Whether a round can be committed without the states that it has stored.</summary>
+    public bool MaySkipRounds { get; init; }
+
     /// <summary>The error for a state that existed only on a silo that has lost it.</summary>
     public static OrleansException Lost(Participant who) => new(
         $"The state of client {who.Client} after round {who.StateRound} was lost with its silo; the experiment will continue from its "
@@ -105,7 +108,7 @@ internal sealed class ClientStates(string experiment, AlgorithmRuntime runtime, 
             return;
         }
 
-        int? from = request.Block == ClientRequest.Scheduled ? request.Who.StateRound : null;
+        int? from = request.Block == ClientRequest.Scheduled || MaySkipRounds ? request.Who.StateRound : null;
         store.SetClient(experiment, request.Who.Client, request.At.Round, encoded, from);
         encoded.Recycle();
     }

@@ -36,7 +36,10 @@ internal sealed class LoadedExperiment(string id, RunSetup setup, ExperimentStor
     /// <summary>The file of a translated module for external clients, or null for other models.</summary>
     public Lazy<BlobSource?> Graph { get; } = new(() => setup.Architecture.Graph?.Path is { } path ? new(File.ReadAllBytes(path)) : null);
 
-    public ClientStates States => LazyInitializer.EnsureInitialized(ref field, () => new(Id, Setup.Runtime, Cache, store));
+    public ClientStates States => LazyInitializer.EnsureInitialized(
+        ref field, () => new(Id, Setup.Runtime, Cache, store) { MaySkipRounds = Setup.HasExternalClients });
+
+    public SiteRecords Sites => new(store.Records, Id);
 
     /// <inheritdoc cref="CommitPolicy.DefersCommits"/>
     public bool HasLargeRounds { get; } = CommitPolicy.DefersCommits(setup);

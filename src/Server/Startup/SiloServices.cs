@@ -62,6 +62,8 @@ internal static class SiloServices
         services.AddSingleton<ExperimentsInUse>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DiskCleaner>(provider, Path.Combine(folder, "inputs")));
         services.AddSingleton<SessionServices>();
+        services.AddSingleton<SiteDirectory>();
+        services.AddSingleton<FinalModelSender>();
         services.AddSingleton<Gateway>();
         services.AddHostedService(provider => provider.GetRequiredService<Gateway>());
         services.AddPlacementDirector<SiloPlacement, SiloPlacementDirector>();

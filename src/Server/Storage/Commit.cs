@@ -39,6 +39,10 @@ internal sealed record Commit(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double[]? Utilities { get; init; }
 
+    /// <summary>The results of the external clients that were asked to evaluate, in ascending order, or null if none was.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteResult[]? Evaluations { get; init; }
+
     /// <summary>Creates the commit of an evaluated round.</summary>
     public static Commit From(RunSetup setup, RoundRecord record, double[]? details, RoundOutcome outcome, bool mixedKernels) =>
         new(record, outcome.Participants, outcome.BytesUp, outcome.BytesDown, outcome.Dropped, mixedKernels, details)

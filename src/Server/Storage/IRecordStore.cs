@@ -145,4 +145,7 @@ internal enum Table
 
     /// <summary>The hash of an external client's plug-in, if it is not the server's. The round is the client's id.</summary>
     ClientCode = 20,
+
+    /// <summary>What is known about the external clients that have joined: <see cref="SiteRecords"/>.</summary>
+    Site = 21,
 }

@@ -10,7 +10,7 @@ internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 13;
+    public const int Newest = 14;
 
     /// <summary>The <see cref="Version"/> of a submission whose built-in model is computed by Python workers.</summary>
     public const int VersionWithGraphWorkers = 12;

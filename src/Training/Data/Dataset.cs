@@ -62,6 +62,9 @@ public sealed class Dataset
     /// <summary>Whether the features are held in float64 because they have yet to be normalised.</summary>
     internal bool IsDouble => _features is DoubleFeatures;
 
+    /// <summary>The features, 0-based, that are held in float64.</summary>
+    internal IReadOnlyList<int> DoubleColumns => (_features as DoubleFeatures)?.KeptColumns ?? [];
+
     /// <summary>The augmentation applied to images in training steps, or null for none.</summary>
     internal Augmentation? Augmentation { get; private init; }
 

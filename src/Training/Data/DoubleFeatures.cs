@@ -12,6 +12,9 @@ internal sealed class DoubleFeatures(double[] values, int width) : IFeatures
     // Differences below this fraction of a value are the rounding noise of whatever computed the column.
     private const double Noise = 1e-14;
 
+    /// <summary>The columns, 0-based, that were not rounded to float32.</summary>
+    public IReadOnlyList<int> KeptColumns { get; private init; } = [];
+
     public int Count => values.Length / width;
 
     public long Bytes => sizeof(double) * values.LongLength;
@@ -48,7 +51,7 @@ internal sealed class DoubleFeatures(double[] values, int width) : IFeatures
     {
         for (var i = 0; i < values.Length; i++)
             values[i] = columns[i % columns.Length] ? values[i] : (float)values[i];
-        return new(values, columns.Length);
+        return new(values, columns.Length) { KeptColumns = [.. Enumerable.Range(0, columns.Length).Where(column => columns[column])] };
     }
 
     public void Gather(ReadOnlySpan<int> rows, Span<float> into)
@@ -67,7 +70,7 @@ internal sealed class DoubleFeatures(double[] values, int width) : IFeatures
     {
         var subset = new double[(long)rows.Length * width];
         Gather(rows, subset);
-        return new DoubleFeatures(subset, width);
+        return new DoubleFeatures(subset, width) { KeptColumns = KeptColumns };
     }
 
     public IFeatures Normalised(Normalisation by) => new FloatFeatures(by.Apply(values), width);

@@ -44,6 +44,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// <summary>The normalisation that <see cref="Normalised"/> applied, or null if the features are unchanged.</summary>
     internal Normalisation? Normalisation { get; private init; }
 
+    /// <summary>The features, 0-based, that stayed in float64 until they were normalised.</summary>
+    internal IReadOnlyList<int> DoubleColumns { get; private init; } = [];
+
     /// <summary>Whether client names that look the same were merged into one client.</summary>
     internal bool JoinsClients { get; init; }
 
@@ -69,6 +72,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
             ClientTests = ClientTests is { } own ? own with { Samples = Of(own.Samples) } : null,
             Upper = Upper is { } upper ? upper with { Samples = Of(upper.Samples) } : null,
             Normalisation = by,
+
+            // Without samples, only the statistics can tell which features of external clients need float64.
+            DoubleColumns = Train is { Count: 0, Image: null } ? [.. by.ListBlurred()] : Train.DoubleColumns,
         };
 
         // Most often they are a part of the others, which then take no memory twice.

@@ -127,12 +127,15 @@ internal sealed class Normalisation(float[] mean, float[] deviation)
     }
 
     /// <summary>The first feature that varies so little around its mean that float32 may have merged its values, or −1.</summary>
-    public int FindBlurred()
+    public int FindBlurred() => ListBlurred().FirstOrDefault(-1);
+
+    /// <summary>All such features, 0-based.</summary>
+    public IEnumerable<int> ListBlurred()
     {
         // The rounding error is uniform within one unit in the last place, so its deviation is 1/√12 of that unit.
         var units = 1 / (Math.Sqrt(12) * DoubleFeatures.Tolerance);
-        return ExactMean is not null ? -1 : Enumerable.Range(0, Count).FirstOrDefault(
-            i => deviation[i] < units * (MathF.BitIncrement(Math.Abs(mean[i])) - Math.Abs(mean[i])), -1);
+        return ExactMean is not null ? [] : Enumerable.Range(0, Count).Where(
+            i => deviation[i] < units * (MathF.BitIncrement(Math.Abs(mean[i])) - Math.Abs(mean[i])));
     }
 
     /// <summary>What the bytes of a channel stand for: (byte ÷ divisor − μ) ÷ σ.</summary>

@@ -60,7 +60,7 @@ internal sealed class SampleReferences((int Dataset, int Row)[] samples, TaskDat
 /// <param name="Fingerprints">By dataset, a hash of its size, its groups and some of its samples.</param>
 /// <param name="Trial">A dataset on which the task can be tried.</param>
 /// <param name="HasLabelIndices">Whether the task's labels are class indices.</param>
-/// <param name="IsEvaluated">False at an external client, which only trains.</param>
+/// <param name="IsEvaluated">False at an external client that only trains.</param>
 internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprints, int Trial, bool HasLabelIndices, bool IsEvaluated)
 {
     /// <summary>The sampling weight of each row, for the datasets that have them.</summary>
@@ -84,6 +84,9 @@ internal sealed record TaskContext(OptionValues Model, int ExternalClients, int?
 {
     /// <inheritdoc cref="Models.ModuleContext.TaskMethods"/>
     public IReadOnlyList<string>? Methods { get; init; }
+
+    /// <summary>Whether an external client also reads its test samples.</summary>
+    public bool ReadsOwnTest { get; init; }
 
     /// <summary>Whether the experiment cannot run without the class of every sample.</summary>
     public bool NeedsLabels { get; init; }

@@ -87,6 +87,9 @@ public sealed record SampleResults(double[] Losses, bool[] Correct, int[] Predic
     /// <summary>For a Python task, the number of loss terms of each sample, by which means are weighted. Made by who first asks.</summary>
     internal double[] Weights => _weights ?? Interlocked.CompareExchange(ref _weights, new double[Losses.Length], null) ?? _weights;
 
+    /// <summary>The number of terms of <see cref="MeanLoss"/>.</summary>
+    internal double TotalWeight => _weights?.Sum() ?? Losses.Length;
+
     /// <summary>Whether <see cref="Shares"/> are weighted like the losses.</summary>
     internal bool WeighsShares { get; set; }
 

@@ -25,8 +25,28 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<string> _label = new("--label")
     {
-        Description = "Column of a .csv file that holds the labels.",
-        DefaultValueFactory = _ => "label",
+        Description = "Column of a .csv file that holds the labels. Default: that of the experiment, or label.",
+    };
+
+    private readonly Option<string?> _testData = new("--test-data")
+    {
+        Description = "Evaluate the model on these samples, and send their number and the mean loss and accuracy to the server.",
+        HelpName = "FILE",
+    };
+
+    private readonly Option<bool> _evaluate = new("--evaluate")
+    {
+        Description = "Evaluate the model on the test samples of a Python task, and send the mean metrics to the server.",
+    };
+
+    private readonly Option<bool> _follow = new("--follow")
+    {
+        Description = "Take part in all experiments, one after another. This trusts every administrator of the server.",
+    };
+
+    private readonly Option<bool> _shareErrors = new("--share-errors")
+    {
+        Description = "Send the text of exceptions to the server, although it may quote samples. Default: only their type.",
     };
     private readonly Option<string?> _model = new("--model")
     {
@@ -45,7 +65,8 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<int> _retry = new("--retry-seconds")
     {
-        Description = "How many seconds to wait for an unreachable server, or for an experiment that accepts clients.",
+        Description = "How many seconds to wait for an unreachable server, or for an experiment that accepts clients. With --follow, "
+            + "there is no limit unless you set one.",
         DefaultValueFactory = _ => 300,
     };
     private readonly Option<int?> _secure = new("--secure")
@@ -62,17 +83,43 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
             "join",
             "Join an experiment on a server as an external client. The data stays on this machine.",
             "starling join --server https://example.org:5080 --token-file token --client-id 5 --data mine.npz --state state",
+            "starling join --client-id 5 --data train.csv --test-data test.csv --state state --follow",
             "starling join net.py --client-id 5 --data mine.npz --state state")
         {
-            _experiment, _client, _data, _label, _model, _device, _state, _secure, _retry, _server.All,
+            _experiment, _client, _data, _testData, _evaluate, _label, _model, _device, _state, _follow, _secure, _shareErrors, _retry,
+            _server.All,
         }.Does(ExecuteAsync);
     }
 
     private async Task<int> ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var end = await new Joiner(Read(parsed)).Run(cancellation);
-        await terminal.Out.WriteLineAsync(
-            end.Reason == JoinEndReason.Complete ? $"The experiment is complete; final hash {end.Message}" : end.Message);
+        var joiner = new Joiner(Read(parsed));
+        if (!parsed.GetValue(_follow))
+            return ReportEnd(await joiner.Run(cancellation), terminal.Out);
+
+        // Divergence is an ordinary result of a sweep.
+        var code = ExitCode.Done;
+        await foreach (var end in joiner.Follow(cancellation))
+        {
+            if (ReportEnd(end, terminal.Error) == ExitCode.Unreachable)
+                code = ExitCode.Unreachable;
+        }
+
+        return code;
+    }
+
+    // The content is checked later, because the experiment says which columns and labels to read.
+    private static string? RequireReadable(string? path) =>
+        path is null || Directory.Exists(path) ? path : InputFile.Read(path, _ => path);
+
+    private int ReportEnd(JoinEnd end, TextWriter failures)
+    {
+        if (end.FinalModelFile is { } path)
+            terminal.Error.WriteLine($"final model: {path}");
+        if (end.Reason == JoinEndReason.Complete)
+            terminal.Out.WriteLine($"The experiment is complete; final hash {end.Message}");
+        else
+            failures.WriteLine(end.Message);
         return end.Reason switch
         {
             JoinEndReason.Complete => ExitCode.Done,
@@ -86,29 +133,34 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_secure) is { } least and (< 3 or > 151))
             throw new InputException(
                 $"--secure: {least} is not from 3 to 151. Fewer than 3 clients give no privacy, and a client sees at most 151.");
+        if (parsed.GetValue(_secure) is not null && (parsed.GetValue(_evaluate) || parsed.GetValue(_testData) is not null))
+            throw new InputException("--secure: metrics are not masked; join without --test-data and --evaluate.");
         var device = parsed.GetValue(_device);
         if (device is not (null or "auto" or "cpu") && (ComputeTarget.GpusOf(device).Length != 1 || device.Contains(',')))
             throw new InputException($"--device: '{device}' is not a device; use auto, cpu, cuda or cuda:N.");
         var path = parsed.GetValue(_data);
         if (path is null && !catalogue.Models.Any(kind => kind.IsTask))
             throw new InputException("Option '--data' is required. Give this client's samples, as an .npz or .csv file.");
-        var samples = path is null ? Dataset.Empty(new(Features: 1, Classes: 0, Image: null))
-            : Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase)
-            ? DataLoader.LoadOwn(CsvSource.Kind, ("path", path), ("label", parsed.GetValue(_label)))
-            : DataLoader.LoadOwn(NpzSource.Kind, ("path", path));
+        var samples = Dataset.Empty(new(Features: 1, Classes: 0, Image: null));
         var model = parsed.GetValue(_model);
         if (model is not null && !File.Exists(model))
             throw new InputException($"--model: file {model} not found.");
         var states = Path.GetFullPath(parsed.GetValue(_state)!);
         var servers = _server.Addresses(parsed);
+        var waitsIndefinitely = parsed.GetValue(_follow) && parsed.GetResult(_retry) is not { Implicit: false };
         return new(servers[0], parsed.GetValue(_experiment)!, parsed.GetValue(_client), samples, states)
         {
+            DataFile = RequireReadable(path),
+            TestDataFile = RequireReadable(parsed.GetValue(_testData)),
+            LabelColumn = parsed.GetValue(_label),
+            EvaluatesTask = parsed.GetValue(_evaluate),
+            SharesErrors = parsed.GetValue(_shareErrors),
             FallbackServers = servers[1..],
             Token = _server.Token(parsed),
             Catalogue = catalogue,
             ModelFile = model is null ? null : Path.GetFullPath(model),
             Device = device,
-            Retry = TimeSpan.FromSeconds(parsed.GetValue(_retry)),
+            Retry = waitsIndefinitely ? TimeSpan.MaxValue : TimeSpan.FromSeconds(parsed.GetValue(_retry)),
             Secure = parsed.GetValue(_secure),
             Report = terminal.Error.WriteLine,
         };

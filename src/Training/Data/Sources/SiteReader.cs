@@ -1,0 +1,136 @@
+namespace Starling.Training.Data.Sources;
+
+/// <summary>Reads the files of an external client with the columns, classes and precision of an experiment.</summary>
+/// <param name="inputs">What the server has said about them.</param>
+/// <param name="label">The label column that the user chose, or null.</param>
+/// <param name="report">Receives notes on how a file was read.</param>
+internal sealed class SiteReader(SiteInputs inputs, string? label, Action<string> report)
+{
+    private const string DefaultLabel = "label";
+
+    /// <summary>The feature columns of the first table, if the experiment names none. Further tables are matched with them.</summary>
+    public IReadOnlyList<string>? OwnColumns { get; private set; }
+
+    private bool KeepsDigits => inputs.DoubleColumns.Count > 0;
+
+    /// <summary>Reads all samples of a CSV or NPZ file, or of a directory of NPZ files.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="image">The image shape that the model expects, or null.</param>
+    /// <exception cref="InputException">The file is damaged, or lacks a column, or has an unknown label.</exception>
+    public Dataset Read(string path, ImageShape? image)
+    {
+        var isTable = Path.GetExtension(path).Equals(".csv", StringComparison.OrdinalIgnoreCase);
+        var files = ClientFiles.Read(path, (name, file) => isTable ? ReadTable(name) : ReadArrays(name, file, image));
+        var parts = files.Select(file => new ClientSamples(file.Client, NumberClasses(file.Content) with { Exact = null }));
+        var samples = ClientFiles.Load(new(path, LabelUse.AsStored), [.. parts]).Samples;
+        return KeepsDigits ? RestoreDigits(samples, [.. files.SelectMany(file => file.Content.ToDoubles())]) : samples;
+    }
+
+    private StoredSamples ReadArrays(string path, Stream file, ImageShape? image)
+    {
+        using var reader = NpzReader.Open(path, file, FileFormat.Npz);
+        reader.RequireOnly(FileFormat.Npz, FileFormat.Npz.Arrays.Contains);
+
+        // Images with their channels last have the right number of features, but in another order.
+        var rules = new FileRules(path, LabelUse.AsStored, Image: image is { Channels: > 1 } ? image : null);
+        var samples = NpzArrays.Read(rules, reader, path, "X", "y");
+        if (inputs.Columns.Count > 0)
+            report($"note: {path} has no column names, so its features are read by position as {Names.List(inputs.Columns, "columns")}.");
+        return KeepsDigits ? samples with { Exact = reader.ReadAsDouble("X").Data } : samples;
+    }
+
+    private StoredSamples ReadTable(string path)
+    {
+        string[] labels = label is null ? [.. new[] { inputs.LabelColumn, DefaultLabel }.Where(name => name != "")] : [label];
+        var header = ReadText(path, text => CsvStart.Find(text, labels))
+            ?? throw new InputException($"{path}: the file is empty; its first line must name the columns.");
+        var labelName = Array.Find(labels, name => Names.Find(header.Columns, name) >= 0);
+        if (labelName is null && (label is not null || !IsSample(header.Columns)))
+        {
+            throw new InputException(
+                $"{path}: there is no column '{labels[0]}'; set --label to one of {Names.List(header.Columns, "columns")}.");
+        }
+
+        var columns = labelName is null ? null : ChooseColumns(path, header);
+        var table = ReadText(path, text => labelName is null
+            ? ReadWithoutHeader(path, text, header)
+            : CsvTable.Read(path, text, labelName, features: new(columns, KeepsDigits)));
+        if (labelName is not null && inputs.Columns.Count == 0)
+            OwnColumns ??= table.Columns;
+        var stored = new StoredLabels($"{path}, column '{labelName ?? DefaultLabel}'", table.Labels, table.TextLabels);
+        return new(table.Features, table.Columns.Count, null, stored with { IsInteger = stored.AreClasses }) { Exact = table.Exact };
+    }
+
+    private static T ReadText<T>(string path, Func<TextReader, T> read) =>
+        InputFile.Read(path, file => TextFile.Read(path, file, TextRules.Utf8 with { HasKey = false }, read));
+
+    // pandas writes 0, 1, 2, … above columns without names.
+    private bool IsSample(string[] cells) =>
+        cells.Length > 1 && Array.TrueForAll(cells[..^1], CsvNumbers.IsNumber)
+        && (CsvNumbers.IsNumber(cells[^1]) || inputs.ClassNames.Contains(cells[^1]))
+        && !cells.Index().All(cell => cell.Item == $"{cell.Index}");
+
+    private CsvTable ReadWithoutHeader(string path, TextReader text, CsvStart firstRow)
+    {
+        report($"note: {path} has no header, so its columns are read by position, with the label in the last one.");
+        var columns = Enumerable.Range(1, firstRow.Columns.Length - 1).Select(number => $"{number}").Append(DefaultLabel).ToArray();
+        var start = new CsvStart(0, firstRow.Separator, columns);
+        var rows = new CsvRows(path, new(start, columns.Length - 1, -1), LaterRules.OfNew, KeepsDigits);
+        CsvText.ForEachRow(text, start.Separator, rows.Add);
+        return rows.ToTable();
+    }
+
+    // Null stands for all columns in file order.
+    private IReadOnlyList<string>? ChooseColumns(string path, CsvStart header)
+    {
+        var wanted = OwnColumns ?? inputs.Columns;
+        var found = header.Columns.Select(Names.KeyOf).ToHashSet();
+        string[] missing = [.. wanted.Where(name => !found.Contains(Names.KeyOf(name)))];
+
+        // Repeated names cannot be selected, but a file that has them in the same order needs no selection.
+        var isSame = header.Columns.Length == wanted.Count + 1 && header.Columns.Where(wanted.ToHashSet().Contains).SequenceEqual(wanted);
+        if (wanted.Count == 0 || isSame)
+            return null;
+        if (missing.Length == 0)
+            return wanted;
+        if (missing.Length < wanted.Count)
+        {
+            throw new InputException(
+                $"{path}: the model needs the columns {Names.List(missing, "columns")}, which this file lacks; add or rename them.");
+        }
+
+        report($"note: {path} has none of the columns {Names.List(wanted, "columns")}, so its features are read by position.");
+        return null;
+    }
+
+    private StoredSamples NumberClasses(StoredSamples samples)
+    {
+        var labels = samples.Labels;
+        if (inputs.ClassNames.Count == 0)
+        {
+            return labels.Texts is not [var text, ..] ? samples : throw new InputException(
+                $"{labels.Where}: '{text}' is text, but the experiment does not name its classes; store the labels as integers from 0, "
+                + "or have them listed in the experiment's data.class_names.");
+        }
+
+        var numbers = inputs.ClassNames.Index().ToLookup(name => Names.Composed(name.Item), name => (double)name.Index);
+        var texts = Array.ConvertAll(labels.ToTexts(), Names.Composed);
+        if (Array.Find(texts, text => !numbers.Contains(text)) is not { } unknown)
+            return samples with { Labels = new(labels.Where, Array.ConvertAll(texts, text => numbers[text].First())) { IsInteger = true } };
+
+        var classes = Names.List(inputs.ClassNames, "classes");
+        if (!labels.AreClasses || labels.Largest >= inputs.ClassNames.Count)
+            throw new InputException($"{labels.Where}: '{unknown}' is not one of the experiment's classes; use {classes}.");
+        report($"note: {labels.Where}: the labels are read as indices of the classes {classes}, starting at 0.");
+        return samples;
+    }
+
+    private Dataset RestoreDigits(Dataset samples, double[] values)
+    {
+        var isDouble = Enumerable.Range(0, samples.Features).Select(inputs.DoubleColumns.ToHashSet().Contains);
+        var features = DoubleFeatures.Keeping(values, [.. isDouble]);
+        return samples.Classes > 0
+            ? Dataset.From(features, samples.Features, samples.Labels.ToArray(), samples.Classes, image: null)
+            : Dataset.From(features, samples.Features, samples.Targets.ToArray(), image: null);
+    }
+}

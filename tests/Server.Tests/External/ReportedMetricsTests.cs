@@ -1,0 +1,73 @@
+using System.Text;
+using Starling.Protos.V1;
+using Xunit;
+
+namespace Starling.Server.Tests.External;
+
+[Integration]
+public sealed class ReportedMetricsTests(SharedHost shared) : IClassFixture<SharedHost>
+{
+    private static readonly SiteEvaluation?[] _invalid =
+    [
+        null, Create(-1, ("loss", 1)), Create(0, ("loss", 1)), Create(long.MaxValue, ("loss", 1)), Create(5), Create(5, ("loss", double.NaN)),
+        Create(5, ("loss", double.PositiveInfinity)), Create(5, (new string('a', 65), 1)), Create(5, ("a\nb", 1)), Create(5, ("a", 1), ("a", 2)),
+        Create(5, ("accuracy", 95)), Create(5, [.. Enumerable.Range(0, 33).Select(i => ($"m{i}", 1.0))]),
+        new() { Samples = 5, Metrics = { new SiteMetric { Name = "loss", Weight = -1 } } },
+    ];
+
+    [Fact(Timeout = 120_000)]
+    public async Task InvalidMetrics_ExcludeOnlyThatEvaluation_AndNamesStayText()
+    {
+        var host = shared.Host;
+        var last = _invalid.Length + 1;
+        var id = await host.Begin(SiteFixture.WriteExperiment($"{SiteFixture.Shape}, external_clients: 2", rounds: last));
+        var odd = Create(30, ("accuracy", 1), ("loss", double.MaxValue), ("=1,\"<b>", 7));
+
+        await Task.WhenAll(
+            TakePart(id, 0, _ => Create(10, ("accuracy", 0.5), ("loss", 1))), TakePart(id, 1, round => round == last ? odd : _invalid[round - 1]));
+
+        var records = Enumerable.Range(1, last).Select(round => host.Store.Commit(id, round)!.Record).ToArray();
+        Assert.All(records[..^1], record => Assert.Equal((2, 0.5, 1), (record.Participants, record.TestAccuracy, record.Extra!["evaluated_clients"])));
+        Assert.Equal((0.875, 0.75 * double.MaxValue), (records[^1].TestAccuracy, records[^1].TestLoss));
+        foreach (var name in new[] { "metrics.csv", "clients.csv" })
+        {
+            var number = host.Store.RunFiles(id)!.Index().Single(file => file.Item.Name == name).Index;
+            var lines = Encoding.UTF8.GetString(host.Resources.Files.Read(id, Table.RunFile, number).Single()).TrimEnd().Split('\n');
+            Assert.Equal("7", lines[^1].Split(',')[Array.IndexOf(lines[0].Split(','), "test_%3D1%2C%22%3Cb%3E")]);
+        }
+    }
+
+    [Theory]
+    [InlineData(13, "0.1")]
+    [InlineData(1, "0.038461538461538464")]
+    public void TheConfiguration_HasTheDefaultEtaOfEControl_AndNoKeyThatEarlierClientsReject(int k, string eta)
+    {
+        var more = $"algorithm: {{ name: econtrol }}\ncompression: {{ up: {{ kind: top_k, k: {k} }} }}\nfederation: {{ share_model: true }}";
+        var experiment = ExperimentFile.Parse(SiteFixture.WriteExperiment($"{SiteFixture.Data}, external_clients: 2", more), "test.yaml");
+
+        var configuration = ExternalConfiguration.Write(ExperimentSetup.Load(experiment));
+
+        Assert.Contains($"  eta: {eta}\n", configuration);
+        Assert.DoesNotMatch("share_model|columns|class_names", configuration);
+    }
+
+    private static SiteEvaluation Create(long samples, params (string Name, double Value)[] metrics) =>
+        new() { Samples = samples, Metrics = { metrics.Select(metric => new SiteMetric { Name = metric.Name, Value = metric.Value }) } };
+
+    private async Task TakePart(string id, uint number, Func<uint, SiteEvaluation?> evaluate)
+    {
+        using var client = new FakeClient(shared.Host);
+        await client.Send(new() { Hello = new() { Protocol = 1, Experiment = id, Client = number } });
+        await client.Send(new() { Ready = new() { Samples = 10, Evaluates = true } });
+        ServerMessage message;
+        while ((message = await client.Next(next => next.Order is not null || next.Finished is not null)).Order is { } order)
+        {
+            if (order.Kind == Order.Types.Kind.Evaluate)
+                await client.Send(new() { Reply = new() { Order = order.Number, Evaluation = evaluate(order.Round) } });
+            else
+                await client.Answer(order, new byte[order.Message.Length]);
+        }
+
+        Assert.True(message.Finished.State == "complete", message.Finished.Reason);
+    }
+}

@@ -1,0 +1,45 @@
+using Xunit;
+
+namespace Starling.Server.Tests.External;
+
+public sealed class SiteTableTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly List<string> _notes = [];
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("outcome,body_weight,dose\nwell,70,1.5\n", "^$")]
+    [InlineData("\uFEFFPatient;Body Weight;DOSE;label\r\nMiller;70;1,5;well\r\n", "^$")]
+    [InlineData("dose,body_weight,label\n1.5,70,1\n", "read as indices")]
+    [InlineData("a,b,label\n1.5,70,well\n", "read by position")]
+    [InlineData("1.5,70,well\n", "has no header")]
+    public void ATable_IsReadInTheOrderOfTheExperiment(string text, string note)
+    {
+        var samples = Read(text);
+
+        var features = new float[2];
+        samples.Gather([0], features);
+        Assert.Equal([1.5f, 70], features);
+        Assert.Equal([1], samples.Labels.ToArray());
+        Assert.Matches(note, string.Concat(_notes));
+    }
+
+    [Theory]
+    [InlineData("dose,height,label\n1,2,ill\n", "needs the columns 'body_weight'")]
+    [InlineData("dose,body_weight,dose,label\n1,2,3,ill\n", "two columns are named 'dose'")]
+    [InlineData("dose,body_weight,label\n1,2,cured\n", "'cured' is not one of the experiment's classes")]
+    [InlineData("dose,body_weight,y\n1,2,ill\n", "set --label")]
+    [InlineData("0,1,2\n1,2,1\n", "set --label")]
+    [InlineData("", "is empty")]
+    public void ATableThatDoesNotFit_IsRejected(string text, string error) =>
+        Assert.Contains(error, Assert.ThrowsAny<InputException>(() => Read(text)).Message);
+
+    private Dataset Read(string text)
+    {
+        var path = Path.Combine(_folder.FullName, "site.csv");
+        File.WriteAllText(path, text);
+        return new SiteReader(new(["dose", "body_weight"], ["ill", "well"], "outcome", []), null, _notes.Add).Read(path, null);
+    }
+}
