@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Dict, Iterator, NamedTuple, Optional
+from typing import TYPE_CHECKING, Any, Dict, Iterator, List, NamedTuple, Optional
+
+from .layout import Layout
 
 if TYPE_CHECKING:
     from torch import Tensor
@@ -20,8 +22,12 @@ class Batch(NamedTuple):
     number: int
 
 
+class Each:
+    """Annotate a keyword-only argument of `server` or `mix` with this class to receive one row per sender, in place of their mean."""
+
+
 class Local:
-    """A client's local problem in one round: the argument `f` of `Algorithm.client`. Below, d is the number of model parameters."""
+    """The local problem of a client or node: the argument `f` of `client`, `send` and `mix`. Below, d is the number of model parameters."""
 
     round: int
     """The round number, starting at 1."""
@@ -33,6 +39,16 @@ class Local:
     """The local learning rate in this round."""
     steps: int
     """The number of local steps started so far. After the loop over `batches()`, it is this client's total for the round."""
+    samples: int
+    """The number of the client's training samples."""
+    layout: Layout
+    """The names and shapes of the parameters."""
+    phase: int
+    """The gossip phase within the round, starting at 0."""
+    senders: List[int]
+    """In `mix`, the IDs of the nodes whose messages arrived, in ascending order and including this node."""
+    weights: Tensor
+    """In `mix`, their mixing weights, shape (senders)."""
 
     def batches(self) -> Iterator[Batch]:
         """Yield this round's mini-batches, one per local step, as the `local` section of the experiment file specifies."""
@@ -41,6 +57,18 @@ class Local:
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
         """Return the gradient of the batch's mean loss at parameters `y`, as a new tensor of shape (d)."""
         raise NotImplementedError
+
+    def loss(self, y: Tensor, batch: Optional[Batch] = None) -> float:
+        """Return the mean loss at parameters `y` in evaluation mode, on an unchanged batch or else on all of the client's training samples."""
+        raise NotImplementedError
+
+    def train(self, y: Tensor) -> Tensor:
+        """Return the parameters, shape (d), after this round's local steps from `y`, with the optimiser of the `local` section."""
+        raise NotImplementedError
+
+    def named(self, v: Tensor) -> Dict[str, Tensor]:
+        """Return the parameter tensors in `v`, shape (d), by name. They are views, so changing one in place changes `v`."""
+        return self.layout.split(v)
 
     def model(self, x: Tensor) -> Module:
         """
@@ -63,27 +91,40 @@ class Local:
         raise NotImplementedError
 
 
-class Round(NamedTuple):
-    """The argument `t` of `Algorithm.server`: the round number, the numbers of participants and of all clients, and the local learning rate."""
-
+class _RoundFields(NamedTuple):
     round: int
     participants: int
     clients: int
     rate: float
 
 
+# Later members are not fields of the tuple, because programs may unpack it.
+class Round(_RoundFields):
+    """The argument `t` of `Algorithm.server`: the round number, the numbers of participants and of all clients, and the local learning rate."""
+
+    steps: Optional[int]
+    """The value of `local.steps`, or None with `local.epochs`."""
+    senders: List[int]
+    """The IDs of the participants, in the order of the rows of a `starling.Each` argument."""
+    layout: Layout
+    """The names and shapes of the parameters."""
+
+
 class Algorithm:
     """
     Base class for federated algorithms. Override `client`, `server` or both. The defaults implement FedAvg.
 
-    Every argument after `f` or `t` is a flat tensor of shape (d), where d is the number of model parameters. Arguments are matched by name:
+    Every argument after `f` or `t` is a float32 tensor, by default of shape (d) for a model with d parameters. Arguments are matched by name:
 
     - Positional arguments are server state. The first is the global model. Only the state that `client` names is sent to clients.
     - Keyword-only arguments of `client` are client state, which each client keeps between rounds.
     - Keyword-only arguments of `server` are the means of the updates that `client` returned under those names.
 
     All state except the global model starts at zero. An annotated class attribute, such as `mu: float = 0.1`, is a hyperparameter that you can
-    set in the `algorithm` section of the experiment file.
+    set in the `algorithm` section of the experiment file. Two further methods are optional:
+
+    - `init(self, x, layout)` returns a dict with the initial values of state, and with tensors that have the shapes of updates.
+    - `personal(self, x, *, own)` returns a client's personal model, shape (d), from server state and keyword-only client state.
     """
 
     passes = 1

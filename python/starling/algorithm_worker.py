@@ -1,4 +1,4 @@
-"""The calls with which the engine runs a Python algorithm."""
+"""The calls with which the engine runs a Python algorithm, with or without a server."""
 
 from __future__ import annotations
 
@@ -9,71 +9,126 @@ from torch import Tensor
 
 from . import seeds
 from .algorithm import Round
+from .algorithm_results import check_initial_values, copy_results, copy_vector
+from .areas import Area, Areas, Cursor
 from .connection import Connection
 from .engine_requests import EngineRequests
+from .gossip import Gossip
+from .layout import read_layout
 from .objective import Objective
-from .program import Program, vectors
+from .program import Program
 from .variable_watch import VariableWatch
 from .worker import Worker
 
-# The first two vectors in shared memory are the model's parameters and its gradient.
-_FIRST = 2
+_MAX_PHASES = 1024
+
+
+class _Frame:
+    """The tensors of one call in shared memory, as MethodCall.cs arranges them."""
+
+    def __init__(self, area: Area, dim: int, shapes: Dict[str, Any]) -> None:
+        cursor = Cursor(area)
+        self.request = cursor.take([dim])
+        self.reply = cursor.take([dim])
+        self.positional = [cursor.take(shape) for _, shape in shapes["positional"]]
+        self.keywords = {name: cursor.take(shape) for name, shape in shapes["keywords"]}
+        self.results: Dict[str, Tensor] = {}
+        self.result_places: List[slice] = []
+        for name, shape in shapes["results"]:
+            start = cursor.position
+            self.results[name] = cursor.take(shape)
+            self.result_places.append(slice(start, cursor.position))
+        self.buffers = cursor.take([shapes["buffers"]])
 
 
 class AlgorithmWorker:
-    """Passes vectors in shared memory to the `client` and `server` methods of one algorithm, and writes their results to the last places."""
+    """Passes tensors in shared memory to the methods of one algorithm, and writes their results there."""
 
-    def __init__(self, program: Program, connection: Connection, worker: Worker) -> None:
+    def __init__(self, program: Program, connection: Connection, worker: Worker, areas: Areas) -> None:
         self._program = program
         self._worker = worker
-        self.requests = EngineRequests(connection, worker)
-        self.result_count = 0
-        """The number of vectors that the last call has returned."""
+        self._areas = areas
+        self._initial: Dict[str, Tensor] = {}
+        self.requests = EngineRequests(connection, worker, areas)
+        self.result_places: List[slice] = []
+        """The places of the last call's results in `area`."""
 
-    def use(self, kind: str, options: Dict[str, Any], dim: int, is_earlier: bool) -> None:
+    @property
+    def area(self) -> Area:
+        return self._areas.by_purpose["algorithm"]
+
+    def use(self, kind: str, options: Dict[str, Any], layout: List[Any], is_earlier: bool) -> None:
         if not is_earlier:
             seeds.seed_all(0)
-        self._algorithm, self._worker.dim, self._is_earlier = self._program.algorithm(kind, options), dim, is_earlier
-        self._down, self._own, self._kept, self._up = vectors(type(self._algorithm))
+        self._algorithm: Any = self._program.algorithm(kind, options)
+        self._layout = read_layout(layout)
+        self._dim = self._layout.dim
+        self._is_earlier = is_earlier
         self.watch = VariableWatch(self._algorithm)
 
-    def client(self, call: Dict[str, Any]) -> int:
-        """Train one client, and return the number of per-sample gradients that this process computed."""
-        seeds.seed_all(call["seed"], torch_only=self._is_earlier)
-        taken = self._take(self._down + self._own)
-        own = dict(zip(self._own, taken[len(self._down):]))
+    def declare(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> Dict[str, Any]:
+        """Call `init`, and return the shapes that it declares and the number of phases. `write_initial` must follow."""
+        x = self._open_frame(shapes).positional[0]
+        seeds.seed_all(call["seed"])
+        result = self._algorithm.init(x.clone(), self._layout) if call["has_init"] else {}
+        self._initial = check_initial_values(self._algorithm, result, call["names"], x)
+        phases = self._algorithm.phases if isinstance(self._algorithm, Gossip) else 1
+        if not isinstance(phases, int) or not 1 <= phases <= _MAX_PHASES:
+            raise TypeError(f"{type(self._algorithm).__name__}.phases is {phases!r}, but must be an integer from 1 to {_MAX_PHASES}")
+        return dict(shapes={name: list(value.shape) for name, value in self._initial.items()}, phases=int(phases))
+
+    def write_initial(self, shapes: Dict[str, Any], call: None) -> None:
+        for name, target in self._open_frame(shapes).results.items():
+            target.copy_(self._initial[name])
+        self._initial = {}
+
+    def client(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> int:
+        return self._call_with_objective("client", shapes, call)
+
+    def send(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> int:
+        return self._call_with_objective("send", shapes, call)
+
+    def mix(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> int:
+        return self._call_with_objective("mix", shapes, call)
+
+    def server(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> None:
+        if not self._is_earlier:
+            seeds.seed_all(call["seed"])
+        frame = self._open_frame(shapes)
+        t = Round(call["round"], call["participants"], call["clients"], call["rate"])
+        t.steps = call["steps"]
+        t.senders = call["senders"]
+        t.layout = self._layout
+        copy_results(self._algorithm, "server", self._algorithm.server(t, *frame.positional, **frame.keywords), frame.results)
+
+    def personal(self, shapes: Dict[str, Any], call: None) -> None:
+        seeds.seed_step(0, stage=0)
+        frame = self._open_frame(shapes)
+        [target] = frame.results.values()
+        copy_vector(self._algorithm, "personal", self._algorithm.personal(*frame.positional, **frame.keywords), target)
+
+    def _call_with_objective(self, method: str, shapes: Dict[str, Any], call: Dict[str, Any]) -> int:
+        """Call a method for one client or node, and return the number of per-sample gradients that the engine has not seen."""
+        if method == "client":
+            seeds.seed_all(call["seed"], torch_only=self._is_earlier)
+        else:
+            seeds.seed_step(call["seed"] >> 2, stage=int(method == "mix"))
+        frame = self._open_frame(shapes)
         if self._worker.check is not None:
             self._worker.check.has_algorithm = True
-        with self._worker.lent(call["are_frozen"]):
-            f = Objective(self._worker, self.requests.send, call)
+        self.requests.begin_call(frame.request, frame.reply, frame.buffers, call["are_frozen"])
+        with self._worker.lent(call["are_frozen"], frame.buffers):
+            f = Objective(self._worker, self.requests, self._layout, call)
             with closing(f.count):
-                result = self._algorithm.client(f, *taken[:len(self._down)], **own)
-            self._give(result, "client", self._up + self._own)
+                result = getattr(self._algorithm, method)(f, *frame.positional, **frame.keywords)
+            copy_results(self._algorithm, method, result, frame.results)
         self.requests.end_call()
-        f.check_packed(f"{type(self._algorithm).__name__}.client", self._up[0], result[self._up[0]])
+        place = f"{type(self._algorithm).__name__}.{method}"
+        f.check_packed(place, *next(iter(frame.results.items())))
+        f.check_solver_use(place)
         return f.count.total
 
-    def server(self, seed: int, *call: Any) -> None:
-        if not self._is_earlier:
-            seeds.seed_all(seed)
-        taken = self._take(self._kept + self._up)
-        means = dict(zip(self._up, taken[len(self._kept):]))
-        self._give(self._algorithm.server(Round(*call), *taken[:len(self._kept)], **means), "server", self._kept)
-
-    def _take(self, names: List[str]) -> List[Tensor]:
-        return [self._worker.vector(_FIRST + i) for i in range(len(names))]
-
-    def _give(self, result: Any, method: str, names: List[str]) -> None:
-        place, shape = f"{type(self._algorithm).__name__}.{method}", (self._worker.dim,)
-        if not isinstance(result, dict) or set(result) != set(names):
-            raise TypeError(f"{place} must return dict({', '.join(name + '=…' for name in names)})")
-        self.result_count = len(names)
-        for i, name in enumerate(names):
-            if not isinstance(result[name], Tensor):
-                raise TypeError(
-                    f"{place}: '{name}' is a {type(result[name]).__name__}, but every update and state must be a tensor of shape {shape}; "
-                    "for a single number, use torch.full_like(x, number)"
-                )
-            if tuple(result[name].shape) != shape:
-                raise TypeError(f"{place}: '{name}' has shape {tuple(result[name].shape)}, not {shape}")
-            self._worker.vector(i - len(names)).copy_(result[name].detach())
+    def _open_frame(self, shapes: Dict[str, Any]) -> _Frame:
+        frame = _Frame(self.area, self._dim, shapes)
+        self.result_places = frame.result_places
+        return frame

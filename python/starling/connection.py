@@ -13,7 +13,7 @@ import sys
 from contextlib import suppress
 from typing import Any, Callable, Optional, Sequence
 
-from . import notes, terminal
+from . import notes, seeds, terminal
 from .shared_memory import SharedFile
 
 
@@ -35,13 +35,10 @@ class Connection:
         """Answer each call with the method of the same name, until the engine ends."""
         self._methods = {name: getattr(handler, name) for handler in handlers for name, value in vars(type(handler)).items() if callable(value)}
         self._methods["sequence"] = self._dispatch_sequence
+        self._explain = explain
         with suppress(_EngineGone, BrokenPipeError):
             for line in iter(self._calls.readline, ""):
-                name, *arguments = json.loads(line)
-                try:
-                    self._say(["ok", self.dispatch(name, arguments), notes.take()])
-                except (Exception, SystemExit) as failure:
-                    self._say(["error", explain(failure), notes.take(), type(failure).__name__])
+                self._answer(line)
 
     def dispatch(self, name: str, arguments: Sequence[Any]) -> Any:
         """Return the answer to a call."""
@@ -53,10 +50,23 @@ class Connection:
         self._say(["error", reason])
 
     def ask(self, *request: Any) -> None:
-        """Send a request while the engine is waiting for the reply to its own call, and wait until it has been served."""
+        """Send a request during one of the engine's calls, and wait for an empty line. Until then, the engine may make nested calls."""
         self._say(request)
-        if not self._calls.readline():
+        line = self._calls.readline()
+        if line.strip():
+            with seeds.preserved():
+                while line.strip():
+                    self._answer(line)
+                    line = self._calls.readline()
+        if not line:
             raise _EngineGone
+
+    def _answer(self, line: str) -> None:
+        name, *arguments = json.loads(line)
+        try:
+            self._say(["ok", self.dispatch(name, arguments), notes.take()])
+        except (Exception, SystemExit) as failure:
+            self._say(["error", self._explain(failure), notes.take(), type(failure).__name__])
 
     # Several calls in one message save round trips. The answer is that of the last one.
     def _dispatch_sequence(self, *calls: Sequence[Any]) -> Any:
@@ -71,7 +81,7 @@ class Connection:
 
 
 class Arena:
-    """The shared memory of the calls. It holds the model's parameters, its gradient, other vectors, its changing buffers, and then samples."""
+    """The shared memory of the calls. It holds the model's parameters, its gradient, its changing buffers, and then samples."""
 
     memory: mmap.mmap
 

@@ -6,6 +6,7 @@ import difflib
 from typing import List
 
 from .algorithm import Algorithm
+from .gossip import Gossip
 from .task import Task
 from .user_code import References, is_user_file, list_methods
 
@@ -22,6 +23,10 @@ _OTHER_NAMES = {
     "sample_weights": "sampler",
     "client": "client_update client_step local_update local_step local_train local train fit",
     "server": "server_update server_step aggregate aggregate_fit aggregate_train",
+    "send": "client client_update local_update local_step local_train local train",
+    "mix": "server aggregate receive combine gossip",
+    "init": "init_state initial_state initialize initialise",
+    "personal": "personal_model personalize personalise",
 }
 
 
@@ -30,12 +35,18 @@ def find_ignored_methods(kind: type, base: type) -> List[str]:
     hooks = [name for name in dir(base) if not name.startswith("_")]
     if base is Task:
         hooks += ["fit", "optimizer", "evaluate", "sample_weights"]
+    if base is Algorithm:
+        hooks += ["init", "personal"]
+    if base is Gossip:
+        hooks += ["init"]
     defined = {name: method for name, method in list_methods(kind) if is_user_file(method.__code__.co_filename)}
     used = References([kind]).names
     aliased = [getattr(kind, hook, None) for hook in hooks]
     unused = [name for name in defined if not name.startswith("_") and name not in (*hooks, *used) and getattr(kind, name) not in aliased]
     if unused and base is Algorithm and all(getattr(kind, hook) is getattr(base, hook) for hook in ("client", "server")):
         return [f"{kind.__name__} defines neither client nor server, so it runs plain FedAvg, and nothing calls {', '.join(unused)}."]
+    if unused and base is Gossip and all(getattr(kind, hook) is getattr(base, hook) for hook in ("send", "mix")):
+        return [f"{kind.__name__} defines neither send nor mix, so it runs plain DFedAvg, and nothing calls {', '.join(unused)}."]
     found = []
     for name in unused:
         meant = [hook for hook in hooks if name in _OTHER_NAMES.get(hook, "").split()] or difflib.get_close_matches(name, hooks, 1, 0.8)

@@ -44,6 +44,9 @@ class ModelCheck:
             yield
         finally:
             delattr(network, "gradient")
+        # Only one of a node's two methods trains.
+        if call in ("send", "mix"):
+            return
         if call != "gradient":
             self._check_buffers_moved()
         elif outside := self.variables.find_outside_parameters():

@@ -8,18 +8,21 @@ import os
 import tempfile
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, Container, Dict, Iterator, List, Mapping, Optional
+from typing import Any, Container, Dict, Iterator, List, Mapping, Optional, Tuple
 
 import numpy as np
 
 from . import options, script_values
 from .algorithm import Algorithm
 from .client import Client
+from .components import Compressor, Participation, Topology
+from .gossip import Gossip
 from .task import Workload
 
 # An attribute with one of these names is not an option.
 _MODEL_KEYS = ("kind", "bias", "loss", "init", "regulariser", "parts", "buffers", "options", "has_classes", "base_sha256")
 _ALGORITHM_KEYS = ("name", "options", "weighting")
+_COMPONENT_KEYS = ("kind", "options", "error_feedback")
 
 _CELLS = '''"""The classes of a notebook, written by cloudpickle. Loading them executes code, and needs the same version of Python."""
 import base64
@@ -44,7 +47,11 @@ class Definitions:
                 raise ValueError(f"{key}: two classes or functions are named {value.__name__}, but all of a run must be defined in one file")
             return value.__name__
         if isinstance(value, Mapping):
-            present = _present_options(value.get("kind"), Workload, _MODEL_KEYS) or _present_options(value.get("name"), Algorithm, _ALGORITHM_KEYS)
+            present = {
+                **_present_options(value.get("kind"), (Workload,), _MODEL_KEYS),
+                **_present_options(value.get("name"), (Algorithm, Gossip), _ALGORITHM_KEYS),
+                **_present_options(value.get("kind"), (Compressor, Participation, Topology), _COMPONENT_KEYS),
+            }
             return {name: self.plain(f"{key}.{name}", item) for name, item in {**present, **value}.items()}
         if isinstance(value, (list, tuple, range)):
             return [self.plain(key, item) for item in value]
@@ -95,8 +102,8 @@ class Definitions:
 
 
 # Workers import a class's file again, and would not see what the script has assigned to its attributes.
-def _present_options(kind: Any, base: type, built_in: Container[str]) -> Dict[str, Any]:
-    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, base) else []
+def _present_options(kind: Any, bases: Tuple[type, ...], built_in: Container[str]) -> Dict[str, Any]:
+    found = options.of_attributes(kind.__name__, kind) if isinstance(kind, type) and issubclass(kind, bases) else []
     return {option.name: option.default for option in found if option.default is not None and option.name not in built_in}
 
 

@@ -18,9 +18,13 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterator, List, Optional,
 from . import options, script_values, seeds
 from .algorithm import Algorithm
 from .client import Client
+from .components import Compressor, Participation, Topology
 from .construction import converts_options, create_with_options, list_options_of_init
+from .gossip import Gossip
 from .ignored_methods import find_ignored_methods
+from .method_errors import get_place
 from .packages import find_package
+from .signatures import describe_algorithm, describe_component, describe_gossip
 from .sources import Sources
 from .task import Task, Workload, require_module
 from .task_data import has_client_datasets
@@ -42,7 +46,7 @@ CLIENT = "client"
 GRAPH_KIND = "starling.graph"
 
 # These are only ever classes, not functions that create them.
-_BASES = (Algorithm, Task, Client)
+_BASES = (Algorithm, Gossip, Task, Client, Topology, Compressor, Participation)
 
 
 class Program:
@@ -106,13 +110,15 @@ class Program:
         return argument is not None and argument.default is options.EMPTY and values.get(CLIENT) is None
 
     def describe(self) -> Dict[str, Any]:
-        """Describe the plug-in's models, data sources, algorithms, tasks and clients for the engine."""
+        """Describe the plug-in's classes and functions for the engine."""
         script_values.compare(vars(self._module))
         return {
             **(self._torch_kinds() if sys.modules.get("torch") else dict(models=[], sources=[])),
-            "algorithms": self._kinds(
-                Algorithm, lambda name, kind: dict(options=options.of_attributes(name, kind), vectors=vectors(kind), passes=int(kind.passes))
-            ),
+            "algorithms": self._kinds(Algorithm, describe_algorithm),
+            "gossip": self._kinds(Gossip, describe_gossip),
+            "topologies": self._kinds(Topology, functools.partial(describe_component, Topology)),
+            "compressors": self._kinds(Compressor, functools.partial(describe_component, Compressor)),
+            "participation": self._kinds(Participation, functools.partial(describe_component, Participation)),
             "tasks": self._kinds(Task, lambda name, kind: dict(options=options.of_attributes(name, kind), python_reason=find_python_reason(kind))),
             "clients": [*self._kinds(Client, lambda name, kind: dict(options=options.of_attributes(name, kind))), *self._flower_clients()],
         }
@@ -150,7 +156,7 @@ class Program:
             return f"{self._name(failure.filename)}:{failure.lineno}: {type(failure).__name__}: {failure.msg}"
         context = "".join(f"\n  {vars(failure)[key]}" for key in ("starling_sample", "starling_context") if key in vars(failure))
         if not frames:
-            return f"{self.path.name}: {what}{context}"
+            return f"{get_place(failure) or self.path.name}: {what}{context}"
         callers = "".join(f"\n  called from {self._name(frame.filename)}:{frame.lineno}: {frame.line}" for frame in frames[-2:-12:-1])
         return f"{self._name(frames[-1].filename)}:{frames[-1].lineno}: {what}\n    {frames[-1].line}{callers}{context}"
 
@@ -197,10 +203,10 @@ class Program:
                 if base in _BASES:
                     kind["options_of_init"] = list_options_of_init(value, [option.name for option in kind["options"]])
                     kind["converts_options"] = converts_options(value, kind["options_of_init"])
-                    kind["notes"] = find_ignored_methods(value, base)
+                    kind["notes"] = [*kind.get("notes", []), *find_ignored_methods(value, base)]
                 kinds.append(kind)
             except Exception as failure:
-                kinds.append({**kind, "fault": f"{self.path.name}: {failure}"})
+                kinds.append({**kind, "fault": f"{get_place(failure) or self.path.name}: {failure}"})
         return kinds
 
     def _imports(self) -> Iterator[str]:
@@ -238,30 +244,6 @@ def _make(target: Any, values: Dict[str, Any], filled: Dict[str, Any]) -> Any:
             with suppress(TypeError, AttributeError):
                 return target(**given, **filled)
         raise
-
-
-def vectors(kind: Type[Algorithm]) -> List[List[str]]:
-    """Return four lists of argument names: the server state sent to clients, the client state, all server state, and the clients' updates."""
-
-    def of(method: Any) -> Tuple[List[str], List[str]]:
-        names = list(options.signature(method).parameters.values())[2:]
-        return [p.name for p in names if p.kind is not p.KEYWORD_ONLY], [p.name for p in names if p.kind is p.KEYWORD_ONLY]
-
-    (down, own), (kept, up) = of(kind.client), of(kind.server)
-    if not down or down[:1] != kept[:1]:
-        raise TypeError(
-            f"{kind.__name__}: client and server must take the model as their first vector, under the same name; found {down[:1]} and {kept[:1]}"
-        )
-    if missing := [name for name in down if name not in kept]:
-        raise TypeError(
-            f"{kind.__name__}.client takes {', '.join(missing)} from the server, but the server state is only {', '.join(kept)}; "
-            "add the missing positional arguments to server, or make them keyword-only in client if they are client state"
-        )
-    if not up:
-        raise TypeError(f"{kind.__name__}.server receives no updates; declare them as keyword-only arguments, as in server(self, t, x, *, dx)")
-    if both := [name for name in own if name in up]:
-        raise TypeError(f"{kind.__name__}: {', '.join(both)} is used both for an update and for client state; use two different names")
-    return [down, own, kept, up]
 
 
 def _is_subclass(value: Any, base: Type[Any]) -> bool:

@@ -18,6 +18,8 @@ from typing import Any, Dict, Iterator, Mapping, NamedTuple, Tuple
 
 from . import notes, options
 from .algorithm import Algorithm
+from .components import Compressor, Participation, Topology
+from .gossip import Gossip
 from .object_state import SCALARS, fingerprint
 from .task import Workload
 from .user_code import References, is_user_class
@@ -74,7 +76,7 @@ def _list_variables(references: References) -> Iterator[_Value]:
     for kind in references.classes:
         # starling.run sends the current values of options.
         sent = []
-        if issubclass(kind, (Workload, Algorithm)):
+        if issubclass(kind, (Workload, Algorithm, Gossip, Compressor, Participation, Topology)):
             with suppress(TypeError):
                 sent = [option.name for option in options.of_attributes(kind.__name__, kind)]
         for name, value in vars(kind).items():

@@ -33,6 +33,12 @@ def seed_step(seed: int, stage: int) -> None:
     seed_python(seed)
 
 
+def create_generator(seed: int) -> np.random.Generator:
+    """Return a NumPy generator for a seed from 0 to 2⁶³ − 1, and seed the three global ones too."""
+    seed_step(seed >> 2, stage=0)
+    return np.random.default_rng(seed)
+
+
 def repeat_last() -> None:
     """Give PyTorch's generators the last seed. It misses that seed if it is imported later."""
     for generator in _torch_generators():

@@ -10,7 +10,9 @@ from typing import Any, Dict, List, Optional
 import numpy as np
 
 from . import engine, seeds
+from .areas import Areas
 from .client_worker import ClientWorker
+from .component_worker import ComponentWorker
 from .connection import Arena, Connection
 from .imports import when_imported
 from .portable_fork import PortableFork, read_instruction_set
@@ -84,7 +86,9 @@ def main(path: str, files: Dict[str, bytes], torch_fault: str) -> None:
     if lacks_torch and not program.has_clients():
         connection.reject(lacks_torch)
         return
-    connection.serve([arena, PlugInCalls(program), *_create_handlers(program, connection, arena)], program.explain)
+    areas = Areas(arena)
+    handlers = _create_handlers(program, connection, arena, areas)
+    connection.serve([arena, areas, PlugInCalls(program), ComponentWorker(program, areas), *handlers], program.explain)
     arena.close()
 
 
@@ -96,7 +100,7 @@ def _configure_torch(torch: Any) -> None:
     seeds.repeat_last()
 
 
-def _create_handlers(program: Program, connection: Connection, arena: Arena) -> List[object]:
+def _create_handlers(program: Program, connection: Connection, arena: Arena, areas: Areas) -> List[object]:
     clients = ClientWorker(program, arena)
     if sys.modules.get("torch") is None:
         return [clients, StateCheck(connection, arena, clients)]
@@ -108,6 +112,6 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena) -> 
 
     worker = Worker(program, connection, arena)
     arena.on_resize = worker.place
-    algorithms = AlgorithmWorker(program, connection, worker)
+    algorithms = AlgorithmWorker(program, connection, worker, areas)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
     return [clients, worker, worker.gpu, algorithms, NativeWorker(worker, connection), NativeTask(worker, connection), *checks]

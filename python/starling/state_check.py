@@ -7,11 +7,12 @@ The engine wraps a few of a run's training calls in `checked`. If such a call ch
 from __future__ import annotations
 
 from contextlib import ExitStack
-from typing import TYPE_CHECKING, Any, Callable, List, Optional
+from typing import TYPE_CHECKING, Any, Callable, List, Optional, Union
 
 import numpy as np
 
 from . import notes
+from .areas import Area
 from .client_worker import ClientWorker
 from .connection import Arena, Connection
 from .variable_watch import VariableWatch
@@ -27,7 +28,11 @@ _TASK_REMEDY = (
     "read the round, client and step from the `step` argument of a task's loss or fit, create optimisers inside fit, and keep tensors in "
     "buffers of the model"
 )
+_NODE_REMEDY = "keep a node's state in a positional argument, as in send(self, f, x, state), and read f.round for a schedule"
+_ALGORITHM_CALLS = ("client", "server", "send", "mix")
 _REMEDIES = {
+    "send": _NODE_REMEDY,
+    "mix": _NODE_REMEDY,
     "client": "keep a client's state in a keyword-only argument, as in client(self, f, x, *, state), and read f.round or f.steps for a schedule",
     "server": "keep the server's state in a positional argument, as in server(self, t, x, state, *, dx), and read t.round for a schedule",
     "fit": 'create it inside fit, and read config["round"] for a schedule',
@@ -46,19 +51,31 @@ class StateCheck:
         self._clients = clients
         self._worker = worker
         self._algorithms = algorithms
+        self._is_checking = False
 
     def checked(self, name: str, arguments: List[Any], may_repeat: bool, dim: int) -> Any:
         """Return the answer of the call `name`, and report the state that it leaves behind. `dim` is the length of a vector."""
+        # A nested call is covered by the check of the outer one.
+        if self._is_checking:
+            return self._connection.dispatch(name, arguments)
+        self._is_checking = True
+        try:
+            return self._check_call(name, arguments, may_repeat, dim)
+        finally:
+            self._is_checking = False
+
+    def _check_call(self, name: str, arguments: List[Any], may_repeat: bool, dim: int) -> Any:
         model = self._worker.check if self._worker is not None and name not in ("fit", "server") else None
-        algorithms = self._algorithms if name in ("client", "server") else None
+        algorithms = self._algorithms if name in _ALGORITHM_CALLS else None
+        memory: Union[Arena, Area] = self._arena if algorithms is None else algorithms.area
         watches = self._list_watches(name)
         # GPU kernels need not be deterministic.
-        may_repeat &= self._arena.size <= _MAX_REPEATED and (self._worker is None or self._worker.gpu.device is None)
+        may_repeat &= memory.size <= _MAX_REPEATED and (self._worker is None or self._worker.gpu.device is None)
         before = [watch.read() for watch in watches]
         with ExitStack() as stack:
             repetition = None
             if may_repeat:
-                repetition = _Repetition(self._arena, lambda: self._connection.dispatch(name, arguments))
+                repetition = _Repetition(memory, lambda: self._connection.dispatch(name, arguments))
                 if algorithms is not None:
                     stack.enter_context(algorithms.requests.recording())
             with ExitStack() as first_call:
@@ -66,10 +83,9 @@ class StateCheck:
                     first_call.enter_context(model.watching(name))
                 answer = self._connection.dispatch(name, arguments)
             changes = [watch.find_changes(earlier) for watch, earlier in zip(watches, before)]
-            places = [1] if algorithms is None else range(self._arena.vectors - algorithms.result_count, self._arena.vectors)
-            results = [slice(place * dim, (place + 1) * dim) for place in places]
+            results = [slice(dim, 2 * dim)] if algorithms is None else algorithms.result_places
             if model is not None:
-                model.check_tensors(repetition.run if repetition is not None and name == "client" else None)
+                model.check_tensors(repetition.run if repetition is not None and algorithms is not None else None)
             if repetition is not None and any(changes) and repetition.depends_on(watches, changes, results):
                 _reject_state([label for labels in changes for label in labels], name)
                 return answer
@@ -82,7 +98,7 @@ class StateCheck:
             return [self._clients.watch]
         model = self._worker.check
         watches = [] if model is None or name == "server" else [model.variables]
-        if name in ("client", "server"):
+        if name in _ALGORITHM_CALLS:
             self._algorithms.watch.foreign_module = None if model is None else self._worker.own.module
             watches.append(self._algorithms.watch)
         return watches
@@ -91,7 +107,7 @@ class StateCheck:
 class _Repetition:
     """Repeats a call on the inputs that are in shared memory when this object is created."""
 
-    def __init__(self, arena: Arena, call: Callable[[], Any]) -> None:
+    def __init__(self, arena: Union[Arena, Area], call: Callable[[], Any]) -> None:
         self._memory = np.frombuffer(arena.memory, np.float32, arena.size)
         self._inputs = self._memory.copy()
         self._call = call

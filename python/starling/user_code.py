@@ -45,9 +45,12 @@ def list_methods(kind: type) -> Iterator[Tuple[str, FunctionType]]:
 
 def list_uses_of_self(method: FunctionType) -> Iterator[Tuple[str, str]]:
     """Yield ("read", attribute), ("write", attribute) or ("pass", "") for each use of a method's first argument, in order."""
-    if method.__code__.co_argcount == 0:
-        return
-    own = method.__code__.co_varnames[0]
+    if method.__code__.co_argcount > 0:
+        yield from list_uses_of_variable(method, method.__code__.co_varnames[0])
+
+
+def list_uses_of_variable(method: FunctionType, own: str) -> Iterator[Tuple[str, str]]:
+    """Like `list_uses_of_self`, for the local variable named `own`."""
     instructions = _list_instructions(method.__code__)
     for current, following in zip(instructions, instructions[1:]):
         # From Python 3.13 on, one instruction may load two variables.

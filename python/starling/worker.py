@@ -126,10 +126,6 @@ class Worker:
         file.write(write)
         return self._arena.offer(file), os.path.getsize(file.path), notes, is_per_client
 
-    def client_samples(self, rows: int, count: int) -> Tuple[Tensor, Tensor, Tensor]:
-        inputs, labels, end = self._samples(rows)
-        return inputs, labels, self._part(end, count, torch.int32).long().to(inputs.device)
-
     def gradient(
         self, rows: int, scale: float, are_frozen: bool, of_representation: Optional[bool], on_gpu: Optional[Dict[str, Any]],
     ) -> bool:
@@ -225,18 +221,30 @@ class Worker:
             self.vector(1).copy_(train_client(self.own, references(inputs), fetch_batch, call))
 
     @contextmanager
-    def lent(self, are_frozen: bool) -> Iterator[None]:
-        """Lets a Python algorithm use the module, if there is one, with the buffers in shared memory."""
-        self._load_buffers(are_frozen)
+    def lent(self, are_frozen: bool, buffers: Optional[Tensor] = None) -> Iterator[None]:
+        """Lets user code use the module, if there is one, with the given buffers or else those in the arena."""
+        buffers = self._buffers() if buffers is None else buffers
+        self.load_buffers(are_frozen, buffers)
         try:
             yield
-            self._store_buffers()
+            self.store_buffers(buffers)
         finally:
             if self._network is not None:
                 self._network.memory.take_back()
             # In earlier versions, what one client had frozen stayed frozen.
             if isinstance(self._network, Network) and self._description["version"] >= 3:
                 self._network.module.requires_grad_()
+
+    def load_buffers(self, are_frozen: bool, values: Tensor) -> None:
+        """Sets the module's changing buffers, shape (b), if it has any."""
+        if len(values):
+            self.own.buffers.are_frozen = are_frozen
+            self.own.buffers.write(values)
+
+    def store_buffers(self, into: Tensor) -> None:
+        """Copies the module's changing buffers, shape (b), if it has any."""
+        if len(into):
+            into.copy_(self.own.buffers.read())
 
     def create_copy(self) -> Union[Network, TaskNetwork]:
         """Creates the model again, as `run.model()` does, with the current parameters. A task's datasets are shared."""
@@ -308,12 +316,11 @@ class Worker:
 
     def _load_buffers(self, are_frozen: bool = False) -> None:
         if self._network is not None and self._network.buffers.dim:
-            self._network.buffers.are_frozen = are_frozen
-            self._network.buffers.write(self._buffers())
+            self.load_buffers(are_frozen, self._buffers())
 
     def _store_buffers(self) -> None:
         if self._network is not None and self._network.buffers.dim:
-            self._buffers().copy_(self._network.buffers.read())
+            self.store_buffers(self._buffers())
 
     def _part(self, at: int, count: int, dtype: torch.dtype = torch.float32) -> Tensor:
         return torch.frombuffer(self._arena.memory, dtype=dtype, count=count, offset=4 * at)

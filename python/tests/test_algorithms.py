@@ -153,8 +153,9 @@ def test_what_a_client_would_not_follow_is_refused(folder, starling):
         "local.optimizer: this setting is not supported with FedAvg",
         "local.privacy: this setting is not supported with FedAvg",
         "topology: FedAvg uses a server, but a topology",
-        "algorithm.name: wrong.py: Stateless.client takes c from the server, but the server state is only x;",
+        "algorithm.name: wrong.py:LINE: Stateless.client takes c from the server, but the server state is only x;",
     ]
+    output = re.sub(r"wrong.py:\d+", "wrong.py:LINE", output)
     assert code == 2 and [message for message in messages if message not in output] == [], output
 
 

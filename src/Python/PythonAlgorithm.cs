@@ -1,99 +1,111 @@
 namespace Starling.Python;
 
-/// <summary>Vectors that the server or a client keeps.</summary>
-internal sealed record Kept(Vector[] Vectors);
-
-/// <summary>Sums of what clients sent, and of their weights.</summary>
-internal sealed record Sums(Vector[] Vectors, double Weight);
-
-/// <summary>An algorithm of the user's file: one call for each participant, and one for each round.</summary>
-internal sealed class PythonAlgorithm<TDown, TUp>(
-    PythonProgram program, PythonRule rule, PythonVectors names, Weighting weighting, MessageForm<TDown> down, MessageForm<TUp> up)
-    : IFederatedAlgorithm<Kept, Kept, TDown, TUp, Sums>
+/// <summary>A <c>starling.Algorithm</c>: one call for each participant, and one for each round.</summary>
+internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
+    PythonRule rule, DeclaredTensors tensors, Weighting weighting, RecordForm<TState> states, RecordForm<TDown> down, RecordForm<TUp> up,
+    SumForm<TSum> sums) : IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>, IKeepsUploads, IRuntimeFactory
+    where TState : class
+    where TDown : class
+    where TUp : class
+    where TSum : class
 {
-    // Before the vectors of a call lie the two that either end asks the other with.
-    private const int First = 2;
+    private readonly AlgorithmSignature _names = rule.Signature;
+    private readonly string[] _averaged = [.. rule.Signature.Up.Except(rule.Signature.Each)];
 
-    private readonly int[] _sent = [.. names.Down.Skip(1).Select(name => names.Kept.ToList().IndexOf(name))];
+    public int VectorsOfUpload => (int)(_names.Each.Sum(name => tensors[name].Length) / tensors[_names.Kept[0]].Length);
 
-    public Kept Init(Problem problem) => new([problem.X0, .. names.Kept.Skip(1).Select(_ => problem.X0.ZerosLike())]);
+    string? IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>.StateNames =>
+        $"{tensors.DescribeState(_names.Kept)} on the server and {tensors.DescribeState(_names.Own)} with clients";
 
-    public Kept InitClient(Problem problem, int client) => new([.. names.Own.Select(_ => problem.X0.ZerosLike())]);
+    public AlgorithmRuntime CreateRuntime(RuntimeSettings settings) => FederatedRuntime.Of(this, settings);
 
-    public TDown Broadcast(Kept server, RoundContext ctx) =>
-        down.Make([.. _sent.Select(place => server.Vectors[place])], ctx.Pack(server.Vectors[0]));
+    public TState Init(Problem problem) => states.Create(null, [problem.X0, .. tensors.CreateInitial(_names.Kept.Skip(1), problem.X0)]);
 
-    public (Kept State, TUp Message) Local(Kept state, TDown message, IObjective f, LocalContext ctx)
+    public TState InitClient(Problem problem, int client) => states.Create(null, tensors.CreateInitial(_names.Own, problem.X0));
+
+    public TDown Broadcast(TState server, RoundContext ctx)
     {
-        var taken = down.Open(message);
-        var work = LocalSamples.From(f, ctx, program.ModelOf(ctx.Problem));
-        if (work.AreLengthsWanted)
-            return (state, up.Make([.. names.Up.Skip(1).Select(_ => taken[0])], ctx.Pack(taken[0])));
-        return program.With(work.Model, process =>
+        var sent = SelectByName(_names.Down, _names.Kept, states.ListTensors(server));
+        return _names.SendsModel ? down.Create(ctx.Pack(sent[0]), sent[1..]) : down.Create(null, sent);
+    }
+
+    public (TState State, TUp Message) Local(TState state, TDown message, IObjective f, LocalContext ctx)
+    {
+        var received = down.ListTensors(message);
+        tensors.CheckLengths(_names.Down, received);
+        if (LengthProbe.IsActive)
+            return (state, CreateUpload([.. _names.Up.Select(name => CreateStandIn(name, ctx.Problem.X0))], packed: null, ctx));
+
+        var requests = new LocalRequests(f, ctx, rule.Model, tensors.HasModelShape(_names.Up[0]) ? ctx.Pack : null);
+        var own = tensors.CreateArguments(_names.Own, states.ListTensors(state));
+        var wanted = tensors.GetSpecs(_names.Up.Concat(_names.Own));
+        ctx.Steps = requests.StepCount;
+        var results = rule.Call(new("client", tensors.CreateArguments(_names.Down, received), own, wanted)
         {
-            var results = names.Up.Count + names.Own.Count;
-            process.Prepare(rule, work.Model, f.Dim, First + taken.Length + names.Own.Count + results, work.Length);
-            foreach (var (i, vector) in taken.Concat(state.Vectors).Index())
-                process.Write(First + i, vector);
-            work.Send(process);
-
-            // A worker that has the module moves its buffers. Otherwise the gradients that it requests do.
-            var buffers = work.Model is null ? [] : ctx.Buffers?.Values ?? [];
-            process.Write<float>(process.Buffers, buffers);
-            Packet? packed = null;
-            process.Train(() => GradientCounter.Add(process.Ask(Serve, "client", work.Call(ctx)).GetInt64()), ctx.Cancellation);
-            if (ctx.Buffers is { AreFrozen: false })
-                process.Read(process.Buffers, buffers);
-            Vector[] given = [.. Enumerable.Range(process.Vectors - results, results).Select(i => process.Read(i, taken[0]))];
-            var own = given[names.Up.Count..];
-            return (new Kept(own), up.Make(given[1..names.Up.Count], packed ?? ctx.Pack(given[0])));
-
-            void Serve(System.Text.Json.JsonElement request)
-            {
-                if (request[0].GetString() == "gradient")
-                {
-                    using var scope = new VectorScope();
-                    var v = process.Read(0, taken[0]);
-                    var g = v.Empty();
-                    ctx.Buffers?.MovesNext = request[2].GetBoolean();
-                    f.Gradient(v, work.BatchOf(request[1].GetInt32()), g);
-                    process.Write(1, g);
-                    return;
-                }
-
-                // No scope here, because the residual of error feedback must outlive this request.
-                packed = ctx.Pack(process.Read(0, taken[0]));
-                process.Write(1, packed.Value);
-            }
+            Details = requests.DescribeObjective(),
+            Requests = requests,
         });
+        return (states.Create(null, results[_names.Up.Length..]), CreateUpload(results[.._names.Up.Length], requests.Packed, ctx));
     }
 
-    public Sums Contribute(Upload<TUp> upload, RoundContext ctx)
+    public TSum Contribute(Upload<TUp> upload, RoundContext ctx)
     {
-        var parts = up.Open(upload.Message).Select(vector => weighting.Part(upload, vector)).ToArray();
-        return new([.. parts.Select(part => part.Delta)], parts[0].Weight);
+        var received = up.ListTensors(upload.Message);
+        tensors.CheckLengths(_names.Up, received);
+        var parts = Array.ConvertAll(SelectByName(_averaged, _names.Up, received), tensor => weighting.Part(upload, tensor));
+        var rows = _names.Each is [] ? null : new GatheredTensors([upload.Client], new(SelectByName(_names.Each, _names.Up, received)));
+        return sums.Create(new(new([.. parts.Select(part => part.Delta)]), parts is [] ? 1 : parts[0].Weight, rows));
     }
 
-    public Kept Finish(Kept server, Sums sum, RoundContext ctx)
+    public TState Finish(TState server, TSum sum, RoundContext ctx)
     {
-        var factor = 1 / weighting.Divisor(new(sum.Vectors[0], sum.Weight), ctx);
-
-        // Not needed here, but the process keeps it for its next client.
-        var model = program.ModelOf(ctx.Problem);
-        return program.With(model, process =>
+        // `plan` still reports the errors of a server that takes nothing but means of shape (d).
+        if (LengthProbe.IsActive && !_names.IsBasic)
+            return server;
+        var total = sums.Open(sum);
+        var details = new
         {
-            process.Prepare(rule, model, server.Vectors[0].Length, First + names.Kept.Count + names.Up.Count + names.Kept.Count, others: 0);
-            foreach (var (i, vector) in server.Vectors.Concat(sum.Vectors.Select(vector => factor * vector)).Index())
-                process.Write(First + i, vector);
-            var seed = (long)(ctx.Key.Stream(Purpose.Python).NextUInt64() >> 1);
-            process.Ask("server", seed, ctx.Round, ctx.Participants, ctx.Clients, ctx.LearningRate);
-            var places = Enumerable.Range(process.Vectors - names.Kept.Count, names.Kept.Count);
-            return new Kept([.. places.Select(i => process.Read(i, server.Vectors[0]))]);
-        });
+            seed = PythonComponent.DrawSeed(ctx.Key, Purpose.Python),
+            round = ctx.Round,
+            participants = ctx.Participants,
+            clients = ctx.Clients,
+            rate = ctx.LearningRate,
+            steps = ctx.Local.Steps,
+            senders = total.Rows?.Clients ?? ctx.Who,
+        };
+        var state = tensors.CreateArguments(_names.Kept, states.ListTensors(server));
+        var call = new MethodCall("server", state, [.. ListUpdates(total, ctx)], tensors.GetSpecs(_names.Kept)) { Details = details };
+        return states.Create(null, rule.Call(call));
     }
 
-    public Vector Model(Kept server) => server.Vectors[0];
+    public Vector Model(TState server) => states.ListTensors(server)[0];
 
-    string? IFederatedAlgorithm<Kept, Kept, TDown, TUp, Sums>.StateNames =>
-        $"{string.Join(", ", names.Kept)} on the server and {string.Join(", ", names.Own.DefaultIfEmpty("nothing"))} with clients";
+    Vector? IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>.ComputePersonalModel(TState server, Func<TState> readClient)
+    {
+        if (_names.Personal is not [var ofServer, var ofClient])
+            return null;
+        var positional = tensors.CreateArguments(ofServer, SelectByName(ofServer, _names.Kept, states.ListTensors(server)));
+        var keywords = tensors.CreateArguments(ofClient, SelectByName(ofClient, _names.Own, states.ListTensors(readClient())));
+        return rule.Call(new("personal", positional, keywords, [tensors[_names.Kept[0]]]))[0];
+    }
+
+    private static Vector[] SelectByName(string[] wanted, string[] names, Vector[] values) =>
+        Array.ConvertAll(wanted, name => values[Array.IndexOf(names, name)]);
+
+    private Vector CreateStandIn(string name, Vector x0) =>
+        tensors[name].Length == x0.Length ? x0.Clone() : Vector.Zeros((int)tensors[name].Length);
+
+    private TUp CreateUpload(Vector[] updates, Packet? packed, LocalContext ctx) =>
+        tensors.HasModelShape(_names.Up[0]) ? up.Create(packed ?? ctx.Pack(updates[0]), updates[1..]) : up.Create(null, updates);
+
+    private IEnumerable<TensorArgument> ListUpdates(TensorSums total, RoundContext ctx)
+    {
+        foreach (var (name, sum) in _averaged.Zip(total.Tensors.Items))
+            yield return new(tensors[name], sum / weighting.Divisor(new(sum, total.Weight), ctx));
+        foreach (var (index, name) in _names.Each.Index())
+        {
+            var rows = total.Rows!.Tensors.Items.Chunk(_names.Each.Length).Select(ofClient => ofClient[index]);
+            yield return TensorArgument.StackRows(tensors[name], [.. rows]);
+        }
+    }
 }

@@ -45,6 +45,9 @@ internal sealed class PythonDefinition
     /// <summary>Why the class of a task rules out the native kernels, or null.</summary>
     public string? PythonReason => Content.TryGetProperty("python_reason", out var reason) ? reason.GetString() : null;
 
+    /// <summary>The file, line and main method of a topology, compressor or participation scheme.</summary>
+    public string Place => Content.TryGetProperty("place", out var place) ? place.GetString()! : Name;
+
     /// <summary>Reads a JSON list of strings.</summary>
     public static string[] Texts(JsonElement list) => [.. list.EnumerateArray().Select(item => item.GetString()!)];
 

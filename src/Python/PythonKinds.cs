@@ -9,11 +9,13 @@ namespace Starling.Python;
 /// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
 internal sealed class PythonKinds(PythonProgram program, JsonElement content, bool isEarlier)
 {
-    private static readonly Option _weighting = Option.Weighting("uniform");
-
     private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [ModuleKeys.Semantics]);
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
-    private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [_weighting]);
+    private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [PythonAlgorithmKind.Weighting]);
+    private readonly PythonDefinition[] _gossip = Read(content, "gossip", typeof(AlgorithmSection), []);
+    private readonly PythonDefinition[] _topologies = Read(content, "topologies", typeof(KindSection), []);
+    private readonly PythonDefinition[] _compressors = Read(content, "compressors", typeof(CompressorSection), []);
+    private readonly PythonDefinition[] _participation = Read(content, "participation", typeof(KindSection), []);
     private readonly PythonDefinition[] _tasks = Read(content, "tasks", typeof(ModelSection), TaskModel.CommonKeys);
     private readonly PythonDefinition[] _clients = Read(content, "clients", typeof(ModelSection), []);
 
@@ -22,16 +24,17 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     [
         .. ShadowedBy(Catalogue.BuiltIn.Models, _models, "model.kind"),
         .. ShadowedBy(Catalogue.BuiltIn.Sources, _sources, "data.source"),
-        .. ShadowedBy(Catalogue.BuiltIn.Algorithms, _algorithms, "algorithm.name"),
+        .. ShadowedBy(Catalogue.BuiltIn.Algorithms, [.. _algorithms, .. _gossip], "algorithm.name"),
     ];
 
     /// <summary>The names of the algorithms that the file imports.</summary>
-    public IReadOnlyList<string> ImportedAlgorithms => [.. _algorithms.Where(kind => !kind.IsOwnClass).Select(kind => kind.Name)];
+    public IReadOnlyList<string> ImportedAlgorithms =>
+        [.. _algorithms.Concat(_gossip).Where(kind => !kind.IsOwnClass).Select(kind => kind.Name)];
 
     /// <summary>The tasks, clients and algorithms that an experiment can name.</summary>
     public IReadOnlyList<PlugInClass> Classes =>
     [
-        .. from kind in _tasks.Concat(_clients).Concat(_algorithms)
+        .. from kind in _tasks.Concat(_clients).Concat(_algorithms).Concat(_gossip)
            where kind.Fault is null && Shadowed.All(other => other.Name != kind.Name)
            select new PlugInClass(kind.Name, PythonDefinition.Texts(kind.Content.GetProperty("notes")), kind.ChangesOptionsOfInit),
     ];
@@ -44,7 +47,10 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
                 Joined(catalogue.Models, _clients, kind => new ClientModel(program, kind).Kind), _tasks,
                 kind => new TaskModel(program, kind).Kind),
             _models, kind => new PythonModule(program, kind, isEarlier).Kind),
-        Algorithms = Joined(catalogue.Algorithms, _algorithms, AlgorithmOf),
+        Algorithms = Joined(catalogue.Algorithms, [.. _algorithms, .. _gossip], CreateAlgorithm),
+        Topologies = Joined(catalogue.Topologies, _topologies, kind => PythonTopology.CreateKind(program, kind)),
+        Compressors = Joined(catalogue.Compressors, _compressors, kind => PythonCompressor.CreateKind(program, kind)),
+        Participation = Joined(catalogue.Participation, _participation, kind => PythonParticipation.CreateKind(program, kind)),
         Sources = Joined(
             Joined(catalogue.Sources, [.. _tasks, .. _clients], kind => new TaskSource(program, kind).Kind), _sources,
             kind => new PythonSource(program, kind).Kind),
@@ -72,28 +78,6 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
     private static T WithFault<T>(T kind, string? fault)
         where T : Kind => (T)((Kind)kind with { Fault = fault });
 
-    private PythonRule CreateRule(PythonDefinition kind, OptionValues options, RuntimeSettings settings)
-    {
-        var run = settings.PlugInRun ?? new();
-        return new(kind.Name, kind.Arguments(options, run.SetsOptionsFirst), settings.Problem.Layout.Dim, isEarlier) { Run = run };
-    }
-
-    private AlgorithmEntry AlgorithmOf(PythonDefinition kind)
-    {
-        var vectors = kind.Fault is null ? PythonVectors.From(kind.Content.GetProperty("vectors")) : new([], [], [], []);
-        return new(
-            kind.Name, kind.Summary, "", AlgorithmKind.Federated, CompressionUse.Optional, [.. kind.Options, _weighting],
-            (options, settings) => settings.Local.ClipNorm is null
-                ? CreateRule(kind, options, settings)
-                    .RuntimeOf(program, vectors, options.Choice<Weighting>(_weighting.Name), settings)
-                : throw new InputException(
-                    $"local.clip_norm: {kind.Name} has its own update rule, which does not use this key; remove it."))
-        {
-            Implementation = typeof(PythonRule),
-            HasOwnSteps = true,
-            HasWholeModel = true,
-            SummedVectors = vectors.Up.Count,
-            Passes = kind.Fault is null ? kind.Content.GetProperty("passes").GetInt32() : 1,
-        };
-    }
+    private AlgorithmEntry CreateAlgorithm(PythonDefinition kind) =>
+        new PythonAlgorithmKind(program, kind, _gossip.Contains(kind), isEarlier).CreateEntry();
 }

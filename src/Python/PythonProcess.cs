@@ -14,6 +14,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     private SharedMemory? _arena;
     private long _size;
     private int _dim;
+    private int _openRequests;
     private bool _isIdle = true;
     private volatile bool _isRetired;
     private PythonRule? _algorithm;
@@ -30,7 +31,9 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
     public WorkerVectors? GpuVectors { get; set; }
 
     /// <summary>Whether it waits for a call, and may be lent again.</summary>
-    public bool IsReusable => _isIdle && !_isRetired;
+    public bool IsReusable => _isIdle && _openRequests == 0 && !_isRetired;
+
+    public SharedAreas Areas => field ??= new(this);
 
     /// <summary>The <see cref="Stopwatch"/> timestamp of its last answer.</summary>
     public long LastAnswer { get; private set; }
@@ -112,7 +115,10 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
                 HandleFindings(answer[2]);
             if (_isIdle)
                 return answer[0].GetString() == "ok" ? answer[1].Clone() : throw ReadFailure(answer, isFirstCall);
+            _openRequests++;
             serve(answer);
+            _isIdle = false;
+            _openRequests--;
             start = Stopwatch.GetTimestamp();
             pipe.WriteLine("");
         }
@@ -132,28 +138,21 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
         }
     }
 
-    /// <summary>Makes room, and sees that the process has the algorithm and the model.</summary>
-    /// <param name="algorithm">The algorithm.</param>
-    /// <param name="model">The model; null: it is one of the engine's.</param>
-    /// <param name="dim">Number of parameters d.</param>
-    /// <param name="vectors">Vectors of that length, at least 2.</param>
-    /// <param name="others">Further numbers.</param>
-    public void Prepare(PythonRule algorithm, PythonModel? model, int dim, int vectors, long others)
+    /// <summary>Creates the algorithm unless the process has it, and drops a model that the algorithm does not use.</summary>
+    public void UseAlgorithm(PythonRule algorithm)
     {
         Run = algorithm.Run;
-        if (model is null && (Model is not null || _algorithm is null))
+        if (algorithm.Model is null && (Model is not null || _algorithm is null))
         {
             Ask("without_model");
             Model = null;
         }
 
-        if (_algorithm?.Text != algorithm.Text || _algorithm.Dim != algorithm.Dim)
+        if (_algorithm?.Text != algorithm.Text)
         {
             Ask("use", algorithm.Arguments);
             _algorithm = algorithm;
         }
-
-        Prepare(model, dim, vectors, others);
     }
 
     /// <summary>Makes room, and sees that the process has the model.</summary>
@@ -257,6 +256,7 @@ internal sealed class PythonProcess(WorkerPipe pipe, int? gpu) : IDisposable
             Kill();
         pipe.Dispose();
         _arena?.Dispose();
+        Areas.Dispose();
         GpuVectors?.Dispose();
     }
 

@@ -98,6 +98,8 @@ internal sealed class PythonProgram : IDisposable
     /// <exception cref="StarlingException">The user's code failed, or the process ended.</exception>
     public T With<T>(PythonModel? model, Func<PythonProcess, T> work)
     {
+        if (NestedCalls.FindWorker(model) is { } waiting)
+            return work(waiting);
         using var lease = Pool.Lease(model, _cancellation);
         var process = lease.Process;
         process.Run = model?.Run;

@@ -12,7 +12,7 @@ internal static class RunFindings
     /// <param name="dim">The length of a vector in shared memory.</param>
     public static object?[]? WrapIfDue(this PlugInRun run, string name, object?[] arguments, int dim)
     {
-        if (name is not ("gradient" or "server" or "client" or "fit" or "fit_task"))
+        if (name is not ("gradient" or "server" or "client" or "send" or "mix" or "fit" or "fit_task"))
             return null;
         if (run.Fault is { } fault)
             throw new StarlingException(fault);

@@ -183,8 +183,14 @@ public sealed record AlgorithmEntry(
     /// <summary>
     /// Whether clients train personal models, that is, whether the class implements <see cref="IPersonalised{TClient}"/>.
     /// </summary>
-    public bool HasPersonalModels => Implementation.GetInterfaces()
+    public bool HasPersonalModels => ComputesPersonalModels || Implementation.GetInterfaces()
         .Any(type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IPersonalised<>));
+
+    /// <summary>Whether personal models are computed from the server and client states, as a Python algorithm does it.</summary>
+    internal bool ComputesPersonalModels { get; init; }
+
+    /// <summary>Whether a plug-in leaves whole rounds to the local solver, so that a task's own training loop can run them.</summary>
+    internal bool TakesOwnTraining { get; init; }
 
     /// <summary>Whether <c>local.steps</c> must be 1, as it must for every <see cref="AlgorithmKind.OneStep"/>.</summary>
     public bool NeedsSingleStep { get; init; }

@@ -25,6 +25,9 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary>Why an experiment cannot select this kind, with the remedy. The default, null, means that it can.</summary>
     internal string? Fault { get; init; }
 
+    /// <summary>The file, line and method of a topology, compressor or participation scheme in Python; otherwise null.</summary>
+    internal string? Place { get; init; }
+
     /// <summary>The lowest submission version whose servers can run it, or 0 if all can.</summary>
     internal int SubmissionVersion { get; init; }
 

@@ -29,6 +29,8 @@ internal static class FieldCodecs
         _ when type == typeof(double) => new NumberCodec<double>(),
         _ when type == typeof(Vector[]) => new VectorsCodec(),
         _ when type == typeof(Gathered) => new GatheredCodec(),
+        _ when type == typeof(TensorList) => new TensorListCodec(),
+        _ when type == typeof(GatheredTensors) => new GatheredTensorsCodec(),
         { IsGenericType: true } when type.GetGenericTypeDefinition() == typeof(Grouped<>) =>
             (FieldCodec)Activator.CreateInstance(typeof(GroupedCodec<>).MakeGenericType(type.GetGenericArguments()))!,
         _ when type == typeof(int[]) => new ArrayCodec<int>(),

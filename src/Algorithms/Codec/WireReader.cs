@@ -18,6 +18,15 @@ internal ref struct WireReader(WireBuffer buffer, Vector like, int trailer = 0)
     /// <summary>Reads d float32 numbers: a view of the buffer where that is possible, a copy elsewhere.</summary>
     public Vector ReadVector() => buffer.VectorAt(Advance(checked(4 * like.Length)), like);
 
+    /// <summary>Reads an int32 length of at least 1, and that many float32 numbers.</summary>
+    public Vector ReadTensor()
+    {
+        var length = Read<int>();
+        if (length < 1 || length > Left / sizeof(float))
+            throw new CodecException($"The data declares a tensor of {length} numbers, but {Left} bytes remain.");
+        return length == like.Length ? ReadVector() : Vector.Of(MemoryMarshal.Cast<byte, float>(Take(sizeof(float) * length)));
+    }
+
     /// <summary>An equal part of what is left before the trailer, as a packet to be opened.</summary>
     /// <param name="packets">How many packets are left.</param>
     public Packet ReadPacket(int packets)

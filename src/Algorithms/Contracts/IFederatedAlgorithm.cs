@@ -45,6 +45,9 @@ public interface IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart>
 
     /// <summary>Describes the server and client state if their types do not; otherwise null.</summary>
     internal string? StateNames => null;
+
+    /// <summary>Returns a personal model, shape (d), that also depends on the server state, or null if there is none.</summary>
+    internal Vector? ComputePersonalModel(TServer server, Func<TClient> readClient) => null;
 }
 
 /// <summary>The state type for a client or server that keeps no state.</summary>

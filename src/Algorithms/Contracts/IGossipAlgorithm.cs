@@ -25,6 +25,14 @@ public interface IGossipAlgorithm<TNode, TMessage>
 
     /// <summary>Returns the node's model parameters x_i, shape (d).</summary>
     Vector Model(TNode node);
+
+    /// <summary>Describes the node state if its type does not; otherwise null.</summary>
+    internal string? StateNames => null;
+
+    /// <summary>Throws a <see cref="CodecException"/> if an external node's message is invalid in a way that its type allows.</summary>
+    internal void CheckMessage(TMessage message)
+    {
+    }
 }
 
 /// <summary>A received message with its mixing weight.</summary>

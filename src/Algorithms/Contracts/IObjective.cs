@@ -81,7 +81,7 @@ public interface IObjective
 
     /// <summary>
     /// Returns the samples of a batch in the model's input format, for code that computes gradients elsewhere. Returns
-    /// <see cref="SampleArrays.None"/> if nothing should be computed, and null if gradients depend on more than the samples.
+    /// null if gradients depend on more than the samples.
     /// </summary>
     internal SampleArrays? SamplesOf(Batch batch) => null;
 
@@ -97,8 +97,4 @@ public interface IObjective
 /// <summary>A copy of the samples of a batch.</summary>
 /// <param name="Inputs">Features, shape (rows, features).</param>
 /// <param name="Labels">Classes or targets, shape (rows).</param>
-internal sealed record SampleArrays(float[] Inputs, float[] Labels)
-{
-    /// <summary>The empty result of an objective that is used only to measure message sizes.</summary>
-    public static SampleArrays None { get; } = new([], []);
-}
+internal sealed record SampleArrays(float[] Inputs, float[] Labels);

@@ -57,6 +57,9 @@ internal sealed class AveragingBuffers<TServer, TClient, TDown, TUp, TPart>(
 
     public Vector Model(WithBuffers<TServer> server) => inner.Model(server.Value);
 
+    Vector? IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.ComputePersonalModel(
+        WithBuffers<TServer> server, Func<TClient> readClient) => inner.ComputePersonalModel(server.Value, readClient);
+
     public string? Remedy(int round) => inner.Remedy(round);
 
     public string? Remark(WithBuffers<TServer> server) => inner.Remark(server.Value);

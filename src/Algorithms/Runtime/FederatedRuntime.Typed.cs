@@ -108,6 +108,9 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     public override Vector? PersonalModel(object? row, int client) =>
         (_options.Algorithm as IPersonalised<TClient>)?.PersonalModel(RowOf(row, client).State);
 
+    internal override Vector? FindPersonalModel(object server, object? row, int client) =>
+        PersonalModel(row, client) ?? _algorithm.ComputePersonalModel(StateOf(server), () => RowOf(row, client).State);
+
     internal override ChosenModel? ModelFor(object server, IObjective f) =>
         (_algorithm as IChoosesModel<TServer>)?.ModelFor(StateOf(server), f);
 

@@ -79,6 +79,9 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <param name="client">Client, 0-based.</param>
     public abstract Vector? PersonalModel(object? row, int client);
 
+    /// <summary>Like <see cref="PersonalModel"/>, but also for a personal model that depends on the server state.</summary>
+    internal abstract Vector? FindPersonalModel(object server, object? row, int client);
+
     /// <summary>Returns the server's model that a client with this objective chooses, or null if the server has only one.</summary>
     internal abstract ChosenModel? ModelFor(object server, IObjective f);
 

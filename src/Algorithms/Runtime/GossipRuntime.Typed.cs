@@ -21,7 +21,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
 
     public override StateCodec Rows => _nodes;
 
-    public override string Layout => Slots.Extend(StateLayout.Describe(typeof(TNode)));
+    public override string Layout => Slots.Extend(_algorithm.StateNames ?? StateLayout.Describe(typeof(TNode)));
 
     internal override (IReadOnlyList<MessageField> Up, IReadOnlyList<MessageField> Down) MessageFields =>
         (_messages.Fields(X0.Length), _messages.Fields(X0.Length));
@@ -70,6 +70,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         using var scope = new VectorScope();
         var vectors = new VectorInspection();
         var decoded = _messages.Decode(message, X0);
+        _algorithm.CheckMessage(decoded);
         Settings.Problem.AveragedBuffers?.Check(((IHasBuffers)decoded).Buffers);
         _messages.Replace(decoded, leaf =>
         {

@@ -26,5 +26,9 @@ internal sealed class MixingBuffers<TNode, TMessage>(IGossipAlgorithm<TNode, TMe
 
     public Vector Model(TNode node) => inner.Model(node);
 
+    string? IGossipAlgorithm<TNode, WithBuffers<TMessage>>.StateNames => inner.StateNames;
+
+    void IGossipAlgorithm<TNode, WithBuffers<TMessage>>.CheckMessage(WithBuffers<TMessage> message) => inner.CheckMessage(message.Value);
+
     private static double WeightOf(Inbound<WithBuffers<TMessage>> l) => (double)l.Weight * ((l.Message.Value as IHasPushWeight)?.W ?? 1);
 }

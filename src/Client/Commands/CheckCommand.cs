@@ -44,16 +44,31 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
         // An imported algorithm may be a mere base class.
         var defined = own.ExceptBy(catalogue.Program?.ImportedAlgorithms ?? [], algorithm => algorithm.Name).ToArray();
         own = defined.Length > 0 ? defined : own;
-        return own.Length > 0
-            ? [.. own.Select(algorithm => SmallExperiment(algorithm, sets))]
+        CheckedFile[] files =
+        [
+            .. own.Select(algorithm => SmallExperiment(algorithm.Name, [.. AlgorithmPages.Sets(algorithm), .. sets])),
+            .. ListPythonComponents().Select(component => SmallExperiment(component.Name, [.. component.Sets, .. sets])),
+        ];
+        return files.Length > 0
+            ? files
             : throw new InputException(
                 "check: there is no algorithm to check; use `starling check FILE.cs` or `starling check FILE.yaml`.");
     }
 
-    private CheckedFile SmallExperiment(AlgorithmEntry algorithm, string[] sets)
+    // Each is checked with a built-in algorithm.
+    private IEnumerable<(string Name, string[] Sets)> ListPythonComponents()
+    {
+        foreach (var name in PlugInChecks.ListPythonNames(catalogue.Topologies))
+            yield return (name, ["algorithm={ name: sgp }", "participation={ kind: full }", $"topology={{ kind: {name} }}"]);
+        foreach (var name in PlugInChecks.ListPythonNames(catalogue.Compressors))
+            yield return (name, ["algorithm={ name: fedavg }", $"compression={{ up: {{ kind: {name} }} }}"]);
+        foreach (var name in PlugInChecks.ListPythonNames(catalogue.Participation))
+            yield return (name, ["algorithm={ name: fedavg }", $"participation={{ kind: {name} }}"]);
+    }
+
+    private CheckedFile SmallExperiment(string subject, string[] all)
     {
         const string Name = "the default experiment";
-        string[] all = [.. AlgorithmPages.Sets(algorithm), .. sets];
         try
         {
             return new(Name, all, ExperimentFile.Parse(Small, Name, all, catalogue));
@@ -62,17 +77,18 @@ internal sealed class CheckCommand(Terminal terminal, Catalogue catalogue)
         {
             var program = catalogue.Program?.Name ?? "FILE.cs";
             throw new InputException(
-                [.. e.Faults, $"check: write an experiment that {algorithm.Name} supports and run `starling check {program} FILE.yaml`."]);
+                [.. e.Faults, $"check: write an experiment that {subject} supports and run `starling check {program} FILE.yaml`."]);
         }
     }
 
     private bool Holds(Experiment experiment)
     {
         var faults = 0;
+        var components = PlugInChecks.ListPythonNames(PlugInUse.SelectKinds(experiment, catalogue));
         foreach (var (number, (rule, fault)) in new AlgorithmCheck(experiment).Run().Index())
         {
             if (number == 0)
-                terminal.Out.WriteLine(experiment.Algorithm.Name);
+                terminal.Out.WriteLine(string.Join(" with ", components.Prepend(experiment.Algorithm.Name)));
             terminal.Out.WriteLine($"  {(fault is null ? "passed" : "FAILED")} {rule}");
             if (fault is null)
                 continue;

@@ -32,9 +32,16 @@ internal static class NewCommand
         {
             file,
         }.Does((parsed, _) => Task.FromResult(WriteExperiment(parsed.GetValue(file)!, terminal)));
-        return new Command("new", "Create an experiment file, a PyTorch task or an algorithm plug-in from a template.")
+        return new Command("new", "Create an experiment file, a PyTorch task or a plug-in from a template.")
         {
             experiment, CreateTaskCommand(terminal), algorithm,
+            CreateClassCommand(terminal, "gossip", "a decentralised algorithm", "algorithm: { name: TITLE }\ntopology: { kind: ring }"),
+            CreateClassCommand(terminal, "topology", "a communication graph", "algorithm: { name: dfedavg }\ntopology: { kind: TITLE }"),
+            CreateClassCommand(
+                terminal, "compressor", "a compressor",
+                "algorithm: { name: fedavg }\ncompression: { up: { kind: TITLE, error_feedback: true } }"),
+            CreateClassCommand(
+                terminal, "participation", "a client sampling scheme", "algorithm: { name: fedavg }\nparticipation: { kind: TITLE }"),
         };
     }
 
@@ -52,16 +59,34 @@ internal static class NewCommand
             "starling run shapes.py shapes.yaml")
         {
             name,
-        }.Does((parsed, _) => Task.FromResult(WriteTask(parsed.GetValue(name)!, terminal)));
+        }.Does((parsed, _) => Task.FromResult(WritePython(parsed.GetValue(name)!, "task", Template.Read("task.yaml"), terminal)));
     }
 
-    private static int WriteTask(string name, Terminal terminal)
+    private static Command CreateClassCommand(Terminal terminal, string kind, string subject, string sections)
+    {
+        var name = new Argument<string>("name")
+        {
+            Description = "Name of the files, without .py: a-z, 0-9 and _.",
+            DefaultValueFactory = _ => $"my_{kind}",
+        };
+        return new ExampleCommand(
+            kind,
+            $"Create {subject} in Python, NAME.py, and an experiment file NAME.yaml that uses it.",
+            $"starling new {kind} my_{kind}",
+            $"starling run my_{kind}.py my_{kind}.yaml")
+        {
+            name,
+        }.Does((parsed, _) =>
+            Task.FromResult(WritePython(parsed.GetValue(name)!, kind, $"{Template.Read("component.yaml")}{sections}\n", terminal)));
+    }
+
+    private static int WritePython(string name, string kind, string experiment, Terminal terminal)
     {
         name = name.EndsWith(".py", StringComparison.Ordinal) ? name[..^3] : name;
         RequireIdentifier(name);
         if (name is "torch" or "numpy" or "starling" or "random" or "none" or "null" or "true" or "false" or "tensor_dataset")
             throw new InputException($"name: '{name}' already has a meaning in the generated files; choose another name");
-        Write(($"{name}.py", Text("task.py.txt", name)), ($"{name}.yaml", Text("task.yaml", name)));
+        Write(($"{name}.py", Text($"{kind}.py.txt", name)), ($"{name}.yaml", FillNames(experiment, name)));
         terminal.Out.WriteLine($"Created {name}.py and {name}.yaml. Run them with: starling run {name}.py {name}.yaml");
         return ExitCode.Done;
     }
@@ -110,11 +135,13 @@ internal static class NewCommand
     private static string TitleOf(string name) =>
         string.Concat(name.Split('_', StringSplitOptions.RemoveEmptyEntries).Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
-    private static string Text(string template, string name)
+    private static string Text(string template, string name) => FillNames(Template.Read(template), name);
+
+    private static string FillNames(string text, string name)
     {
         var title = TitleOf(name);
 
         // Vector, Program or Math alone would mean something else in the file.
-        return Template.Read(template).Replace("NAME", name).Replace("CLASS", title + "Algorithm").Replace("TITLE", title);
+        return text.Replace("NAME", name).Replace("CLASS", title + "Algorithm").Replace("TITLE", title);
     }
 }

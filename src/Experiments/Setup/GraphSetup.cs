@@ -14,22 +14,28 @@ internal static class GraphSetup
             RedrawsUntilConnected = !experiment.Uses(Corrections.EdgeProbability),
             IgnoresHeader = !experiment.Uses(Corrections.GraphHeader),
         };
-        var mixing = experiment.Catalogue.Topologies.Named(kind).Create(options, nodes);
+        var topology = experiment.Catalogue.Topologies.Named(kind);
+        var mixing = topology.Create(options, nodes);
+        var place = topology.Place ?? "topology";
         var (isWalk, count) = (entry.Kind != AlgorithmKind.Gossip, mixing.Period.Count);
         var user = isWalk ? "a random walk" : entry.Name;
         if (count > 1 && (isWalk || entry.NeedsFixedTopology))
         {
             throw new InputException(
-                $"topology: {user} needs the same graph in every round, but this is a cycle of {count} graphs; "
+                $"{place}: {user} needs the same graph in every round, but this is a cycle of {count} graphs; "
                 + "use a single graph, or an algorithm such as dfedavg or sgp.");
         }
+
+        // Built-in topologies declare their direction as a trait.
+        if (topology.Place is not null && (isWalk || entry.IsAsynchronous) && !mixing.First.IsSymmetric())
+            throw new InputException($"{place}: {user} needs edges that go both ways; return an undirected graph.");
 
         foreach (var (index, w) in entry.IsPushSum ? [] : mixing.Period.Index())
         {
             if (w.FirstUnbalancedRow() is var (row, sum))
             {
                 throw new InputException(
-                    $"topology: {user} needs weights that sum to 1 at every receiver, but row {row} of {(count > 1 ? $"W[{index}]" : "W")} "
+                    $"{place}: {user} needs weights that sum to 1 at every receiver, but row {row} of {(count > 1 ? $"W[{index}]" : "W")} "
                     + $"sums to {sum:G8}; use the algorithm sgp, which corrects for that, or a doubly stochastic matrix.");
             }
         }

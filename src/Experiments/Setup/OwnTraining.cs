@@ -35,7 +35,8 @@ internal static class OwnTraining
     {
         var cause = $"{experiment.Model.Kind} trains with its own {method}";
         var algorithm = experiment.Algorithm.Name;
-        if (!TaskAlgorithms.Contains(algorithm) || !Catalogue.BuiltIn.Algorithms.Contains(AlgorithmSetup.EntryOf(experiment)))
+        var entry = AlgorithmSetup.EntryOf(experiment);
+        if (!entry.TakesOwnTraining && (!TaskAlgorithms.Contains(algorithm) || !Catalogue.BuiltIn.Algorithms.Contains(entry)))
         {
             // With more than one cluster, ifca rejects every task.
             var choices = string.Join(", ", TaskAlgorithms.Except(["ifca"]));

@@ -39,16 +39,25 @@ internal static class PlugInChecks
         FindClass(experiment, experiment.Model.Kind)?.ChangesOptionsOfInit(experiment.Model.Options) == true
         || FindClass(experiment, experiment.Algorithm.Name)?.ChangesOptionsOfInit(experiment.Algorithm.Options) == true;
 
+    /// <summary>Whether the experiment's algorithm is a Python class.</summary>
+    public static bool HasPythonAlgorithm(Experiment experiment) => FindClass(experiment, experiment.Algorithm.Name) is not null;
+
+    /// <summary>Returns the names of the topologies, compressors and participation schemes that are Python classes.</summary>
+    public static IEnumerable<string> ListPythonNames(IEnumerable<Kind> kinds) =>
+        kinds.Where(kind => kind.Place is not null).Select(kind => kind.Name);
+
     /// <summary>Returns the notes on the experiment's task and algorithm.</summary>
     public static IEnumerable<string> ListNotes(Experiment experiment)
     {
         var algorithm = FindClass(experiment, experiment.Algorithm.Name);
         List<string> notes = [.. FindClass(experiment, experiment.Model.Kind)?.Notes ?? [], .. algorithm?.Notes ?? []];
-        if (algorithm is not null && experiment.Evaluation.Personalised)
+        var hasOwnModels = experiment.IsDecentralised || AlgorithmSetup.EntryOf(experiment).HasPersonalModels
+            || experiment.Model.Parts?["personal"] is not null;
+        if (algorithm is not null && experiment.Evaluation.Personalised && !hasOwnModels)
         {
             notes.Add(
                 "evaluation.personalised: the global model is evaluated on each client, and not a model in the client state of "
-                + $"{experiment.Algorithm.Name}, because a Python algorithm cannot name a personal model");
+                + $"{experiment.Algorithm.Name}; to evaluate that, return it from a method personal(self, x, *, own)");
         }
 
         return notes;

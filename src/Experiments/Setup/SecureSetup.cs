@@ -13,9 +13,7 @@ internal static class SecureSetup
         if (experiment.SecureAggregation is not { } section)
             return runtime;
         var (entry, federated) = (AlgorithmSetup.EntryOf(experiment), runtime.Federated!);
-        var shape = PartShape.From(federated.PartType, entry.SummedVectors) ?? throw new InputException(
-            $"algorithm.name: secure_aggregation can sum only non-nullable Vector and double fields, but {federated.PartType.Name} of "
-            + $"{entry.Name} has other fields; change that record, or use another algorithm.");
+        var shape = PartShape.From(federated.PartType, entry.SummedVectors) ?? throw DescribeUnsupportedSum(experiment, federated);
         var grid = new SecureGrid(
             section.Bits, MostParticipants(experiment, runtime.Settings.Problem.Clients), section.Range, section.MaxSamples);
         return federated.WithSecureSum(shape, grid with { MaxSamples = WeighsBySamples(experiment) ? MaxSamples(grid, simulated) : null });
@@ -38,6 +36,16 @@ internal static class SecureSetup
     /// <summary>Whether updates are multiplied by the samples of their clients.</summary>
     public static bool WeighsBySamples(Experiment experiment) =>
         AlgorithmSetup.EntryOf(experiment).WeighsBySamples(experiment.Algorithm.Options["weighting"] as string);
+
+    private static InputException DescribeUnsupportedSum(Experiment experiment, FederatedRuntime runtime)
+    {
+        var name = experiment.Algorithm.Name;
+        if (PlugInChecks.HasPythonAlgorithm(experiment))
+            return new($"secure_aggregation: it sums only updates of the model's shape, but {name}.init declares others; remove it.");
+        return new(
+            $"algorithm.name: secure_aggregation can sum only non-nullable Vector and double fields, but {runtime.PartType.Name} of "
+            + $"{name} has other fields; change that record, or use another algorithm.");
+    }
 
     private static int MostParticipants(Experiment experiment, int clients)
     {

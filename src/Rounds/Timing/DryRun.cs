@@ -33,7 +33,7 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     {
         var local = _step with { Optimizer = setup.Local.Optimizer, Privacy = setup.Local.Privacy };
         var dry = setup with { Runtime = setup.Runtime.With(setup.Runtime.Settings with { Local = local }) };
-        return dry.IsGossip ? Gossip(dry.Gossip, setup) : Federated(dry.Federated, setup);
+        return LengthProbe.Run(() => dry.IsGossip ? Gossip(dry.Gossip, setup) : Federated(dry.Federated, setup));
     }
 
     /// <summary>Returns the lengths in a round, 1-based.</summary>
@@ -224,8 +224,6 @@ internal sealed class DryObjective(int dim) : IObjective, ILayers
     public void Gradient(Vector x, Batch batch, Vector into) => into.Storage.Fill(1);
 
     public double Loss(Vector x, Batch batch) => 1;
-
-    SampleArrays? IObjective.SamplesOf(Batch batch) => SampleArrays.None;
 
     IObjective IObjective.Narrow(double width, double scale) => this;
 }

@@ -1,0 +1,78 @@
+namespace Starling.Algorithms.Codec;
+
+/// <summary>The int32 number of tensors, and then the int32 length and the float32 elements of each.</summary>
+internal sealed class TensorListCodec : FieldCodec
+{
+    private static readonly VectorCodec _vector = new();
+
+    public override int Size(object value) =>
+        ((TensorList)value).Items.Aggregate(sizeof(int), (size, tensor) => checked(size + sizeof(int) + _vector.Size(tensor)));
+
+    public override void Write(object value, ref WireWriter to)
+    {
+        var tensors = ((TensorList)value).Items;
+        to.Write(tensors.Length);
+        foreach (var tensor in tensors)
+        {
+            to.Write(tensor.Length);
+            _vector.Write(tensor, ref to);
+        }
+    }
+
+    public override object Read(ref WireReader from)
+    {
+        var count = from.Read<int>();
+        if (count < 0 || count > from.Left / (sizeof(int) + sizeof(float)))
+            throw new CodecException($"The data declares {count} tensors, but only {from.Left} bytes remain.");
+        var tensors = new Vector[count];
+        for (var i = 0; i < count; i++)
+            tensors[i] = from.ReadTensor();
+        return new TensorList(tensors);
+    }
+
+    public override object Add(object into, object value)
+    {
+        foreach (var (sum, part) in ((TensorList)into).Items.Zip(((TensorList)value).Items))
+            sum.Add(part);
+        return into;
+    }
+
+    public override void Visit(object value, Action<Vector> visit) => Array.ForEach(((TensorList)value).Items, visit);
+
+    public override object Replace(object value, Func<object, object> with) =>
+        new TensorList(Array.ConvertAll(((TensorList)value).Items, tensor => (Vector)with(tensor)));
+}
+
+/// <summary>An array of client IDs, followed by a list of tensors.</summary>
+internal sealed class GatheredTensorsCodec : FieldCodec
+{
+    private static readonly ArrayCodec<int> _clients = new();
+    private static readonly TensorListCodec _tensors = new();
+
+    public override int Size(object value) =>
+        checked(_clients.Size(((GatheredTensors)value).Clients) + _tensors.Size(((GatheredTensors)value).Tensors));
+
+    public override void Write(object value, ref WireWriter to)
+    {
+        _clients.Write(((GatheredTensors)value).Clients, ref to);
+        _tensors.Write(((GatheredTensors)value).Tensors, ref to);
+    }
+
+    public override object Read(ref WireReader from) =>
+        new GatheredTensors((int[])_clients.Read(ref from), (TensorList)_tensors.Read(ref from));
+
+    // The tensors of the second operand are recycled with it, so they are copied.
+    public override object Add(object into, object value)
+    {
+        var first = (GatheredTensors)into;
+        var second = (GatheredTensors)value;
+        var copies = Array.ConvertAll(second.Tensors.Items, tensor => tensor.Clone());
+        Array.ForEach(copies, VectorScope.KeepOutside);
+        return new GatheredTensors([.. first.Clients, .. second.Clients], new([.. first.Tensors.Items, .. copies]));
+    }
+
+    public override void Visit(object value, Action<Vector> visit) => _tensors.Visit(((GatheredTensors)value).Tensors, visit);
+
+    public override object Replace(object value, Func<object, object> with) =>
+        new GatheredTensors(((GatheredTensors)value).Clients, (TensorList)_tensors.Replace(((GatheredTensors)value).Tensors, with));
+}
