@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 import torch
 from conftest import ROOT, call, run_all, write_all
+from test_served_code import Server
 from torch.nn import functional as F
 
 import starling as package
@@ -153,6 +154,19 @@ def test_fedproto_sends_only_prototypes_and_matches_a_plain_loop(runs, home):
 def test_threads_retries_and_restarts_change_no_bit(runs, home, name):
     code, output = call("check", PLUG_IN.name, f"{name}.yaml", cwd=home)
     assert (code, output.count("passed")) == (0, 5), output
+
+
+@pytest.mark.engine_only
+def test_a_server_computes_the_same_states(runs, home, monkeypatch):
+    monkeypatch.chdir(home)
+    server = Server()
+    server.start(PLUG_IN.name)
+    try:
+        for name in "fedproto", "low-rank", "push-sum", "rows", "losses":
+            experiment = server.submit(PLUG_IN.name, f"{name}.yaml") if name == "fedproto" else server.post(Path(f"{name}.yaml").read_text())
+            assert runs[name].hash in json.dumps(server.finish(experiment))
+    finally:
+        server.stop()
 
 
 def locate(kind, method):
