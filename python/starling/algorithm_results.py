@@ -20,9 +20,11 @@ def copy_results(owner: Any, method: str, result: Any, targets: Dict[str, Tensor
         raise create_method_error(owner, method, f" must return dict({wanted}), but {_describe_difference(result, targets)}")
     for name, target in targets.items():
         value = convert_to_tensor(result[name])
-        if value is None:
-            problem = f": '{name}' is a {type(result[name]).__name__}, but must be a real tensor of shape {tuple(target.shape)}"
-            raise create_method_error(owner, method, problem)
+        if value is None or (isinstance(result[name], (int, float)) and target.dim() > 0):
+            raise create_method_error(
+                owner, method,
+                f": '{name}' is a {type(result[name]).__name__}, but must be a tensor of shape {tuple(target.shape)}; for a single number, "
+                f"return {name}=0 from init(self, x, layout), or use torch.full_like(x, number)")
         if value.shape != target.shape:
             problem = f": '{name}' has shape {tuple(value.shape)}, not {tuple(target.shape)}; init(self, x, layout) declares other shapes"
             raise create_method_error(owner, method, problem)

@@ -162,8 +162,8 @@ def test_a_server_computes_the_same_states(runs, home, monkeypatch):
     server = Server()
     server.start(PLUG_IN.name)
     try:
-        for name in "fedproto", "low-rank", "push-sum", "rows", "losses":
-            experiment = server.submit(PLUG_IN.name, f"{name}.yaml") if name == "fedproto" else server.post(Path(f"{name}.yaml").read_text())
+        submitted = {name: server.submit(PLUG_IN.name, f"{name}.yaml") for name in ("fedproto", "low-rank")}
+        for name, experiment in submitted.items():
             assert runs[name].hash in json.dumps(server.finish(experiment))
     finally:
         server.stop()

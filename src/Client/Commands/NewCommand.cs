@@ -72,8 +72,7 @@ internal static class NewCommand
         return new ExampleCommand(
             kind,
             $"Create {subject} in Python, NAME.py, and an experiment file NAME.yaml that uses it.",
-            $"starling new {kind} my_{kind}",
-            $"starling run my_{kind}.py my_{kind}.yaml")
+            $"starling new {kind} my_{kind}")
         {
             name,
         }.Does((parsed, _) =>
