@@ -1,5 +1,6 @@
 """The state hash of vectors on a GPU, which is computed from checksums instead of copies."""
 
+import csv
 import json
 import shutil
 from pathlib import Path
@@ -68,7 +69,8 @@ def runs(home):
 
 
 def read_state_hashes(run):
-    return list(run.metrics["state_hash"])
+    with open(run.path / "metrics.csv") as file:
+        return [row["state_hash"] for row in csv.DictReader(file)]
 
 
 @needs_second_device
