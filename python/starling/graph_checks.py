@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from contextlib import nullcontext
-from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Optional, Sequence
+from typing import Any, Callable, Dict, Iterable, List, Optional, Sequence
 
 import torch
 from torch import Tensor, nn
@@ -21,40 +21,42 @@ _NOISE_PERIOD = 100_003
 _DROPOUTS = (F.dropout, F.dropout1d, F.dropout2d, F.dropout3d, torch.dropout, torch.dropout_)
 
 
-class Trial(NamedTuple):
-    """PyTorch's side of the comparison with the native kernels, in training mode. The tensors are flat and float32."""
+class Trial:
+    """
+    PyTorch's side of the comparison with the native kernels, in training mode. Its tensors are flat and float32.
 
-    graph: Json
-    """The graph without dropout."""
-    model: Tensor
-    """The perturbed parameters, followed by the perturbed changing buffers."""
-    output_deltas: Tensor
-    """The gradient with respect to the scores, with which the backward pass starts."""
-    outputs: Tensor
-    """The scores."""
-    gradient: Tensor
-    """The gradient of the parameters, followed by the new values of the buffers."""
+    The module and the global random generators do not change.
+    """
 
+    def __init__(self, translation: Translation, module: nn.Module, inputs: Tensor) -> None:
+        self.graph = dict(translation.graph)
+        """The graph without dropout."""
+        for mode in "training", "evaluation", "frozen":
+            if mode in self.graph:
+                self.graph[mode] = _remove_dropout(self.graph[mode])
+        tensors = Tensors(module, list(self.graph["buffers"]))
+        state = {**tensors.parameters, **tensors.buffers}
+        self.model = _flatten(state.values())
+        """The perturbed parameters, followed by the perturbed changing buffers."""
+        parts = self.model.split_with_sizes([tensor.numel() for tensor in state.values()])
+        views = {name: part.view(state[name].shape) for name, part in zip(state, parts)}
+        self._parameters = {name: views[name].detach().requires_grad_() for name in tensors.parameters}
+        self._buffers = {name: views[name] for name in tensors.buffers}
+        perturb(self._parameters.values(), self._buffers.values())
+        self._constants = translation.constants
+        self._inputs = inputs
+        program = self.graph["training"]
+        scores = program["nodes"][program["outputs"][0] - 1]
+        self.output_deltas = _draw_deltas(len(inputs) * scores["shape"][1])
+        """The gradient with respect to the scores, with which the backward pass starts."""
 
-def make_trial(translation: Translation, module: nn.Module, inputs: Tensor) -> Trial:
-    """Compute a batch with the graph. The module and the global random generators do not change."""
-    graph = dict(translation.graph)
-    for mode in "training", "evaluation", "frozen":
-        if mode in graph:
-            graph[mode] = _remove_dropout(graph[mode])
-    tensors = Tensors(module, list(graph["buffers"]))
-    state = {**tensors.parameters, **tensors.buffers}
-    model = _flatten(state.values())
-    parts = model.split_with_sizes([tensor.numel() for tensor in state.values()])
-    views = {name: part.view(state[name].shape) for name, part in zip(state, parts)}
-    parameters = {name: views[name].detach().requires_grad_() for name in tensors.parameters}
-    perturb(parameters.values(), [views[name] for name in tensors.buffers])
-    buffers = {name: views[name].clone() for name in tensors.buffers}
-    with torch.enable_grad():
-        scores = graph_interpreter.run(graph["training"], {**parameters, **buffers, **translation.constants}, inputs)[0]
-        deltas = _draw_deltas(scores.numel())
-        gradients = _differentiate(scores.reshape(-1), list(parameters.values()), deltas)
-    return Trial(graph, model, deltas, _flatten([scores]), _flatten([*gradients, *buffers.values()]))
+    def compute(self) -> Dict[str, Tensor]:
+        """Return the scores as `outputs`, and as `gradient` that of the parameters, followed by the new values of the buffers."""
+        buffers = {name: buffer.clone() for name, buffer in self._buffers.items()}
+        with torch.enable_grad():
+            scores = graph_interpreter.run(self.graph["training"], {**self._parameters, **buffers, **self._constants}, self._inputs)[0]
+            gradients = _differentiate(scores.reshape(-1), list(self._parameters.values()), self.output_deltas)
+        return {"outputs": _flatten([scores]), "gradient": _flatten([*gradients, *buffers.values()])}
 
 
 def perturb(parameters: Iterable[Tensor], buffers: Iterable[Tensor]) -> None:

@@ -16,13 +16,13 @@ from torch import Tensor, nn
 
 from . import graph_checks, graph_guards, seeds
 from .graph_builder import Tensors
-from .graph_checks import Trial, make_trial
+from .graph_checks import Trial
 from .graph_format import FORMAT, Json, Translation, Unsupported
 from .graph_reasons import describe_error
 from .graph_state import PythonState
 from .graph_tracing import Trace, Tracer
 
-__all__ = ["Translation", "Trial", "Unsupported", "make_trial", "translate"]
+__all__ = ["Translation", "Trial", "Unsupported", "translate"]
 
 Samples = Callable[[int], Tensor]
 Modes = Mapping[str, Callable[[], Any]]

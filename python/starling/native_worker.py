@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 from pathlib import Path
 from typing import Any, Callable, Dict, NamedTuple, Optional, Sequence
@@ -25,9 +26,8 @@ class Request(NamedTuple):
     largest_batch: int
     freezes: bool
     """Whether the run also trains with frozen buffers."""
-    constants_path: str
-    trial_path: str
-    """The file for PyTorch's results of the trial step."""
+    path: str
+    """The file for the tensors of each message: the trial step's inputs, its results, and at last the graph's constants."""
 
 
 class NativeWorker:
@@ -39,6 +39,8 @@ class NativeWorker:
 
     def translate(self, model: Dict[str, Any], traits: Dict[str, Any], buffers: Optional[str], request: Dict[str, Any]) -> Dict[str, str]:
         """Return the result of `report_translation`. `buffers` is a file with those of `model.init`."""
+        # The copy then reuses the memory of the probed module.
+        gc.collect()
         with seeds.preserved():
             network = self._worker.create_network(model, 0, Traits(**traits), buffers)
             return report_translation(network.module, network.buffers, network.shape, Request(**request), self._connection)
@@ -48,11 +50,12 @@ def report_translation(module: nn.Module, buffers: Buffers, shape: Sequence[int]
     """
     Return the graph for samples of a shape, or the reason why there is none.
 
-    The engine gets the trial step as soon as the module is traced, and repeats it on its kernels while the worker checks the graph.
+    The engine gets the trial step as soon as the module is traced, and repeats it on its kernels while the worker continues.
     """
     # Runs in Python need not pay for these imports.
-    from .graph_translation import Translation, Unsupported, make_trial, translate
+    from .graph_translation import Translation, Trial, Unsupported, translate
 
+    path = Path(request.path)
     generator = torch.Generator().manual_seed(0)
 
     # Values below 2 are valid indices, too.
@@ -61,10 +64,11 @@ def report_translation(module: nn.Module, buffers: Buffers, shape: Sequence[int]
 
     def send_trial(traced: Translation) -> None:
         inputs = draw_samples(_TRIAL_SAMPLES)
-        trial = make_trial(traced, module, inputs)
-        results = dict(model=trial.model, inputs=inputs, output_deltas=trial.output_deltas, outputs=trial.outputs, gradient=trial.gradient)
-        tensors.write(Path(request.trial_path), {**traced.constants, **results})
+        trial = Trial(traced, module, inputs)
+        tensors.write(path, dict(traced.constants, model=trial.model, inputs=inputs, output_deltas=trial.output_deltas))
         connection.ask("trial", _to_json(trial.graph))
+        tensors.write(path, trial.compute())
+        connection.ask("trial_results")
 
     modes = _list_modes(module, buffers, request.freezes)
     batch_sizes = range(request.smallest_batch, request.largest_batch + 1)
@@ -72,7 +76,7 @@ def report_translation(module: nn.Module, buffers: Buffers, shape: Sequence[int]
         translation = translate(module, draw_samples, modes, list(buffers.tensors), batch_sizes, send_trial)
     except Unsupported as reason:
         return {"reason": str(reason)}
-    tensors.write(Path(request.constants_path), translation.constants)
+    tensors.write(path, translation.constants)
     return {"graph": _to_json(translation.graph)}
 
 

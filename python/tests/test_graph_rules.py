@@ -11,7 +11,7 @@ from torch import nn
 from torch.nn import functional as F
 
 from starling import graph_interpreter
-from starling.graph_translation import make_trial
+from starling.graph_translation import Trial
 
 FUNCTIONS = {
     "flatten": lambda m, h: torch.flatten(h, start_dim=1),
@@ -204,7 +204,8 @@ def test_a_trial_is_the_step_of_the_module_without_dropout_at_other_parameters()
     module = nn.Sequential(nn.Flatten(), nn.Linear(120, 3), nn.BatchNorm1d(3, momentum=None), nn.Dropout(0.5), nn.Linear(3, 2))
     nn.init.zeros_(module[4].weight)
     x = torch.randn(16, *SHAPE)
-    trial = make_trial(translate(module), module, x)
+    trial = Trial(translate(module), module, x)
+    results = trial.compute()
     assert "dropout" not in json.dumps(trial.graph)
     assert not module[4].weight.any()
 
@@ -216,5 +217,5 @@ def test_a_trial_is_the_step_of_the_module_without_dropout_at_other_parameters()
     (outputs * trial.output_deltas).sum().backward()
     expected = [*(parameter.grad for parameter in module.parameters()), *module.buffers()]
     assert module[1].weight.grad.abs().max() > 1e-4
-    torch.testing.assert_close(trial.outputs, outputs)
-    torch.testing.assert_close(trial.gradient, torch.cat([part.flatten().float() for part in expected]))
+    torch.testing.assert_close(results["outputs"], outputs)
+    torch.testing.assert_close(results["gradient"], torch.cat([part.flatten().float() for part in expected]))

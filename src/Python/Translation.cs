@@ -21,45 +21,41 @@ internal sealed record Translation(string Graph, IReadOnlyList<SafeTensor> Const
     /// <exception cref="StarlingException">The worker has failed, or a constant is not finite.</exception>
     public static Translation Obtain(TranslationRequest request, PythonProcess process)
     {
-        using var constants = new ExchangeFile();
-        var trial = new ExchangeFile();
-        Task<string?>? difference = null;
-        try
+        using var file = new ExchangeFile();
+        Task<NativeResult>? found = null;
+        Task<Dictionary<string, float[]>>? expected = null;
+        var report = request.Send(process, file.Path, message =>
         {
-            var report = request.Send(process, constants.Path, trial.Path, message =>
-            {
-                var graph = message[1].GetString()!;
-                difference = Task.Run(() => Compare(graph, ReadAndDelete(trial)));
-            });
-            if (report.TryGetProperty("reason", out var reason))
-                return Reject(reason.GetString()!);
-            var translated = report.GetProperty("graph").GetString()!;
-            return new(translated, SafeTensorsReader.Read(constants.Path), Reason: null) { Difference = difference! };
-        }
-        finally
+            var tensors = file.TakeArrays();
+            if (message[0].ValueEquals("trial"))
+                found = ComputeTrial(message[1].GetString()!, tensors);
+            else
+                expected = tensors;
+        });
+        if (report.TryGetProperty("reason", out var reason))
+            return Reject(reason.GetString()!);
+        return new(report.GetProperty("graph").GetString()!, SafeTensorsReader.Read(file.Path), Reason: null)
         {
-            if (difference is null)
-                trial.Dispose();
-        }
+            Difference = Task.Run(async () => Compare(await found!, await expected!)),
+        };
     }
 
     public static Translation Reject(string reason) => new("", [], reason);
 
-    private static Dictionary<string, float[]> ReadAndDelete(ExchangeFile file)
+    private static Task<NativeResult> ComputeTrial(string json, Task<Dictionary<string, float[]>> reading) => Task.Run(async () =>
     {
-        using (file)
-            return SafeTensorsReader.ReadArrays(file.Path);
-    }
+        var tensors = await reading;
+        var constants = tensors.Where(tensor => tensor.Key.StartsWith('#')).ToDictionary();
+        var graph = GraphReader.Read(json, constants, "its graph");
+        var trial = GraphTrial.Compute(graph, GraphMode.Training, tensors["model"], tensors["inputs"], tensors["output_deltas"]);
+        return new NativeResult(trial.Outputs, trial.Gradient.AsMemory(0, graph.ParameterDim));
+    });
 
-    private static string? Compare(string trialGraph, Dictionary<string, float[]> expected)
+    private static string? Compare(NativeResult found, Dictionary<string, float[]> expected)
     {
-        var constants = expected.Where(tensor => tensor.Key.StartsWith('#')).ToDictionary();
-        var graph = GraphReader.Read(trialGraph, constants, "its graph");
-        var found = GraphTrial.Compute(graph, GraphMode.Training, expected["model"], expected["inputs"], expected["output_deltas"]);
         if (!Agree(found.Outputs, expected["outputs"], OutputTolerance))
             return "the native kernels gave other outputs than PyTorch in a trial step";
-        var dim = graph.ParameterDim;
-        if (!Agree(found.Gradient.AsSpan(0, dim), expected["gradient"].AsSpan(0, dim), GradientTolerance))
+        if (!Agree(found.Gradient.Span, expected["gradient"].AsSpan(0, found.Gradient.Length), GradientTolerance))
             return "the native kernels gave another gradient than PyTorch in a trial step";
         return null;
     }
@@ -79,4 +75,6 @@ internal sealed record Translation(string Graph, IReadOnlyList<SafeTensor> Const
 
         return error <= tolerance * tolerance * norm;
     }
+
+    private sealed record NativeResult(float[] Outputs, ReadOnlyMemory<float> Gradient);
 }

@@ -15,28 +15,20 @@ internal sealed record TranslationRequest(PythonModel Model, int Dim, int Smalle
 
     /// <summary>Returns the answer of <c>report_translation</c> in native_worker.py.</summary>
     /// <param name="process">The worker.</param>
-    /// <param name="constantsPath">Where it writes the graph's constants.</param>
-    /// <param name="trialPath">Where it writes PyTorch's results of the trial step.</param>
-    /// <param name="startTrial">Receives the message that those results are written.</param>
-    public JsonElement Send(PythonProcess process, string constantsPath, string trialPath, Action<JsonElement> startTrial)
+    /// <param name="path">The file to which it writes the tensors of each message, and of its answer.</param>
+    /// <param name="receive">Receives the messages about the trial step.</param>
+    public JsonElement Send(PythonProcess process, string path, Action<JsonElement> receive)
     {
-        var request = new
-        {
-            smallest_batch = SmallestBatch,
-            largest_batch = LargestBatch,
-            freezes = Freezes,
-            constants_path = constantsPath,
-            trial_path = trialPath,
-        };
+        var request = new { smallest_batch = SmallestBatch, largest_batch = LargestBatch, freezes = Freezes, path };
         if (Model.IsTask)
         {
             process.Prepare(Model, Dim, vectors: 2, others: 0);
-            return process.Ask(startTrial, "translate_task", Model.Description, request);
+            return process.Ask(receive, "translate_task", Model.Description, request);
         }
 
         using var buffers = Model.GivenBuffers.Count > 0 ? new ExchangeFile() : null;
         if (buffers is not null)
             SafeTensorsWriter.Write(buffers.Path, Model.GivenBuffers);
-        return process.Ask(startTrial, "translate", Model.Description, Model.Traits, buffers?.Path, request);
+        return process.Ask(receive, "translate", Model.Description, Model.Traits, buffers?.Path, request);
     }
 }

@@ -73,8 +73,7 @@ public sealed partial class ResolvedFile
             try
             {
                 Directory.CreateDirectory(folder);
-                using var content = input.Open();
-                shared.Put(content, Path.Combine(folder, input.Name));
+                input.PutInto(shared, Path.Combine(folder, input.Name));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -147,5 +146,24 @@ public sealed record ResolvedInput(string Name, string Path)
     {
         using var content = Open();
         return Convert.ToHexStringLower(SHA256.HashData(content));
+    }
+
+    /// <summary>Gives a run its copy. Content that is only in memory needs no temporary file for that.</summary>
+    internal void PutInto(SharedInputs shared, string target)
+    {
+        if (Write is not null)
+        {
+            shared.Put(Write, target);
+            return;
+        }
+
+        using var content = Open();
+        shared.Put(CopyContent, target);
+
+        void CopyContent(Stream to)
+        {
+            content.Position = 0;
+            content.CopyTo(to);
+        }
     }
 }

@@ -11,28 +11,30 @@ internal sealed partial class SharedInputs(string? output)
 {
     private readonly string? _folder = output is null ? null : Path.Combine(output, ".data");
 
-    /// <param name="source">The content, which can be read several times.</param>
-    /// <param name="target">Where it shall stand; its folder exists.</param>
-    public void Put(FileStream source, string target)
+    /// <param name="write">Writes the content, and may be called several times.</param>
+    /// <param name="target">The path of the run's file, whose directory exists.</param>
+    public void Put(Action<Stream> write, string target)
     {
         File.Delete(target);
         if (_folder is null)
         {
-            Copy(source, target);
+            Copy(write, target);
             return;
         }
 
-        var shared = Share(source, _folder);
+        var shared = Share(write, _folder);
         if (TryLink(shared, target))
             return;
-        Copy(source, target);
+        Copy(write, target);
         Protect(target);
     }
 
-    private static string Share(FileStream source, string folder)
+    private static string Share(Action<Stream> write, string folder)
     {
-        var shared = Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(source)));
-        if (IsWhole(shared, source.Length))
+        using var content = new HashSink();
+        write(content);
+        var shared = Path.Combine(folder, content.FinishHash());
+        if (IsWhole(shared, content.Length))
             return shared;
         Directory.CreateDirectory(folder);
 
@@ -40,8 +42,8 @@ internal sealed partial class SharedInputs(string? output)
         var aside = $"{shared}.{Environment.ProcessId}-{Environment.CurrentManagedThreadId}.tmp";
         try
         {
-            Copy(source, aside);
-            if (!TryLink(aside, shared) && !IsWhole(shared, source.Length))
+            Copy(write, aside);
+            if (!TryLink(aside, shared) && !IsWhole(shared, content.Length))
                 File.Move(aside, shared, overwrite: true);
         }
         finally
@@ -56,11 +58,10 @@ internal sealed partial class SharedInputs(string? output)
     private static bool IsWhole(string file, long length) => File.Exists(file) && new FileInfo(file).Length == length;
 
     // Not File.Copy: it would copy the permissions of others too.
-    private static void Copy(FileStream source, string target)
+    private static void Copy(Action<Stream> write, string target)
     {
         using var to = File.Create(target);
-        source.Position = 0;
-        source.CopyTo(to);
+        write(to);
     }
 
     private static void Protect(string file) => File.SetAttributes(file, File.GetAttributes(file) | FileAttributes.ReadOnly);

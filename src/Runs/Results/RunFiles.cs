@@ -23,7 +23,10 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <param name="output">The output directory, whose runs share their inputs; null: the run has copies of its own.</param>
     public void Begin(string? output = null)
     {
-        setup.File.CopyInputs(folder.Inputs, output);
+        // Both hash the whole model if it is a translated module.
+        var copying = Task.Run(() => setup.File.CopyInputs(folder.Inputs, output));
+        var manifest = ManifestOf("running", [], finalHash: null);
+        copying.GetAwaiter().GetResult();
         if (Program is { } program)
         {
             var code = program.Code ?? new([new(program.Name, File.ReadAllBytes(program.Path))]);
@@ -32,7 +35,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         }
 
         AtomicFile.Write(folder.Experiment, setup.File.Text);
-        ManifestOf("running", [], finalHash: null).Write(folder.Manifest);
+        manifest.Write(folder.Manifest);
     }
 
     /// <summary>
