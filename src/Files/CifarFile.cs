@@ -7,6 +7,25 @@ internal static class CifarFile
     /// <summary>Bytes of pixels in a record.</summary>
     public const int Pixels = 3 * 32 * 32;
 
+    /// <summary>Like <see cref="Read"/>, for a batch of the Python version, which torchvision downloads.</summary>
+    /// <exception cref="InputException">The pickle has other content.</exception>
+    public static void ReadPickle(string where, Stream stream, int classes, Span<byte> pixels, Span<int> labels)
+    {
+        var content = PickleReader.Read(where, stream, PickleObjects.CreateDefault()) as Dictionary<object, object?> ?? [];
+        var batch = content.ToLookup(entry => entry.Key is byte[] key ? Encoding.Latin1.GetString(key) : entry.Key, entry => entry.Value);
+        var stored = PickledArray.ListItems(batch["fine_labels"].Concat(batch["labels"]).FirstOrDefault()) ?? [];
+        int[] numbers = [.. stored.Select(label => label is long number && number >= 0 && number < classes ? (int)number : -1)];
+        if (batch["data"].FirstOrDefault() is not PickledArray { Type: NpyType.UInt8, Shape: [_, Pixels] } data
+            || data.Count != pixels.Length || numbers.Length != labels.Length || numbers.Contains(-1))
+        {
+            throw new InputException(
+                $"{where}: expected {labels.Length} images with labels from 0 to {classes - 1}; download the original file again.");
+        }
+
+        data.CopyBytes(pixels);
+        numbers.CopyTo(labels);
+    }
+
     /// <summary>Reads one file.</summary>
     /// <param name="where">File, for messages.</param>
     /// <param name="stream">The file's content.</param>

@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Text.Unicode;
 
 namespace Starling.Files;
 
@@ -8,11 +9,15 @@ namespace Starling.Files;
 /// A caller may know objects of a few names, which it makes itself.
 /// </summary>
 /// <remarks>
-/// Values are long, double, bool, string, byte[], List&lt;object?&gt; (tuples too), Dictionary&lt;object, object?&gt; or null.
+/// Values are long, double, bool, string, byte[], List&lt;object?&gt; (tuples and sets too), Dictionary&lt;object, object?&gt;,
+/// <see cref="PickledArray"/> or null.
 /// </remarks>
 internal sealed partial class PickleReader
 {
-    private const int MaxProtocol = 5;
+    /// <summary>The size of the largest pickle.</summary>
+    public const int MaxBytes = 1 << 30;
+
+    private const int MaxProtocol = 5, MaxDepth = 100, MaxValues = 1 << 26;
 
     private readonly string _path;
     private readonly PickleObjects _objects;
@@ -20,6 +25,7 @@ internal sealed partial class PickleReader
     private readonly List<object?> _stack = [];
     private readonly Stack<int> _marks = new();
     private readonly Dictionary<int, object?> _memo = [];
+    private int _values;
 
     private PickleReader(string path, Stream stream, PickleObjects objects) =>
         (_path, _bytes, _objects) = (path, new BinaryReader(stream), objects);
@@ -29,7 +35,7 @@ internal sealed partial class PickleReader
     /// <summary>Reads a file with one value.</summary>
     /// <exception cref="InputException">It is missing or damaged, or holds an object that is no value.</exception>
     public static object? Read(string path) =>
-        InputFile.Read(path, file => Read(path, new BufferedStream(file, 1 << 16), PickleObjects.None));
+        InputFile.Read(path, file => Read(path, new BufferedStream(file, 1 << 16), PickleObjects.CreateDefault()));
 
     /// <summary>Reads a pickle that may hold some objects.</summary>
     /// <param name="path">What messages call it.</param>
@@ -52,8 +58,14 @@ internal sealed partial class PickleReader
 
     private object? Run()
     {
+        if (Left > MaxBytes)
+            throw RejectSize($"{MaxBytes >> 20} MiB");
         while (true)
         {
+            if (_marks.Count > MaxDepth)
+                throw RejectSize($"{MaxDepth} levels of nesting");
+            if (_memo.Count > MaxValues || _values > MaxValues)
+                throw RejectSize($"{MaxValues} values");
             var code = _bytes.ReadByte();
             if (code == '.')
                 return _stack.Count == 1 ? _stack[0] : throw new FormatException();
@@ -77,18 +89,20 @@ internal sealed partial class PickleReader
         (byte)'L' => long.Parse(Line().TrimEnd('L'), CultureInfo.InvariantCulture),
         (byte)'F' => double.Parse(Line(), CultureInfo.InvariantCulture),
         (byte)'G' => BinaryPrimitives.ReadDoubleBigEndian(Bytes(sizeof(double))),
-        0x8c or (byte)'U' => Text(_bytes.ReadByte()),
-        (byte)'X' or (byte)'T' => Text(_bytes.ReadUInt32()),
+        (byte)'U' => ReadPython2String(_bytes.ReadByte()),
+        (byte)'T' => ReadPython2String(_bytes.ReadUInt32()),
+        0x8c => Text(_bytes.ReadByte()),
+        (byte)'X' => Text(_bytes.ReadUInt32()),
         0x8d => Text(_bytes.ReadInt64()),
         (byte)'V' => Unescaped().Replace(Line(), letter => char.ConvertFromUtf32(Convert.ToInt32(letter.Value[2..], 16))),
         (byte)'C' => Bytes(_bytes.ReadByte()),
         (byte)'B' => Bytes(_bytes.ReadUInt32()),
-        0x8e => Bytes(_bytes.ReadInt64()),
-        (byte)']' or (byte)')' => new List<object?>(),
+        0x8e or 0x96 => Bytes(_bytes.ReadInt64()),
+        (byte)']' or (byte)')' or 0x8f => new List<object?>(),
         (byte)'}' => new Dictionary<object, object?>(),
         (byte)'c' => Function($"{Line()}.{Line()}"),
         0x93 => Member(Pop()),
-        (byte)'R' => Call((List<object?>)Pop()!),
+        (byte)'R' => Call(Pop() as List<object?> ?? throw new FormatException()),
         (byte)'Q' when _objects.Stored is { } stored => stored((List<object?>)Pop()!),
         _ => throw Rejected($"instruction 0x{code:x2}"),
     };
@@ -110,11 +124,11 @@ internal sealed partial class PickleReader
                 var item = Pop();
                 Top<List<object?>>().Add(item);
                 return true;
-            case (byte)'e':
+            case (byte)'e' or 0x90:
                 var items = PopMark();
                 Top<List<object?>>().AddRange(items);
                 return true;
-            case (byte)'l' or (byte)'t':
+            case (byte)'l' or (byte)'t' or 0x91:
                 Push(PopMark());
                 return true;
             case (byte)'s':
@@ -129,10 +143,9 @@ internal sealed partial class PickleReader
                 Push(new Dictionary<object, object?>());
                 Fill(pairs, Top<Dictionary<object, object?>>);
                 return true;
-            case (byte)'b' when _objects.Functions.Count > 0:
-                // What an ordered dictionary has beside its items.
-                Pop();
-                return Top<Dictionary<object, object?>>() is not null;
+            case (byte)'b':
+                SetState(Pop());
+                return true;
             case 0x85 or 0x86 or 0x87:
                 var count = code - 0x84;
                 var tuple = _stack.GetRange(_stack.Count - count, count);
@@ -181,7 +194,22 @@ internal sealed partial class PickleReader
             into()[pairs[i]!] = pairs[i + 1];
     }
 
-    private void Push(object? value) => _stack.Add(value);
+    // The state of an ordered dictionary is its attributes, which nothing reads.
+    private void SetState(object? state)
+    {
+        if (_stack[^1] is PickledArray array && state is List<object?> content)
+            array.SetState(content);
+        else if (_stack[^1] is PickledType type && state is List<object?> description)
+            type.SetState(description);
+        else if (_stack[^1] is not Dictionary<object, object?>)
+            throw new FormatException();
+    }
+
+    private void Push(object? value)
+    {
+        _values++;
+        _stack.Add(value);
+    }
 
     private object? Pop()
     {
@@ -216,13 +244,23 @@ internal sealed partial class PickleReader
 
     private string Text(long length) => Encoding.UTF8.GetString(Bytes(length));
 
+    // Python 2 has one type for text and bytes.
+    private object ReadPython2String(long length)
+    {
+        var bytes = Bytes(length);
+        return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : bytes;
+    }
+
     private long Long(int length) => (long)new BigInteger(Bytes(length));
 
     private object Member(object? name) => Function($"{Pop()}.{name}");
 
-    private object? Call(List<object?> arguments) => ((Func<List<object?>, object?>)Pop()!)(arguments);
+    private object? Call(List<object?> arguments) =>
+        Pop() is Func<List<object?>, object?> function ? function(arguments) : throw new FormatException();
 
     private object Function(string name) => _objects.Functions.GetValueOrDefault(name) ?? throw Rejected(name);
+
+    private InputException RejectSize(string limit) => new($"{_path}: the pickle exceeds {limit}; save only the values that are needed.");
 
     private InputException Rejected(string what) => new($"{_path}: the pickle contains {what}, but only {_objects.Remedy}.");
 }
@@ -234,8 +272,8 @@ internal sealed partial class PickleReader
 internal sealed record PickleObjects(
     IReadOnlyDictionary<string, Func<List<object?>, object?>> Functions, Func<List<object?>, object?>? Stored, string Remedy)
 {
-    /// <summary>No objects.</summary>
-    public static PickleObjects None { get; } = new(
-        new Dictionary<string, Func<List<object?>, object?>>(), null,
-        "numbers, strings, lists and dictionaries are supported; save its values with NumPy");
+    /// <summary>Allows NumPy's scalars and arrays, and Python's containers.</summary>
+    public static PickleObjects CreateDefault() => new(
+        NumPyPickle.CreateFunctions(), null,
+        "numbers, strings, lists and dictionaries are supported, as well as NumPy arrays; convert it to these before you save it");
 }

@@ -64,6 +64,15 @@ internal sealed class StateDictReader
             .Where(pair => pair is { Key: string, Value: long }).ToDictionary(pair => (string)pair.Key, pair => (long)pair.Value!);
     });
 
+    /// <summary>Reads whatever <c>torch.save</c> wrote, as the values of <see cref="PickleReader"/> and as float32 tensors.</summary>
+    /// <exception cref="InputException">The file is missing or damaged, or holds other objects.</exception>
+    public static object? ReadValue(string path) => InputFile.Read(path, stream =>
+    {
+        using var archive = new ZipArchive(stream);
+        var reader = new StateDictReader(path, archive, stream.Length);
+        return reader.UnpickleValue(reader.Tensor, reader.Storage);
+    });
+
     private List<SafeTensor> Read() =>
     [
         .. StateDictOf(Unpickle(Tensor, Storage)).Select(pair => pair is { Key: string name, Value: SafeTensor tensor }
@@ -71,16 +80,20 @@ internal sealed class StateDictReader
             : throw new InputException($"{_path}: '{pair.Key}' is not a tensor, and only {Remedy}.")),
     ];
 
-    private Dictionary<object, object?> Unpickle(Func<List<object?>, object?> tensor, Func<List<object?>, object?> storage)
+    private Dictionary<object, object?> Unpickle(Func<List<object?>, object?> tensor, Func<List<object?>, object?> storage) =>
+        UnpickleValue(tensor, storage) as Dictionary<object, object?>
+        ?? throw new InputException($"{_path}: the file does not contain a dictionary, and only {Remedy}.");
+
+    private object? UnpickleValue(Func<List<object?>, object?> tensor, Func<List<object?>, object?> storage)
     {
-        var functions = _types.Keys.ToDictionary(type => $"torch.{type}", type => (Func<List<object?>, object?>)(_ => type));
-        functions["collections.OrderedDict"] = _ => new Dictionary<object, object?>();
+        var functions = NumPyPickle.CreateFunctions();
+        foreach (var type in _types.Keys)
+            functions[$"torch.{type}"] = _ => type;
         functions["torch._utils._rebuild_tensor_v2"] = tensor;
         functions["torch._utils._rebuild_parameter"] = arguments => arguments[0];
         var entry = _archive.Entries.First(entry => entry.Name == Pickle);
         using var pickle = new MemoryStream(Content(entry, Math.Min(entry.Length, MaxPickle)));
-        return PickleReader.Read(_path, pickle, new(functions, storage, Remedy)) as Dictionary<object, object?>
-            ?? throw new InputException($"{_path}: the file does not contain a dictionary, and only {Remedy}.");
+        return PickleReader.Read(_path, pickle, new(functions, storage, Remedy));
     }
 
     // A checkpoint of a training has it beside the epoch, the optimiser, a loss that may be a tensor, and so on.

@@ -24,6 +24,9 @@ internal sealed class Graph
     public static Graph From(MixingMatrix matrix) =>
         new(matrix.Nodes, Enumerable.Range(0, matrix.Nodes).SelectMany(i => matrix.Row(i).Select(edge => (i, edge.From))));
 
+    /// <inheritdoc cref="MixingSchedule.Conversions"/>
+    public IReadOnlyList<string> Conversions { get; set; } = [];
+
     /// <summary>Number of nodes N.</summary>
     public int Nodes => _neighbours.Length;
 

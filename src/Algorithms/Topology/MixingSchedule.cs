@@ -32,6 +32,9 @@ public sealed class MixingSchedule
     /// <summary>The cached results of <see cref="TopologyReport"/>, or null if they have not been computed yet.</summary>
     internal TopologyReport? Report { get; set; }
 
+    /// <summary>Notes on how the graph's file was adapted, if it is more than a list of client numbers.</summary>
+    internal IReadOnlyList<string> Conversions { get; set; } = [];
+
     /// <summary>Number of nodes N.</summary>
     public int Nodes => First.Nodes;
 

@@ -25,7 +25,7 @@ internal static class RandomGraphs
         [Option.Positive("p", null, "Probability of each edge.") with { Max = 1 }, Redraw],
         (o, nodes) =>
         {
-            nodes.Require(edges: nodes.Count * (nodes.Count - 1L) / 2);
+            nodes.Require(edges: (long)(o.Number("p") * nodes.Count * (nodes.Count - 1) / 2));
             var interval = o.IntegerOrNull("redraw_every");
 
             // Discarding disconnected graphs raises the probability of an edge.

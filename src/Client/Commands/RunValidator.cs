@@ -55,6 +55,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
             if (setup.Architecture.Module?.Fallback is { } fallback && BackendSetup.FindModuleBackend(experiment) is null)
                 _warnings.Add(fallback);
             _warnings.AddRange(notes.Select(note => $"{label}: {note}"));
+            _warnings.AddRange(experiment.Seed == _firstSeed ? setup.Conversions : []);
             return [];
         }
         catch (InputException e)

@@ -24,11 +24,12 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
     {
         var section = ExperimentFile.ParseTopology(parsed.GetValue(_kind)!, parsed.GetValue(_sets)!, catalogue);
         var nodes = new Nodes(parsed.GetValue(_nodes), new RandomKey(parsed.GetValue(_seed)));
-        var report = TopologyReport.Of(catalogue.Topologies.Named(section.Kind).Create(section.Options, nodes), cancellation);
+        var mixing = catalogue.Topologies.Named(section.Kind).Create(section.Options, nodes);
+        var report = TopologyReport.Of(mixing, cancellation);
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, report);
         else
-            Tables.WriteNames(terminal, Rows(report));
+            Tables.WriteNames(terminal, Rows(report).Concat(mixing.Conversions.Select(note => ("note", note))));
     }, cancellation));
 
     private static IEnumerable<(string Name, string Text)> Rows(TopologyReport report)

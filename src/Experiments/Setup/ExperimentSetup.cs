@@ -80,11 +80,7 @@ public static class ExperimentSetup
             architecture.Check(samples);
         SizeLimit.Check(experiment, architecture);
         var description = ModelDescription.From(experiment, data, model);
-        var check = stored is null ? null : new StoredModelCheck(stored, description, experiment);
-        check?.CheckData();
-        var x0 = InitialParameters.Create(experiment, architecture, parts);
-        check?.CheckModel();
-        data = data with { Notes = [.. data.Notes, .. check?.Notes ?? []] };
+        (var x0, data) = InitialParameters.Load(experiment, architecture, parts, data, stored?.CompareWith(description, experiment));
         var graph = GraphSetup.LinksOf(experiment, clients);
         var population = PopulationOf(experiment, data, clients) with { Graph = graph };
         var (kind, options) = experiment.Participation;

@@ -1,3 +1,5 @@
+using Starling.Experiments.Graphs;
+
 namespace Starling.Experiments.Setup;
 
 /// <summary>Graphs that a file describes.</summary>
@@ -12,17 +14,15 @@ internal static class GraphFiles
 
     public static Kind<MixingSchedule, Nodes> Edges { get; } = new(
         "edges",
-        "A graph read from an edge list.",
-        [Option.File("path", "The edge list file.", FileFormat.Edges), _directed],
-        (o, nodes) => Naming(o.Text("path"), path => o["directed"] is true
-            ? GraphSequence.FromEdges(nodes, [ReadEdges(path, nodes).Select(nodes.Checked)], isDirected: true)
-            : nodes.Joined(ReadEdges(path, nodes))));
+        "A graph read from an edge list, a GML file or a GraphML file.",
+        [Option.File("path", "The graph file.", FileFormat.Edges), _directed],
+        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: false, o["directed"] is true)));
 
     public static Kind<MixingSchedule, Nodes> Sequence { get; } = new(
         "sequence",
         "A cycle of graphs read from an edge list, one for each gossip step.",
         [Option.File("path", "The edge list file, with lines `graph,a,b`.", FileFormat.GraphSequence), _directed],
-        (o, nodes) => Naming(o.Text("path"), path => GraphSequence.FromEdges(nodes, ReadSequence(path, nodes), o["directed"] is true)))
+        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: true, o["directed"] is true)))
     { SubmissionVersion = 6 };
 
     public static Kind<MixingSchedule, Nodes> Matrix { get; } = new(
@@ -38,6 +38,8 @@ internal static class GraphFiles
         if (kind != Edges && kind != Sequence)
             return false;
         var options = experiment.Topology!.Options;
+        if (PlainEdgeList.ReadRows(options.Text("path"), kind == Sequence ? 3 : 2) is null)
+            return false;
         try
         {
             var order = EdgeListHeader.FindColumns(options.Text("path"), kind == Sequence ? 3 : 2);
@@ -74,46 +76,35 @@ internal static class GraphFiles
                 + $"it must be ({nodes}, {nodes}), or (P, {nodes}, {nodes}) for a cycle of P matrices.");
     }
 
-    private static List<(int A, int B)> ReadEdges(string path, Nodes nodes) =>
-        [.. ReadLines(path, nodes, columns: 2, "two node IDs", "0,3").Select(line => (line.Numbers[0], line.Numbers[1]))];
-
-    private static IEnumerable<IEnumerable<(int A, int B)>> ReadSequence(string path, Nodes nodes)
+    private static MixingSchedule ReadGraphs(string path, Nodes nodes, bool isSequence, bool isDirected)
     {
-        var lines = ReadLines(path, nodes, columns: 3, "a graph number and two node IDs", "0,1,3");
-        foreach (var (line, numbers) in lines)
-        {
-            var (graph, a, b, most) = (numbers[0], numbers[1], numbers[2], GraphSequence.MostGraphs(nodes.Count));
-            var fault = graph >= most ? $"the graph number is {graph}; number at most {most} graphs consecutively from 0"
-                : Math.Max(a, b) >= nodes.Count ? $"there is no node {Math.Max(a, b)}; nodes are numbered from 0 to {nodes.Count - 1}"
-                : a == b ? $"the edge connects node {a} to itself; remove it, because every node already mixes its own model"
-                : null;
-            if (fault is not null)
-                throw new InputException($"{path}:{line}: {fault}.");
-        }
-
-        var graphs = lines.ToLookup(line => line.Numbers[0], line => (line.Numbers[1], line.Numbers[2]));
-        return Enumerable.Range(0, graphs.Max(graph => graph.Key) + 1).Select(number => graphs[number]);
+        if (PlainEdgeList.Read(path, nodes, isSequence) is { } plain)
+            return CreateSchedule(path, plain, nodes, isSequence, isDirected);
+        var numbering = new NodeNumbering(GraphFormats.Read(path, isSequence));
+        var schedule = CreateSchedule(path, numbering.NumberEdges(nodes.Count, isDirected), nodes, isSequence, isDirected);
+        schedule.Conversions = [numbering.Describe()];
+        return schedule;
     }
 
-    private static List<(int Line, int[] Numbers)> ReadLines(string path, Nodes nodes, int columns, string form, string example)
+    private static MixingSchedule CreateSchedule(string path, List<NumberedEdge> edges, Nodes nodes, bool isSequence, bool isDirected)
     {
-        var lines = new List<(int, int[])>();
-        var order = nodes.IgnoresHeader ? [.. Enumerable.Range(0, columns)] : EdgeListHeader.FindColumns(path, columns);
-        foreach (var (line, cells, values) in CsvText.ReadNumbers(path))
+        nodes.Require(edges.Count);
+        var most = GraphSequence.MostGraphs(nodes.Count);
+        foreach (var (line, graph, source, target) in edges)
         {
-            // NetworkX writes {} behind an edge that has no data.
-            var numbers = cells[^1] == "{}" ? values[..^1] : values;
-            lines.Add(numbers.Length == columns && Array.TrueForAll(numbers, IsIndex)
-                ? (line, Array.ConvertAll(order, column => (int)numbers[column]))
-                : throw new InputException(
-                    $"{path}:{line}: an edge must be {form}, such as '{example}', but this line is '{string.Join(' ', cells)}'."));
+            if (graph >= most)
+                throw new InputException($"{path}:{line}: the graph number is {graph}; number at most {most} graphs consecutively from 0.");
+            if (source == target)
+            {
+                throw new InputException(
+                    $"{path}:{line}: the edge connects node {source} to itself; remove it, because every node already mixes its own model.");
+            }
         }
 
-        if (lines.Count == 0)
-            throw new InputException($"{path}: the file contains no edges; write {form} per line, such as '{example}'.");
-        nodes.Require(lines.Count);
-        return lines;
+        var graphs = edges.ToLookup(edge => edge.Graph, edge => (edge.Source, edge.Target));
+        if (!isSequence && !isDirected)
+            return nodes.Joined(graphs[0]);
+        var numbers = Enumerable.Range(0, graphs.Max(graph => graph.Key) + 1);
+        return GraphSequence.FromEdges(nodes, numbers.Select(number => graphs[number]), isDirected);
     }
-
-    private static bool IsIndex(double value) => value is >= 0 and <= int.MaxValue && value == Math.Floor(value);
 }

@@ -63,10 +63,15 @@ internal static class GraphSetup
     }
 
     /// <summary>Who is linked, where a model walks along the links or nodes exchange in pairs; else null.</summary>
-    public static Graph? LinksOf(Experiment experiment, int clients) =>
-        experiment.Topology is null || (experiment.IsDecentralised && !AlgorithmSetup.EntryOf(experiment).IsAsynchronous)
-            ? null
-            : Graph.From(MixingOf(experiment, clients, mixings: 1).First);
+    public static Graph? LinksOf(Experiment experiment, int clients)
+    {
+        if (experiment.Topology is null || (experiment.IsDecentralised && !AlgorithmSetup.EntryOf(experiment).IsAsynchronous))
+            return null;
+        var mixing = MixingOf(experiment, clients, mixings: 1);
+        var graph = Graph.From(mixing.First);
+        graph.Conversions = mixing.Conversions;
+        return graph;
+    }
 
     /// <summary>The setup with the schedule of nodes that do not wait for each other, where the algorithm has such nodes.</summary>
     public static RunSetup WithExchanges(RunSetup setup)

@@ -3,9 +3,25 @@ namespace Starling.Experiments.Setup;
 /// <summary>Key <c>model.init</c>.</summary>
 internal static class InitialParameters
 {
+    /// <summary>Returns the result of <see cref="Create"/>, and the data with the notes on it.</summary>
+    /// <param name="check">Compares the file's model with the experiment; null if there is no file.</param>
+    public static (float[] Values, FederatedData Data) Load(
+        Experiment experiment, Architecture architecture, PartLayout? parts, FederatedData data, StoredModelCheck? check)
+    {
+        var pretrained = new PretrainedTensors(architecture.Levels?.Model ?? architecture, new(experiment.Seed));
+        check?.CheckData();
+        var values = Create(experiment, architecture, parts, pretrained);
+        check?.CheckModel(pretrained.HasNewHead);
+        return (values, data with
+        {
+            Notes = [.. data.Notes, .. pretrained.Notes, .. check?.Notes ?? []],
+            Conversions = [.. data.Conversions, .. pretrained.Notes],
+        });
+    }
+
     /// <summary>x₀, shape (d), and behind it the module's changing buffers and A and B of each adapter.</summary>
     /// <exception cref="InputException">The file does not fit the model, or an adapter could never learn.</exception>
-    public static float[] Create(Experiment experiment, Architecture architecture, PartLayout? parts)
+    private static float[] Create(Experiment experiment, Architecture architecture, PartLayout? parts, PretrainedTensors pretrained)
     {
         var model = architecture.Levels?.Model ?? architecture;
 
@@ -13,7 +29,7 @@ internal static class InitialParameters
         var read = model.Module is null && model.Task is null ? model : model with { Layout = model.Parameters, Buffers = [] };
         var own = experiment.Model.Init switch
         {
-            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, read),
+            { Path: { } path } => StoredParameters.Read(path, architecture.Layout, read, pretrained),
             { Word: "zeros" } => new float[model.Parameters.Dim],
             _ => Initialiser.KaimingUniform(model, new RandomKey(experiment.Seed)),
         };

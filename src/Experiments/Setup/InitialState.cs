@@ -120,16 +120,25 @@ internal sealed class InitialState(
     // With the module's names, and with buffers as raw elements. Null for a flat vector.
     private List<SafeTensor>? Tensors(string path)
     {
-        var tensors = SafeTensorsReader.IsOne(path) ? SafeTensorsReader.Read(path, IsBuffer)
+        // Buffers are recognised by name while they are read, so a prefix takes a second pass.
+        var tensors = ReadTensors(path, prefix: 0);
+        var prefix = PretrainedTensors.MeasurePrefix([.. tensors?.Select(tensor => tensor.Name) ?? []], layout);
+        if (prefix > 0)
+            tensors = ReadTensors(path, prefix);
+        return tensors?.Select(tensor => tensor with { Name = OwnName(tensor.Name[prefix..]) }).ToList();
+    }
+
+    private IReadOnlyList<SafeTensor>? ReadTensors(string path, int prefix)
+    {
+        return SafeTensorsReader.IsOne(path) ? SafeTensorsReader.Read(path, IsBuffer)
             : StateDictReader.IsOne(path) ? StateDictReader.Read(path, IsBuffer)
             : StoredParameters.NamedArrays(path, layout)?.Select(array => !IsBuffer(array.Name) ? array : array with
             {
                 Raw = new("F32", new(() => MemoryMarshal.AsBytes(array.Data.Span).ToArray())),
             }).ToArray();
-        return tensors?.Select(tensor => tensor with { Name = OwnName(tensor.Name) }).ToList();
-    }
 
-    private bool IsBuffer(string name) => _buffers.Contains(OwnName(name));
+        bool IsBuffer(string name) => name.Length >= prefix && _buffers.Contains(OwnName(name[prefix..]));
+    }
 
     private string OwnName(string name) =>
         _names[StoredParameters.WithoutWrappers(name)].ToArray() is [var only] ? only : name;

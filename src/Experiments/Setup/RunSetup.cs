@@ -96,8 +96,13 @@ public sealed record RunSetup
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
         .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
-        .. BookkeepingSetup.CollectNotes(this), .. AggregationNotes.Collect(this),
+        .. BookkeepingSetup.CollectNotes(this), .. AggregationNotes.Collect(this), .. GraphConversions,
     ];
+
+    /// <summary>The <see cref="Notes"/> on input files of other tools that had to be adapted.</summary>
+    internal IReadOnlyList<string> Conversions => [.. Data.Conversions, .. GraphConversions];
+
+    private IReadOnlyList<string> GraphConversions => Mixing?.Conversions ?? Problem.Graph?.Conversions ?? [];
 
     /// <summary>Why a GPU of this machine is not used.</summary>
     internal IReadOnlyList<string> DeviceNotes { get; init; } = [];

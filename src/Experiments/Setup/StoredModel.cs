@@ -24,6 +24,9 @@ internal sealed record StoredModel(string Path, ModelDescription Description, De
         }
     }
 
+    /// <summary>Prepares the comparison with the model that an experiment trains.</summary>
+    public StoredModelCheck CompareWith(ModelDescription current, Experiment experiment) => new(this, current, experiment);
+
     private static StoredModel Read(Experiment experiment, string path)
     {
         if (SafeTensorsReader.IsOne(path))

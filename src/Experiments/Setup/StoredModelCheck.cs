@@ -41,13 +41,13 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
 
     /// <summary>Compares the models. Call it after the parameters are read, which finds the differences in their number.</summary>
     /// <exception cref="InputException">The same parameters would define another function.</exception>
-    public void CheckModel()
+    public void CheckModel(bool hasNewHead)
     {
         if (Differing("model.kind") is null)
             CheckOptions();
         else
             NoteDifference("model.kind");
-        if (_trained.Shapes is { } shapes && shapes.Count == current.Shapes!.Count && !shapes.SequenceEqual(current.Shapes))
+        if (!hasNewHead && _trained.Shapes is { } shapes && shapes.Count == current.Shapes!.Count && !shapes.SequenceEqual(current.Shapes))
         {
             var (trained, now) = shapes.Zip(current.Shapes).First(pair => pair.First != pair.Second);
             Reject($"a tensor of the model had the shape {trained}, but now has {now}; start from a file or run of the same model.");

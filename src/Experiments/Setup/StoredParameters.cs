@@ -14,15 +14,13 @@ internal static class StoredParameters
     /// <param name="path">The file.</param>
     /// <param name="layout">The tensors of all parameters.</param>
     /// <param name="model">The model alone, whose tensors a problem with two levels extends.</param>
+    /// <param name="pretrained">Adapts named tensors to the model.</param>
     /// <returns>Flat parameters, all of them or those of the model, as the file has them.</returns>
     /// <exception cref="InputException">It is damaged, or has parameters of another model.</exception>
-    public static float[] Read(string path, ParameterLayout layout, Architecture model) =>
-        model.Module?.ReadParameters(path) is { } own ? Arrange(path, own, layout, model)
-        : SafeTensorsReader.IsOne(path) && model.Buffers.Count > 0 ? Arrange(path, SafeTensorsReader.Read(path, _ => false), layout, model)
-        : SafeTensorsReader.IsOne(path) ? Arrange(path, PlugInModule.ReadWithoutOthers(path), layout, model)
-        : StateDictReader.IsOne(path) ? Arrange(path, StateDictReader.Read(path), layout, model)
-        : NamedArrays(path, layout) is { } tensors ? Arrange(path, tensors, layout, model)
-        : ReadArray(path, layout.Dim, model.Parameters.Dim);
+    public static float[] Read(string path, ParameterLayout layout, Architecture model, PretrainedTensors pretrained) =>
+        ReadTensors(path, layout, model) is { } tensors
+            ? Arrange(path, pretrained.Adapt(tensors), layout, model)
+            : ReadArray(path, layout.Dim, model.Parameters.Dim);
 
     /// <summary>A and B of each adapter, where an NPZ archive brings them; else null.</summary>
     /// <param name="path">The file.</param>
@@ -40,6 +38,23 @@ internal static class StoredParameters
                 $"model.init: {path} has {values.Length} values in 'adapters', but model.parts.adapters needs {count}; "
                 + "use the same LoRA rank and weights, or remove the array.");
     }
+
+    // Null for a flat vector.
+    private static IReadOnlyList<SafeTensor>? ReadTensors(string path, ParameterLayout layout, Architecture model)
+    {
+        if (model.Module?.ReadParameters(path) is { } own)
+            return own;
+        if (SafeTensorsReader.IsOne(path))
+            return model.Buffers.Count > 0 ? SafeTensorsReader.Read(path, _ => false) : PlugInModule.ReadWithoutOthers(path);
+        return StateDictReader.IsOne(path) ? StateDictReader.Read(path) : NamedArrays(path, layout);
+    }
+
+    private static string SuggestRemedy(SafeTensor tensor, TensorSlot slot) => (slot.Name, tensor.Shape, slot.Shape) switch
+    {
+        ("conv1.weight", [64, _, 7, 7], [64, _, 3, 3]) => "for torchvision's ResNet-18, set stem: pooled in the model section",
+        ("conv1.weight", [64, _, 3, 3], [64, _, 7, 7]) => "for a ResNet-18 for small images, set stem: small in the model section",
+        _ => "give parameters of the same model",
+    };
 
     private static float[] Arrange(string path, IReadOnlyList<SafeTensor> tensors, ParameterLayout layout, Architecture model) => Arrange(
         path,
@@ -82,7 +97,7 @@ internal static class StoredParameters
             {
                 throw new InputException(
                     $"model.init: {path}: '{slot.Name}' has shape ({string.Join(", ", tensor.Shape)}), but the model's has "
-                    + $"({string.Join(", ", slot.Shape)}); give parameters of the same model.");
+                    + $"({string.Join(", ", slot.Shape)}); {SuggestRemedy(tensor, slot)}.");
             }
 
             if (tensor.IsInteger)
@@ -103,7 +118,8 @@ internal static class StoredParameters
     internal static SafeTensor[]? NamedArrays(string path, ParameterLayout layout)
     {
         using var npz = NpzReader.Open(path, FileFormat.Parameters);
-        return npz.Contains("params") || !npz.Names.Any(name => layout.Slots.Any(slot => slot.Name == WithoutWrappers(name)))
+        var prefix = PretrainedTensors.MeasurePrefix(npz.Names, layout);
+        return npz.Contains("params") || !npz.Names.Any(name => layout.Slots.Any(slot => slot.Name == WithoutWrappers(name[prefix..])))
             ? null
             : [.. from name in npz.Names
                   let array = npz.ReadAsSingle(name)

@@ -50,7 +50,7 @@ internal static class FedScaleTraces
 
     private static Dictionary<object, object?>[] Deal(string path, Population clients, Purpose purpose)
     {
-        if (PickleReader.Read(path) is not Dictionary<object, object?> { Count: > 0 } all)
+        if (PickleReader.Read(path) is not Dictionary<object, object?> { Count: > 0 } all || all.Keys.Any(key => key is not IConvertible))
             throw new InputException($"{path}: this is not a FedScale trace; expected a dictionary of clients.");
         var entries = all.OrderBy(pair => Convert.ToInt64(pair.Key, CultureInfo.InvariantCulture)).Select(pair => pair.Value).ToArray();
         var order = clients.Key.Stream(purpose).NextPermutation(entries.Length);
@@ -67,7 +67,7 @@ internal static class FedScaleTraces
     };
 
     private static double[] Numbers(string path, Dictionary<object, object?> entry, string name) =>
-        Value(path, entry, name) is List<object?> list
+        PickledArray.ListItems(Value(path, entry, name)) is { } list && list.All(value => value is null or IConvertible)
         ? [.. list.Select(value => Convert.ToDouble(value, CultureInfo.InvariantCulture))]
         : throw new InputException($"{path}: '{name}' of a client is not a list.");
 

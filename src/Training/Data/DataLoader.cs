@@ -16,7 +16,7 @@ public static class DataLoader
         var read = task.Recent?.Read(source, options, task) ?? source.Create(options, task);
         var data = DataSplit.HoldOut(read, options.NumberOrNull("test_fraction") ?? 0, task.Key, areNamed);
         data = DataSplit.Limit(data, options.IntegerOrNull("train_samples"), task.Key, areNamed);
-        var partition = Deal(source, options, task, data);
+        var partition = Deal(source, options, task, data, read.Samples.Count);
         var train = partition.Change(data.Samples);
         var (isRegression, test) = (task.Labels == LabelUse.Targets, data.Test);
         (train, test) = isRegression ? (train.AsTargets(), test?.AsTargets()) : (train, test);
@@ -26,7 +26,8 @@ public static class DataLoader
             ClassNames = isRegression ? null : data.ClassNames,
             Columns = data.Columns,
             AmbiguousColumns = read.AmbiguousColumns,
-            Notes = [.. data.Notes, .. NotesOf(source, options, read, spacing)],
+            Notes = [.. data.Notes, .. data.Conversions, .. partition.Conversions, .. NotesOf(source, options, read, spacing)],
+            Conversions = [.. data.Conversions, .. partition.Conversions],
             LossSpacing = spacing,
             JoinsClients = data.JoinsClients,
             IsText = data.IsText,
@@ -60,7 +61,7 @@ public static class DataLoader
     private static int SpacingOf(ClientPartition partition, Dataset train, int most) =>
         (int)Math.Max(1, (Math.Min(train.Count, partition.TotalSamples) + most - 1) / most);
 
-    private static ClientPartition Deal(Kind<SourceData, DataTask> source, OptionValues options, DataTask task, SourceData data)
+    private static ClientPartition Deal(Kind source, OptionValues options, DataTask task, SourceData data, int sourceSamples)
     {
         var (clients, path) = (options.IntegerOrNull("clients"), options.TextOrNull("path"));
         if (clients == 0)
@@ -79,6 +80,8 @@ public static class DataLoader
             Owners = data.Owners,
             Named = data.Clients,
             File = path,
+            SourceSamples = sourceSamples,
+            SourceRows = data.SourceRows,
         };
         return (task.Partition ?? IidPartition.Kind).Create(task.PartitionOptions, pool);
     }
@@ -157,7 +160,8 @@ internal static class DataSplit
     {
         var kept = Sorted(rows);
         var owners = source.Owners is { } all ? Array.ConvertAll(kept, row => all[row]) : null;
-        return source with { Samples = source.Samples.Subset(kept), Owners = owners };
+        var sourceRows = source.SourceRows is { } earlier ? Array.ConvertAll(kept, row => earlier[row]) : kept;
+        return source with { Samples = source.Samples.Subset(kept), Owners = owners, SourceRows = sourceRows };
     }
 
     private static int[] Sorted(int[] rows)

@@ -35,6 +35,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// <summary>Notes for the user on how the files were read, one line each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>The <see cref="Notes"/> on files of other tools that had to be adapted.</summary>
+    internal IReadOnlyList<string> Conversions { get; init; } = [];
+
     /// <summary>Whether the features are character indices rather than numeric values.</summary>
     internal bool IsText { get; init; }
 

@@ -27,6 +27,9 @@ public sealed class ClientPartition
     /// <summary>Whether several clients may hold the same sample.</summary>
     internal bool IsShared => _holdings.IsShared;
 
+    /// <summary>Notes on how the partition's file was adapted.</summary>
+    internal IReadOnlyList<string> Conversions { get; private init; } = [];
+
     /// <summary>SHA-256 of the assignment, in lower-case hexadecimal.</summary>
     public string Sha256 => _sha256.Value;
 
@@ -42,6 +45,15 @@ public sealed class ClientPartition
     /// </summary>
     internal static ClientPartition FromPairs((int Sample, int Client)[] pairs, int clients) =>
         new(new DealtHoldings(Array.ConvertAll(pairs, pair => pair.Client), clients, Array.ConvertAll(pairs, pair => pair.Sample)));
+
+    /// <summary>Like <see cref="FromPairs"/>, but the partition counts as shared only if a sample occurs twice.</summary>
+    internal static ClientPartition FromFile((int Sample, int Client)[] pairs, int clients, string note)
+    {
+        var samples = Array.ConvertAll(pairs, pair => pair.Sample);
+        var owners = Array.ConvertAll(pairs, pair => pair.Client);
+        var holdings = new DealtHoldings(owners, clients, samples) { IsShared = samples.Distinct().Count() < samples.Length };
+        return new(holdings) { Conversions = [note] };
+    }
 
     /// <summary>Like <see cref="FromOwners"/>, but requires every client to have at least one sample.</summary>
     /// <param name="owners">The client of each sample.</param>
@@ -142,7 +154,7 @@ internal sealed class DealtHoldings : IHoldings
 
     public long TotalSamples => _order.Length;
 
-    public bool IsShared { get; }
+    public bool IsShared { get; init; }
 
     public int Count(int client) => _offsets[client + 1] - _offsets[client];
 

@@ -1,16 +1,56 @@
 namespace Starling.Training.Partitioning;
 
-/// <summary>Reads a partition from array <c>client</c> of an NPZ file.</summary>
+/// <summary>Reads a partition as the client of each sample, or as the samples of each client.</summary>
 internal static class FilePartition
 {
     private const string ArrayName = "client";
+    private const int Unused = -1;
 
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "file",
-        "Reads the partition from an NPZ file.",
-        [Option.File("path", "An NPZ file whose array client gives the client of each training sample.", FileFormat.Partition)],
-        (o, pool) => Read(o.Text("path"), pool.Samples, pool.Wanted))
+        "Reads the partition from a file.",
+        [Option.File("path", "A file with the sample indices of each client, or the client of each sample.", FileFormat.Partition)],
+        (o, pool) => HasOwners(o.Text("path")) ? Read(o.Text("path"), pool.Samples, pool.Wanted) : ReadLists(o.Text("path"), pool))
     { Traits = [Trait.ClientCount.Provided] };
+
+    // Unless its arrays are numbered, an NPZ file gets the errors of the format with the array client.
+    private static bool HasOwners(string path)
+    {
+        if (!InputFile.Read(path, FileKind.IsZip) || StateDictReader.IsOne(path))
+            return false;
+        using var reader = NpzReader.Open(path, FileFormat.Partition);
+        return reader.Names.Count == 1 || !reader.Names.All(name => name is [.., >= '0' and <= '9']);
+    }
+
+    private static ClientPartition ReadLists(string path, Pool pool)
+    {
+        var lists = IndexLists.Read(path, pool.SourceSamples);
+        if (pool.Wanted is { } wanted && wanted != lists.Length)
+            throw new InputException($"data.clients: {path} contains {lists.Length} clients, not {wanted}; use {lists.Length}.");
+        var pairs = from list in lists.Index()
+                    from index in list.Item.Indices
+                    let sample = pool.SourceRows is { } rows ? Array.BinarySearch(rows, index) : index
+                    where sample >= 0
+                    select (sample, list.Index);
+        var remarks = "";
+        if (pool.SourceRows is not null)
+            remarks += " The samples that data.test_fraction or data.train_samples sets aside are removed from the lists.";
+        if (lists.Index().Any(list => list.Item.Name != $"{list.Index}"))
+            remarks += $" Clients are numbered from 0 in the order {Names.List([.. lists.Select(list => list.Name)], "clients")}.";
+        return Assign(path, [.. pairs.Order()], lists.Length, pool.Samples, remarks);
+    }
+
+    private static ClientPartition Assign(string path, (int Sample, int Client)[] pairs, int clients, int samples, string remarks = "")
+    {
+        var empty = Enumerable.Range(0, clients).Except(pairs.Select(pair => pair.Client)).FirstOrDefault(-1);
+        if (empty >= 0)
+            throw new InputException($"{path}: client {empty} has no training samples; every client needs at least one.{remarks}");
+        var uses = pairs.CountBy(pair => pair.Sample).ToArray();
+        var note = $"data.partition: {Path.GetFileName(path)} leaves {samples - uses.Length} of {samples} training samples unused";
+        if (uses.Length < pairs.Length)
+            note += $", and lists {uses.Count(sample => sample.Value > 1)} more than once";
+        return ClientPartition.FromFile(pairs, clients, $"{note}.{remarks}");
+    }
 
     // Where no number of clients is given, it is one more than the largest in the file.
     private static ClientPartition Read(string path, int samples, int? clients)
@@ -32,15 +72,18 @@ internal static class FilePartition
         var most = clients ?? samples;
         for (var i = 0; i < samples; i++)
         {
-            if (stored[i] < 0 || stored[i] >= most)
+            if (stored[i] < Unused || stored[i] >= most)
             {
                 throw new InputException(
                     $"{path}, array '{ArrayName}': sample {i} belongs to client {stored[i]}, but clients are numbered 0 to "
-                    + $"{most - 1}; change the file or data.clients.");
+                    + $"{most - 1}, and -1 marks an unused sample; change the file or data.clients.");
             }
         }
 
         var owners = Array.ConvertAll(stored, owner => (int)owner);
-        return ClientPartition.OfAll(owners, clients ?? (int)stored.Max() + 1, $"{path}, array '{ArrayName}'");
+        var count = clients ?? Math.Max(1, owners.Max() + 1);
+        if (owners.Contains(Unused))
+            return Assign(path, [.. owners.Index().Where(sample => sample.Item != Unused)], count, samples);
+        return ClientPartition.OfAll(owners, count, $"{path}, array '{ArrayName}'");
     }
 }

@@ -14,6 +14,12 @@ public sealed record Pool(int Samples, int[] Labels, int Classes, int? Wanted, R
     /// <summary>Number of clients that the source specifies.</summary>
     public int Named { get; init; }
 
+    /// <summary>The number of samples before <c>test_fraction</c> and <c>train_samples</c> set some aside.</summary>
+    internal int SourceSamples { get; init; } = Samples;
+
+    /// <summary>The position of each sample among those, ascending; null if none were set aside.</summary>
+    internal int[]? SourceRows { get; init; }
+
     /// <summary>The data file, for error messages, or null if there is none.</summary>
     public string? File { get; init; }
 

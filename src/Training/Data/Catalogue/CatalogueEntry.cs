@@ -27,6 +27,12 @@ public sealed record CatalogueEntry(
     /// <summary>Names, below the folder, of the same files unpacked; they serve as well.</summary>
     public IReadOnlyList<string> Unpacked { get; init; } = [];
 
+    /// <summary>The folders in which torchvision keeps the dataset, relative to its root. An empty name is the root itself.</summary>
+    internal IReadOnlyList<string> TorchvisionFolders { get; init; } = [];
+
+    /// <summary>Other sets of files that torchvision keeps. Each of them is sufficient.</summary>
+    internal IReadOnlyList<string[]> TorchvisionFiles { get; init; } = [];
+
     /// <summary>Bytes of all <see cref="Files"/>.</summary>
     public long Bytes => Files.Sum(file => file.Bytes);
 

@@ -1,11 +1,20 @@
 namespace Starling.Training.Data.Catalogue;
 
-/// <summary>The files of CIFAR-10 or CIFAR-100 in their binary versions.</summary>
+/// <summary>The files of CIFAR-10 or CIFAR-100 in their binary or Python version.</summary>
 /// <param name="Name">The archive that holds them.</param>
 /// <param name="Files">Their names in it and how many records they have: first the training samples, then the test samples.</param>
-/// <param name="LabelBytes">Bytes of labels in a record, of which the last counts.</param>
-internal sealed record CifarArchive(string Name, CifarPart[] Files, int LabelBytes)
+/// <param name="LabelBytes">Bytes of labels in a record, of which the last counts; null for the pickles of the Python version.</param>
+internal sealed record CifarArchive(string Name, CifarPart[] Files, int? LabelBytes)
 {
+    /// <summary>The Python version of a binary one.</summary>
+    public CifarArchive ToPython() =>
+        new(RenameForPython(Name), Array.ConvertAll(Files, file => file with { Name = RenameForPython(file.Name) }), LabelBytes: null);
+
+    private static string RenameForPython(string name) => name
+        .Replace("-binary", "-python", StringComparison.Ordinal)
+        .Replace("-bin/", "-py/", StringComparison.Ordinal)
+        .Replace(".bin", "", StringComparison.Ordinal);
+
     /// <summary>CIFAR-10.</summary>
     public static CifarArchive Ten { get; } = new(
         "cifar-10-binary.tar.gz",

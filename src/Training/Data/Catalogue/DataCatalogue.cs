@@ -55,6 +55,7 @@ public static class DataCatalogue
             (29_515, "a04f17134ac03560a47e3764e11b92fc97de4d1bfaf8ba1a3aa29af54cc90845"),
             (4_422_102, "346e55b948d973a97e58d2351dde16a484bd415d4595297633bb08f03db6a073"),
             (5_148, "67da17c76eaffca5446c3361aaab5c3cd6d1c2608764d35dfb1850b086bf8dd5")),
+        TorchvisionFolders = ["FashionMNIST/raw"],
         Unpacked = IdxNames,
     };
 
@@ -70,6 +71,7 @@ public static class DataCatalogue
             (28_881, "3552534a0a558bbed6aed32b30c495cca23d567ec52cac8be1a0730e8010255c"),
             (1_648_877, "8d422c7b0a1c1c79245a5bcf07fe86e33eeafee792b84584aec276f5a2dbc4e6"),
             (4_542, "f7ae60f92e00ec6debd23a6088c31dbd2371eca3ffa0defaefb259924204aec6")),
+        TorchvisionFolders = ["MNIST/raw"],
         Unpacked = IdxNames,
     };
 
@@ -89,6 +91,8 @@ public static class DataCatalogue
     {
         Files = [new(archive.Name, "https://www.cs.toronto.edu/~kriz/" + archive.Name, bytes, sha256)],
         Unpacked = [.. archive.Files.Select(file => file.Name)],
+        TorchvisionFolders = ["", name.ToUpperInvariant()],
+        TorchvisionFiles = [[archive.ToPython().Name], [.. archive.ToPython().Files.Select(file => file.Name)]],
     };
 
     private static CatalogueEntry Svhn() => new(
@@ -106,6 +110,7 @@ public static class DataCatalogue
                 "test_32x32.mat", "http://ufldl.stanford.edu/housenumbers/test_32x32.mat", 64_275_384,
                 "cdce80dfb2a2c4c6160906d0bd7c68ec5a99d7ca4831afa54f09182025b6a75b"),
         ],
+        TorchvisionFolders = ["", "SVHN"],
     };
 
     // Samples and classes are those of split balanced.
@@ -121,6 +126,8 @@ public static class DataCatalogue
                 "gzip.zip", "https://biometrics.nist.gov/cs_links/EMNIST/gzip.zip", 561_753_746,
                 "fb9bb67e33772a9cc0b895e4ecf36d2cf35be8b709693c3564cea2a019fcda8e"),
         ],
+        TorchvisionFolders = ["EMNIST/raw"],
+        TorchvisionFiles = [["emnist-balanced-train-images-idx3-ubyte"]],
     };
 
     private static RemoteFile[] IdxFiles(string url, params ReadOnlySpan<(long Bytes, string Sha256)> files)

@@ -21,7 +21,16 @@ public sealed class DataStore
 
     /// <summary>The folder that holds a data set, or null where none does. A set without files needs no folder and has none.</summary>
     /// <param name="entry">The data set.</param>
-    public string? Locate(CatalogueEntry entry) => entry.Files.Count == 0 ? null : _folders.For(entry.Name).FirstOrDefault(entry.IsIn);
+    public string? Locate(CatalogueEntry entry)
+    {
+        if (entry.Files.Count == 0)
+            return null;
+        string[] folders = [.. entry.TorchvisionFolders.Prepend(entry.Name).SelectMany(_folders.For)];
+        return Array.Find(folders, entry.IsIn) ?? Array.Find(folders, HasTorchvisionFiles);
+
+        bool HasTorchvisionFiles(string folder) =>
+            entry.TorchvisionFiles.Any(names => names.All(name => File.Exists(Path.Combine(folder, name))));
+    }
 
     /// <summary>The folder that holds a data set, downloaded if need be.</summary>
     /// <param name="entry">The data set; one that has files.</param>

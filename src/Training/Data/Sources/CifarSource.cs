@@ -2,7 +2,7 @@ using System.Formats.Tar;
 
 namespace Starling.Training.Data.Sources;
 
-/// <summary>The binary versions of CIFAR-10 and CIFAR-100, as the archive or unpacked, each pixel p ÷ 255 with p = 0 … 255.</summary>
+/// <summary>CIFAR-10 and CIFAR-100 in either version, as the archive or unpacked, each pixel p ÷ 255 with p = 0 … 255.</summary>
 internal sealed class CifarSource
 {
     private readonly CatalogueEntry _entry;
@@ -28,9 +28,14 @@ internal sealed class CifarSource
 
     private static SourceData Load(CatalogueEntry entry, CifarArchive archive, string folder)
     {
+        if (!entry.IsIn(folder))
+            archive = archive.ToPython();
         var source = new CifarSource(entry, archive);
         var packed = Path.Combine(folder, archive.Name);
-        if (File.Exists(packed))
+
+        // torchvision keeps both, and the extracted files are faster to read.
+        var isExtracted = archive.LabelBytes is null && archive.Files.All(file => File.Exists(Path.Combine(folder, file.Name)));
+        if (File.Exists(packed) && !isExtracted)
             InputFile.Read(packed, file => source.ReadArchive(packed, file));
         else
             source.ReadUnpacked(folder);
@@ -68,7 +73,10 @@ internal sealed class CifarSource
             if (part == name)
             {
                 var pixels = _pixels.AsSpan(first * CifarFile.Pixels, records * CifarFile.Pixels);
-                CifarFile.Read(where, content, _archive.LabelBytes, _entry.Classes, pixels, _labels.AsSpan(first, records));
+                if (_archive.LabelBytes is { } labelBytes)
+                    CifarFile.Read(where, content, labelBytes, _entry.Classes, pixels, _labels.AsSpan(first, records));
+                else
+                    CifarFile.ReadPickle(where, content, _entry.Classes, pixels, _labels.AsSpan(first, records));
                 return 1;
             }
 

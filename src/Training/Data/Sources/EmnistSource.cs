@@ -25,8 +25,11 @@ internal static class EmnistSource
                from content in (string[])["images-idx3", "labels-idx1"]
                select $"gzip/emnist-{split}-{part}-{content}-ubyte.gz",
         ];
-        var entry = DataCatalogue.Find("emnist") with { Unpacked = names };
+        var extracted = Array.ConvertAll(names, name => Path.GetFileNameWithoutExtension(name));
+        var entry = DataCatalogue.Find("emnist") with { Unpacked = names, TorchvisionFiles = [extracted] };
         var folder = store.Fetch(entry);
+        if (!entry.IsIn(folder))
+            names = extracted;
         var archive = Path.Combine(folder, entry.Files[0].Name);
         using var files = InputFolder.Open(File.Exists(archive) ? archive : folder);
         return names.Except(files.Files).FirstOrDefault() is { } missing

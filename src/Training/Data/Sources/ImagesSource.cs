@@ -5,6 +5,9 @@ internal static class ImagesSource
 {
     private const string Layout = "images must be in CLASS/, or in train/CLASS/ and test/CLASS/";
 
+    // The first that exists is the test set.
+    private static readonly string[] _heldOutSplits = ["test", "val", "valid", "validation"];
+
     public static Kind<SourceData, DataTask> Kind { get; } = new(
         "images",
         "PNG and JPEG images, with one directory per class.",
@@ -19,7 +22,8 @@ internal static class ImagesSource
         using var folder = InputFolder.Open(rules.Path, rules.LaterRules.IsStored);
         var root = RootOf(folder.Files);
         var parts = folder.Files.ToLookup(name => PartOf(folder, name, root));
-        string[] train = [.. parts[""], .. parts["train"]], test = [.. parts["test"]];
+        var heldOut = Array.FindAll(_heldOutSplits, parts.Contains);
+        string[] train = [.. parts[""], .. parts["train"]], test = [.. heldOut.Take(1).SelectMany(split => parts[split])];
         if (train.Length == 0)
             throw new InputException($"{rules.Path}: there are no training samples; {Layout}.");
         if (parts.Contains("") && parts.Count > 1)
@@ -31,10 +35,15 @@ internal static class ImagesSource
                 $"{folder.Where(unknown)}: train/ has no directory '{ClassOf(unknown)}'; rename or remove this test directory.");
         }
 
-        var pictures = new Pictures(folder.Files.Count, asStored: rules.LaterRules.IsStored);
+        var pictures = new Pictures(train.Length + test.Length, asStored: rules.LaterRules.IsStored);
         foreach (var name in train.Concat(test))
             pictures.Add(folder.Where(name), folder.ReadBytes(name));
-        return Labelling.Load(rules, Take(0, train), test.Length == 0 ? null : Take(train.Length, test));
+        return Labelling.Load(rules, Take(0, train), test.Length == 0 ? null : Take(train.Length, test)) with
+        {
+            Conversions = [.. heldOut.Where(split => split != "test").Select(split => split == heldOut[0]
+                ? $"data.path: {split}/ is the test set."
+                : $"data.path: {split}/ is not used, because {heldOut[0]}/ is the test set.")],
+        };
 
         StoredSamples Take(int first, string[] names)
         {
@@ -61,7 +70,8 @@ internal static class ImagesSource
     private static string PartOf(InputFolder folder, string name, int root) => name[root..].Split('/') switch
     {
         [_, _] => "",
-        [("train" or "test") and var part, _, _] => part,
+        [var part, _, _] when part == "train" || _heldOutSplits.Contains(part) => part,
+        [var part, _, _] => throw new InputException($"{folder.Where(name)}: {Layout}; rename or remove the directory {part}/."),
         _ => throw new InputException($"{folder.Where(name)}: {Layout}; move or remove this file."),
     };
 

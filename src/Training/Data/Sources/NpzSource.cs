@@ -13,6 +13,9 @@ public static class NpzSource
 
     private static SourceData Load(FileRules rules, string? partition)
     {
+        if (PflLibFolder.Load(rules) is { } partitioned)
+            return partitioned;
+
         // The partition's file may be this one.
         var alsoClient = partition is not null && Path.GetFullPath(partition) == Path.GetFullPath(rules.Path);
         var files = ClientFiles.Read(rules.Path, (path, file) =>

@@ -25,6 +25,12 @@ public sealed record SourceData(Dataset Samples, Dataset? Test = null, int[]? Ow
     /// <summary>Notes for the user on how the files were read.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>Further notes, on files of other tools that had to be adapted.</summary>
+    internal IReadOnlyList<string> Conversions { get; init; } = [];
+
+    /// <summary>The position that each sample had before some were set aside, ascending; null if none were.</summary>
+    internal int[]? SourceRows { get; init; }
+
     /// <summary>Whether the features are character indices rather than numeric values.</summary>
     internal bool IsText { get; init; }
 

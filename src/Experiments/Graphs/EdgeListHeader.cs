@@ -1,4 +1,4 @@
-namespace Starling.Experiments.Setup;
+namespace Starling.Experiments.Graphs;
 
 /// <summary>Finds the columns of an edge list by the names in its header, such as <c>source,target,time</c>.</summary>
 internal static partial class EdgeListHeader
@@ -38,6 +38,33 @@ internal static partial class EdgeListHeader
 
         return [.. Enumerable.Range(0, columns)];
     }
+
+    /// <summary>Like <see cref="FindColumns"/>, for a header that may have further columns. Returns null if it is ambiguous.</summary>
+    public static int[]? SelectColumns(string[] names, int columns)
+    {
+        var roles = Array.ConvertAll(names, FindRole);
+        int[] selected = [.. Enumerable.Range(0, names.Length)];
+        if (names.Length > columns)
+        {
+            var hasDirection = roles.Contains(Role.Sender) || roles.Contains(Role.Receiver);
+            Role[] endpoints = hasDirection ? [Role.Sender, Role.Receiver] : [Role.Node];
+            selected = Array.FindAll(selected, i => endpoints.Contains(roles[i]) || (columns == 3 && roles[i] == Role.Graph));
+        }
+
+        if (selected.Length == 0 && roles is [_, _, Role.Weight])
+            selected = [0, 1];
+        if (selected.Length != columns)
+            return null;
+        return AssignColumns(Array.ConvertAll(selected, i => roles[i]))?.Select(i => selected[i]).ToArray();
+    }
+
+    /// <summary>Whether at least two names are usual ones for the ends of an edge.</summary>
+    public static bool NamesEndpoints(string[] names) => names.Count(name => FindRole(name) is Role.Sender or Role.Receiver or Role.Node) > 1;
+
+    /// <summary>Whether a column numbers the graphs of a sequence. A single t may also be the target.</summary>
+    public static bool IsTime(string name) => name.Length > 1 && FindRoleOfWord(name.ToLowerInvariant()) == Role.Graph;
+
+    public static bool IsWeight(string name) => FindRole(name) == Role.Weight;
 
     private static List<string> ReadLeadingLines(TextReader text)
     {

@@ -1,0 +1,111 @@
+using System.Text.Json;
+
+namespace Starling.Files;
+
+/// <summary>The sample indices of a client, and its key or position in the file.</summary>
+internal sealed record IndexList(string Name, int[] Indices);
+
+/// <summary>Reads a partition that has a list of sample indices for each client, from JSON, a pickle, or a NumPy or PyTorch file.</summary>
+internal static class IndexLists
+{
+    private const int MaxBytes = 256 << 20, MaxIndices = 1 << 25;
+    private const string Remedy = "save a list of sample indices for each client, such as {\"0\": [0, 2], \"1\": [1, 3]} in JSON";
+
+    /// <summary>Returns at least one list. They are sorted by name, and a number at the end of a name counts by its value.</summary>
+    /// <param name="samples">The number of samples that the indices refer to.</param>
+    /// <exception cref="InputException">The file is damaged or too large, or holds anything else.</exception>
+    public static IndexList[] Read(string path, int samples)
+    {
+        var lists = new Dictionary<string, IndexList>();
+        var total = 0L;
+        foreach (var (name, value) in ReadEntries(path))
+        {
+            if (name is "train" or "test")
+                throw new InputException($"{path}: '{name}' is a split, not a client; {Remedy}.");
+            var items = ListItems(value) ?? throw new InputException($"{path}: the entry '{name}' is not a list; {Remedy}.");
+            int[] indices = [.. items.Take(MaxIndices + 1).Select(item => ToIndex(item, samples) ?? throw RejectItem(name, item))];
+            total += indices.Length;
+            if (total > MaxIndices)
+                throw new InputException($"{path}: the file has more than {MaxIndices} indices; use an NPZ file with the array client.");
+            if (!lists.TryAdd(name, new(name, indices)))
+                throw new InputException($"{path}: client '{name}' is listed twice; merge or rename its lists.");
+        }
+
+        if (lists.Count == 0)
+            throw new InputException($"{path}: the file lists no clients; {Remedy}.");
+        return [.. lists.Values.OrderBy(list => PadNumber(list.Name), StringComparer.Ordinal)];
+
+        InputException RejectItem(string name, object? item) => new(
+            $"{path}: client '{name}' has {(item is long or double ? $"the index {item}" : "an item that is not a number")}, but the "
+            + $"training set has the indices 0 to {samples - 1}; use the dataset that the partition was made for.");
+    }
+
+    private static string PadNumber(string name)
+    {
+        var start = name.AsSpan().LastIndexOfAnyExceptInRange('0', '9') + 1;
+        return $"{name[..start]}{name[start..].PadLeft(20, '0')} {name}";
+    }
+
+    private static int? ToIndex(object? item, int samples) => item switch
+    {
+        long index when index >= 0 && index < samples => (int)index,
+        double index when index >= 0 && index < samples && double.IsInteger(index) => (int)index,
+        _ => null,
+    };
+
+    private static IEnumerable<(string Name, object? Value)> ReadEntries(string path) => ReadContent(path) switch
+    {
+        Dictionary<object, object?> clients when clients.Keys.All(key => key is string or long) =>
+            clients.Select(client => ($"{client.Key}", client.Value)),
+        JsonElement { ValueKind: JsonValueKind.Object } clients =>
+            clients.EnumerateObject().Select(client => (client.Name, (object?)client.Value)),
+        var other => (ListItems(other) ?? []).Select((value, client) => ($"{client}", value)),
+    };
+
+    private static IEnumerable<object?>? ListItems(object? value) => value switch
+    {
+        JsonElement { ValueKind: JsonValueKind.Array } list =>
+            list.EnumerateArray().Select(item => item.ValueKind == JsonValueKind.Number ? item.GetDouble() : (object?)item),
+        NpyArray<long> { Shape: [_] } array => array.Data.Cast<object?>(),
+
+        // Tensors are read as float32, which is exact below 2^24.
+        SafeTensor { Shape: [_] } tensor when tensor.Data.ToArray() is var values && values.All(index => index < 1 << 24) =>
+            values.Select(index => (object?)(double)index),
+        _ => PickledArray.ListItems(value),
+    };
+
+    private static object? ReadContent(string path) => InputFile.Read(path, file =>
+    {
+        if (file.Length > MaxBytes)
+            throw new InputException($"{path}: the file exceeds {MaxBytes >> 20} MiB; use an NPZ file with the array client.");
+        if (FileKind.IsZip(file))
+            return StateDictReader.IsOne(path) ? StateDictReader.ReadValue(path) : ReadArrays(path);
+        return file.ReadByte() switch
+        {
+            0x80 or '(' or '}' or ']' => PickleReader.Read(path),
+            0x93 => NumPyPickle.ReadNpy(path, SharedFile.ReadAllBytes(path)) ?? throw new InputException(
+                $"{path}: this is not an NPZ archive but a single NPY array; save with numpy.savez(path, client=...), or {Remedy}."),
+            _ => ReadJson(path, file),
+        };
+    });
+
+    private static Dictionary<object, object?> ReadArrays(string path)
+    {
+        using var npz = NpzReader.Open(path, FileFormat.Partition);
+        return npz.Names.ToDictionary(name => (object)name, name => (object?)npz.ReadAsInt64(name));
+    }
+
+    private static JsonElement ReadJson(string path, Stream file)
+    {
+        file.Position = 0;
+        using var text = new StreamReader(file, leaveOpen: true);
+        try
+        {
+            return JsonSerializer.Deserialize<JsonElement>(text.ReadToEnd());
+        }
+        catch (JsonException e)
+        {
+            throw new InputException($"{path}:{e.LineNumber + 1}: this is not valid JSON, a pickle or an NPZ file; {Remedy}.");
+        }
+    }
+}
