@@ -123,6 +123,7 @@ public static class ExperimentFile
         if (root is not MapNode map)
             throw new InputException(faults.Messages);
         map = SearchedKey.Without(overrides.Aggregate(map, (node, set) => Overrides.Apply(node, set, faults)), faults);
+        map = WithClientsOfGraph(map, values, catalogue);
         var file = Read(WithOwnTraining(map, catalogue), values, faults, catalogue);
         var experiment = (Experiment)RecordBinder.Bind(typeof(Experiment), file) with
         {
@@ -136,6 +137,19 @@ public static class ExperimentFile
         if (experiment.SecureAggregation is not null && !file.Has("federation.min_clients"))
             experiment = experiment with { Federation = experiment.Federation with { MinClients = SecureAggregationSection.LeastClients } };
         return experiment.Name is null ? experiment with { Name = NameOf(path) } : experiment;
+    }
+
+    // Where data.clients is required but missing, a graph file supplies it, so that a sweep can cover graphs of different sizes.
+    private static MapNode WithClientsOfGraph(MapNode map, ValueReader values, Catalogue catalogue)
+    {
+        var source = catalogue.Sources.FirstOrDefault(kind => kind.Name == (map.Find("data", "source") as ScalarNode)?.Text);
+        if (source?.Options.Any(option => option is { Name: "clients", Required: true }) != true
+            || map.Find("data", "clients") is not (null or ScalarNode { IsNull: true })
+            || map.Find("topology", "kind") is not ScalarNode { Text: "edges" }
+            || map.Find("topology", "path") is not { } node
+            || values.Read(GraphFiles.Edges.Options[0], node, "topology.path") is not string path)
+            return map;
+        return Overrides.Put(map, ["data", "clients"], new ScalarNode(node.Place, $"{GraphFiles.CountNodes(path)}", Plain: true));
     }
 
     // For a model that trains by itself, a round is one step on all of a client's samples, and the learning rate is optional.

@@ -20,13 +20,18 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         }
 
         Setting[] settings = [.. SearchedKey.Product(varied).Select(values => new Setting(values))];
+        var unused = new UnusedKeys(settings, (path, setting) => ReadFirstCandidate(path, setting, search)).Find(request.Paths);
+        var loaded = new Dictionary<(string Path, Setting Own), PlannedArm>();
         var (arms, faults) = (new List<PlannedArm>(), new List<(string Text, string Path, Setting Setting)>());
         foreach (var (setting, path) in settings.SelectMany(_ => request.Paths, (setting, path) => (setting, path)))
         {
             cancellation.ThrowIfCancellationRequested();
             try
             {
-                arms.Add(LoadArm(path, setting, search));
+                var own = setting.Without(unused[path]);
+                if (!loaded.TryGetValue((path, own), out var arm))
+                    loaded[(path, own)] = arm = LoadArm(path, own, search);
+                arms.Add(arm with { Setting = setting, UnusedKeys = unused[path] });
             }
             catch (InputException e)
             {
@@ -57,22 +62,33 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
     {
         if (key.Unwrapped is not { } unwrapped)
             return key;
+        return request.Paths.Any(path => AcceptsValue(path, key)) ? key : unwrapped;
+    }
+
+    private bool AcceptsValue(string path, SearchedKey key)
+    {
         try
         {
-            _ = ExperimentFile.Load(request.Paths[0], [.. request.Sets, SearchedKey.Ignored, $"{key.Key}={key.Values[0]}"], catalogue);
-            return key;
+            _ = ExperimentFile.Load(path, [.. request.Sets, SearchedKey.Ignored, $"{key.Key}={key.Values[0]}"], catalogue);
+            return true;
         }
         catch (InputException e)
         {
-            return e.Faults.Any(fault => fault.StartsWith($"--set {key.Key}=", StringComparison.Ordinal)) ? unwrapped : key;
+            return !e.Faults.Any(fault => fault.StartsWith($"--set {key.Key}=", StringComparison.Ordinal));
         }
     }
+
+    private string[] ListSets(Setting setting) =>
+        [.. request.Sets, SearchedKey.Ignored, .. setting.Values.Select(value => $"{value.Key}={value.Value}")];
+
+    private Experiment? ReadFirstCandidate(string path, Setting setting, SearchedKey[] search) =>
+        ReadIfValid(path, [.. ListSets(setting), .. TunedIn(path, search).Select(key => $"{key.Key}={key.Values[0]}")]);
 
     private static SearchedKey[] TunedIn(string path, SearchedKey[] search) => [.. ExperimentFile.LoadSearch(path), .. search];
 
     private PlannedArm LoadArm(string path, Setting setting, SearchedKey[] search)
     {
-        string[] sets = [.. request.Sets, SearchedKey.Ignored, .. setting.Values.Select(value => $"{value.Key}={value.Value}")];
+        var sets = ListSets(setting);
         var values = SearchedKey.Combinations(TunedIn(path, search));
         var triesSeeds = values.DistinctBy(one => one.GetValueOrDefault("seed")).Count() > 1;
         CheckedFile[] files = [.. values.Select(one => LoadCandidate(path, sets, one, triesSeeds))];
@@ -80,7 +96,7 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         var arm = new PlannedArm(NameOf(path), Path.GetFileName(path), [.. candidates])
         {
             Setting = setting,
-            Untuned = values[0].Count > 0 ? Untuned(path, sets) : null,
+            Untuned = values[0].Count > 0 ? ReadIfValid(path, sets) : null,
         };
         ValidateRuns(arm, files);
         return arm;
@@ -89,7 +105,8 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
     private void ValidateRuns(PlannedArm arm, CheckedFile[] files)
     {
         var label = arm.Setting.Qualify(arm.File);
-        var before = former?.Arms.FirstOrDefault(one => one.Name == arm.Name && former.SettingOf(one) == arm.Setting);
+        var before = former?.Arms.FirstOrDefault(
+            one => one.Name == arm.Name && former.SettingOf(one).Without(one.UnusedKeys ?? []) == arm.Setting);
         var finished = before?.Runs.Count ?? 0;
 
         // Any candidate may be chosen, but most share their partitions and graphs.
@@ -111,8 +128,7 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         return file with { Experiment = file.Experiment with { Recent = _recent, KeepsPython = former is { TranslatesModules: false } } };
     }
 
-    // Null if the file is valid only with the tuned values.
-    private Experiment? Untuned(string path, string[] sets)
+    private Experiment? ReadIfValid(string path, string[] sets)
     {
         try
         {

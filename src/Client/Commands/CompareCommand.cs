@@ -85,14 +85,14 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetResult(_output) is { Implicit: false } && options != new ComparisonOptions())
             guard.Check("--out", table);
         var compared = await Task.Run(() => study.Compare(Path.GetFullPath(directories[0]), options), cancellation);
-        await ShowStudyAsync(parsed, compared, keepsTables: study.IsUncorrected && guard.InputAt(table) is not null);
+        await ShowStudyAsync(parsed, compared, keepsTables: study.HasEarlierTables && guard.InputAt(table) is not null);
 
         static string TableIn(string folder) => Path.Combine(folder, "table.csv");
     }
 
     // Among several directories, a study stands for its runs.
     private static IEnumerable<string> RunsIn(string directory) =>
-        StudyFile.Read(directory)?.ReadArms(Path.GetFullPath(directory)).SelectMany(arm => arm.Runs).Select(run => run.Folder)
+        StudyFile.Read(directory)?.ReadArms(Path.GetFullPath(directory)).SelectMany(arm => arm.Runs).Select(run => run.Folder).Distinct()
         ?? [directory];
 
     private async Task CompareSweepAsync(
@@ -125,7 +125,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
         var place = Directory.CreateDirectory(parsed.GetValue(_output)!).FullName;
         if (!keepsTables)
             Study.Write(table, place);
-        LoadRuns([.. table.Results.SelectMany(result => result.Arm.Runs).Select(run => run.Folder)], null)
+        LoadRuns([.. table.Results.SelectMany(result => result.Arm.Runs).Select(run => run.Folder).Distinct()], null)
             ?.WriteHtml(Path.Combine(place, "comparison.html"), () => ComparedArms.FromTable(table));
     }
 

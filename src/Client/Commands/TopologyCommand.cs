@@ -29,7 +29,7 @@ internal sealed class TopologyCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_json))
             JsonLines.Write(terminal, report);
         else
-            Tables.WriteNames(terminal, Rows(report).Concat(mixing.Conversions.Select(note => ("note", note))));
+            Tables.WriteNames(terminal, Rows(report).Concat(GraphFiles.ListNotes(mixing).Select(note => ("note", note))));
     }, cancellation));
 
     private static IEnumerable<(string Name, string Text)> Rows(TopologyReport report)

@@ -59,7 +59,8 @@ internal static partial class EdgeListHeader
     }
 
     /// <summary>Whether at least two names are usual ones for the ends of an edge.</summary>
-    public static bool NamesEndpoints(string[] names) => names.Count(name => FindRole(name) is Role.Sender or Role.Receiver or Role.Node) > 1;
+    public static bool NamesEndpoints(string[] names) =>
+        names.Count(name => FindRole(name) is Role.Sender or Role.Receiver or Role.Node) > 1;
 
     /// <summary>Whether a column numbers the graphs of a sequence. A single t may also be the target.</summary>
     public static bool IsTime(string name) => name.Length > 1 && FindRoleOfWord(name.ToLowerInvariant()) == Role.Graph;

@@ -119,7 +119,7 @@ internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
     {
         var further = row.Cells[_needed..];
         if (further.Length > 0 && (row.Dictionary != "" || (!further.All(IsNumber) && !row.Cells[.._needed].All(IsIndex))))
-            return $"node names may contain the separator; use another one, as in networkx.write_edgelist(…, delimiter=';'), or {AddHeader}";
+            return $"node names may contain the separator; use another, as in networkx.write_edgelist(…, delimiter=';'), or {AddHeader}";
         if (row.Cells.Length != first.Cells.Length)
             return $"line {first.Line} has {first.Cells.Length} cells, so this may be an adjacency list; write one edge per line";
         if (further.Length > 0 && (isSequence || further[0] == "0" || (row.Cells[0] == row.Cells[1] && IsIndex(further[0]))))

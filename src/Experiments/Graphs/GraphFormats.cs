@@ -38,7 +38,7 @@ internal static partial class GraphFormats
         else
             new GmlReader(text, graph).Read();
         if (graph.Edges.All(edge => edge.Source == edge.Target))
-            throw new InputException($"{path}: the file contains no edges; write one per line, as {EdgeListReader.DescribeRow(isSequence)}.");
+            throw new InputException($"{path}: the file contains no edges; each line needs {EdgeListReader.DescribeRow(isSequence)}.");
         return graph;
     }
 

@@ -39,6 +39,6 @@ internal static class PlainEdgeList
     {
         // NetworkX writes {} after an edge that has no attributes.
         var numbers = row.Cells is [.., "{}"] ? row.Values[..^1] : row.Values;
-        return numbers.Length == columns && Array.TrueForAll(numbers, value => value is >= 0 and <= int.MaxValue && double.IsInteger(value));
+        return numbers.Length == columns && numbers.All(value => value is >= 0 and <= int.MaxValue && double.IsInteger(value));
     }
 }

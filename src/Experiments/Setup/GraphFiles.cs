@@ -52,6 +52,13 @@ internal static class GraphFiles
         }
     }
 
+    /// <summary>Returns the notes on how a topology's file was read.</summary>
+    public static IReadOnlyList<string> ListNotes(MixingSchedule mixing) => mixing.Conversions;
+
+    /// <summary>Returns the number of nodes in a file of <see cref="Edges"/>.</summary>
+    /// <exception cref="InputException">The file cannot be read.</exception>
+    public static int CountNodes(string path) => GraphFormats.Read(path, isSequence: false).ListNodes().Length;
+
     private static MixingSchedule Naming(string path, Func<string, MixingSchedule> make)
     {
         try
@@ -97,7 +104,7 @@ internal static class GraphFiles
             if (source == target)
             {
                 throw new InputException(
-                    $"{path}:{line}: the edge connects node {source} to itself; remove it, because every node already mixes its own model.");
+                    $"{path}:{line}: the edge connects node {source} to itself; remove it, as every node already mixes its own model.");
             }
         }
 

@@ -41,7 +41,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
 
     /// <summary>Compares the models. Call it after the parameters are read, which finds the differences in their number.</summary>
     /// <exception cref="InputException">The same parameters would define another function.</exception>
-    public void CheckModel(bool hasNewHead)
+    public void CheckModel(bool hasNewHead = false)
     {
         if (Differing("model.kind") is null)
             CheckOptions();

@@ -20,6 +20,9 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>The values of the keys that a sweep varies. In a sweep, there is one arm of each name for every setting.</summary>
     public Setting Setting { get; init; } = Setting.None;
 
+    /// <summary>The varied keys that do not apply to it. It has the same runs for all their values.</summary>
+    public IReadOnlyList<string> UnusedKeys { get; init; } = [];
+
     /// <summary>The label distance, averaged over the runs that recorded it, or null.</summary>
     public double? LabelDistance => Runs.Average(run => run.Manifest.LabelDistance);
 

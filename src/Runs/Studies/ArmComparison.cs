@@ -231,6 +231,13 @@ internal sealed class ArmComparison
         .Where(point => Target is { } target && Measure.Reaches(point.Value, target))
         .Select(point => (double)point.Round).FirstOrDefault(double.PositiveInfinity);
 
+    private double FindSecondsToTarget(StudyRun run) =>
+        RoundsToTarget(run) is var round && double.IsFinite(round) && run.Spent(Budget.Seconds)[(int)round - 1] is { } seconds
+            ? seconds
+            : double.PositiveInfinity;
+
+    private static double FindMedian(double[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
+
     private ArmRow RowOf(Arm arm, PairedDifference? difference)
     {
         var runs = RunsOf(arm);
@@ -242,7 +249,9 @@ internal sealed class ArmComparison
             Obstacle = ObstacleOf(arm, Options.At, Cheapest),
             Measure = Measure,
             Reached = reached.Count(double.IsFinite),
-            RoundsToTarget = (reached[(reached.Length - 1) / 2] + reached[reached.Length / 2]) / 2,
+            RoundsToTarget = FindMedian(reached),
+            SecondsToTarget = FindMedian([.. runs.Select(FindSecondsToTarget).Order()]),
+            Seconds = Spent(arm, Budget.Seconds),
             Bytes = Spent(arm, Budget.Bytes),
             Gradients = Spent(arm, Budget.Gradients),
         };

@@ -23,12 +23,14 @@ internal static class ArmDifferences
     private static readonly string[] _selectors = ["kind", "name", "source"];
 
     /// <summary>The differences, in the order of the experiment file. An algorithm that is just the name of its arm is left out.</summary>
-    public static IReadOnlyList<ArmDifference> Find(IReadOnlyList<Arm> arms)
+    /// <param name="ignored">Keys and sections to leave out.</param>
+    public static IReadOnlyList<ArmDifference> Find(IReadOnlyList<Arm> arms, params string[] ignored)
     {
         IReadOnlyDictionary<string, string>[] experiments = [.. arms.Select(arm => arm.Keys)];
         return
         [
             .. Configuration.Differing(experiments).Where(key => key != "name" && !Configuration.IsIdle(key))
+                .Where(key => !ignored.Any(section => Configuration.IsIn(key, WithoutSelector(section))))
                 .GroupBy(key => SectionOf(key, experiments))
                 .Select(keys => new ArmDifference(keys.Key, [.. experiments.Select(experiment => ValueOf(keys.Key, keys, experiment))]))
                 .Where(difference => difference.Name != "algorithm" || !difference.Values.SequenceEqual(arms.Select(arm => arm.Name))),

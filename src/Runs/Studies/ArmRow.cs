@@ -26,6 +26,12 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     /// <summary>Median of the first evaluated round that reached the target. A miss counts as infinite.</summary>
     public required double RoundsToTarget { get; init; }
 
+    /// <summary>Median of the simulated seconds until the target. It is infinite for a miss, and without simulated time.</summary>
+    public double SecondsToTarget { get; init; } = double.PositiveInfinity;
+
+    /// <summary>Simulated seconds of a run, averaged over the seeds; null without simulated time.</summary>
+    public double? Seconds { get; init; }
+
     /// <summary>Encoded bytes of a run, averaged over the seeds; null if unknown.</summary>
     public required double? Bytes { get; init; }
 
@@ -44,6 +50,10 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     /// <summary>The interval of the difference, or null if there is none or it says nothing.</summary>
     public (double Low, double High)? ShownInterval =>
         Difference is { Low: { } low, High: { } high } && !HasTooFewSeeds(Difference) ? (low, high) : null;
+
+    /// <summary><see cref="ShownInterval"/> within the possible differences, for figures.</summary>
+    public (double Low, double High)? DrawnInterval =>
+        ShownInterval is var (low, high) ? (Measure.ClipDifference(low), Measure.ClipDifference(high)) : null;
 
     /// <summary>The verdict as people read it.</summary>
     public string Wording => Obstacle?.Reason ?? (Verdict == "open" ? WordingOf(Difference) : Verdict);

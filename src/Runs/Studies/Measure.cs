@@ -105,6 +105,25 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     public string? TargetError(double? target) => target is null || (target > 0 && target <= (IsShare ? 1 : double.MaxValue)) ? null
         : $"{target} is not a valid {Title}; use a number > 0{(IsShare ? " and <= 1" : "")}.";
 
+    /// <summary>Returns mean ± half-width, limited to the values that the metric can take. A user's metric has no known limits.</summary>
+    public (double Low, double High) ClipInterval(double mean, double halfWidth)
+    {
+        var (min, max) = Column switch
+        {
+            "r2" => (double.NegativeInfinity, 1),
+            "perplexity" => (1, double.PositiveInfinity),
+            _ when IsShare => (0, 1),
+
+            // The loss of a task or of a game can be negative.
+            _ when mean >= 0 && BuiltIn.Contains(this) => (0, double.PositiveInfinity),
+            _ => (double.NegativeInfinity, double.PositiveInfinity),
+        };
+        return (Math.Max(min, mean - halfWidth), Math.Min(max, mean + halfWidth));
+    }
+
+    /// <summary>Limits an end of the interval of a difference to the possible differences.</summary>
+    public double ClipDifference(double end) => IsShare && Column != "r2" ? Math.Clamp(end, -1, 1) : end;
+
     /// <summary>The best of some values.</summary>
     public double Best(IEnumerable<double> values) => IsMaximised ? values.Max() : values.Min();
 

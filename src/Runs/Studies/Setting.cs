@@ -32,6 +32,9 @@ internal sealed record Setting(IReadOnlyDictionary<string, string> Values)
     /// <summary>The name of an arm in this setting, such as "fedavg (alpha 0.1)".</summary>
     public string Qualify(string arm) => Values.Count == 0 ? arm : $"{arm} ({this})";
 
+    /// <summary>Returns the setting without some of its keys.</summary>
+    public Setting Without(IReadOnlyList<string> keys) => new(Values.Where(value => !keys.Contains(value.Key)).ToDictionary());
+
     public bool Equals(Setting? other) =>
         other?.Values.Count == Values.Count && Values.All(value => other.Values.GetValueOrDefault(value.Key) == value.Value);
 

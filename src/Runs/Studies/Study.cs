@@ -9,8 +9,14 @@ internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candid
     /// <summary>The experiment of the first candidate.</summary>
     public Experiment Experiment => Candidates[0].Experiment;
 
-    /// <summary>The values of the varied keys, which all its candidates have.</summary>
+    /// <summary>The values of the varied keys.</summary>
     public Setting Setting { get; init; } = Setting.None;
+
+    /// <inheritdoc cref="Arm.UnusedKeys"/>
+    public IReadOnlyList<string> UnusedKeys { get; init; } = [];
+
+    /// <summary>The part of <see cref="Setting"/> that applies to it.</summary>
+    public Setting OwnSetting => Setting.Without(UnusedKeys);
 
     /// <summary>The candidates that are different experiments.</summary>
     public IReadOnlyList<Candidate> Distinct { get; } = Search.Distinct(Candidates);
@@ -35,6 +41,9 @@ internal sealed class Study
     public const string TrialFolder = "tuning";
 
     private readonly IReadOnlyList<PlannedArm> _arms;
+
+    // One arm for each set of runs. An arm to which a varied key does not apply shares its runs between settings.
+    private readonly PlannedArm[] _executed;
     private readonly StudyFile _file;
     private readonly PlannedRun[] _trials;
     private readonly RunOne? _elsewhere;
@@ -53,6 +62,7 @@ internal sealed class Study
     public Study(string folder, IReadOnlyList<PlannedArm> arms, int seeds, RunOne? elsewhere = null, Measure? measure = null)
     {
         (Folder, _arms, _elsewhere, _measure) = (folder, arms, elsewhere, measure);
+        _executed = [.. arms.DistinctBy(arm => (arm.Name, arm.OwnSetting))];
         var former = StudyFile.Read(folder);
         _file = Plan(seeds, former);
         string[] faults = [.. StudyRules.ErrorsOf(arms, measure), .. former is null ? [] : StudyRules.ErrorsOf(_file, former, folder)];
@@ -61,12 +71,12 @@ internal sealed class Study
         Warnings = [.. arms.GroupBy(arm => arm.Setting).SelectMany(same => StudyRules.WarningsOf([.. same])).Distinct()];
         _trials =
         [
-            .. from arm in arms
+            .. from arm in _executed
                where arm.Distinct.Count > 1
                from one in arm.Distinct
-               select new PlannedRun(arm.Name, Search.Trial(one.Experiment, _file.Seeds[0])) { Setting = arm.Setting },
+               select new PlannedRun(arm.Name, Search.Trial(one.Experiment, _file.Seeds[0])) { Setting = arm.OwnSetting },
         ];
-        _runner = RunnerOf([.. arms.Select(arm => arm.Experiment)]);
+        _runner = RunnerOf([.. _executed.Select(arm => arm.Experiment)]);
         Rounds = _trials.Sum(run => (long)run.Experiment.Rounds) + _runner.Rounds;
     }
 
@@ -83,7 +93,7 @@ internal sealed class Study
     public Action<string>? Warn { get; init; }
 
     /// <summary>The number of runs, including tuning runs.</summary>
-    public int Runs => _trials.Length + (_arms.Count * _file.Seeds.Count);
+    public int Runs => _trials.Length + (_executed.Length * _file.Seeds.Count);
 
     /// <summary>The fraction of all rounds that are done, 0 to 1.</summary>
     public double Progress => Math.Min(1, (double)(_before.Done + _runner.RoundsDone) / Rounds);
@@ -99,7 +109,7 @@ internal sealed class Study
         var trials = _trials.Length == 0 ? "" : $"{Count(_trials.Length, "tuning run")}, then ";
         var settings = _file.Varied is null ? "" : $"{Count(_arms.DistinctBy(arm => arm.Setting).Count(), "setting")}, ";
         return $"{trials}{Count(_arms.DistinctBy(arm => arm.Name).Count(), "arm")}, {settings}{Count(_file.Seeds.Count, "seed")}: "
-            + $"{Count(_arms.Count * _file.Seeds.Count, "run")}, {_runner.Places} at a time";
+            + $"{Count(_executed.Length * _file.Seeds.Count, "run")}, {_runner.Places} at a time";
     }
 
     /// <summary>Executes the missing runs, then writes the table and the figure.</summary>
@@ -113,15 +123,17 @@ internal sealed class Study
         var found = await ChooseAsync(ended, cancellation);
         _runner = RunnerOf([.. found.Select(arm => arm.Best.Experiment)]);
         var folders = await _runner.RunAsync(run => ended(new(run, ++_done, IsTrial: false)), cancellation);
+        var indices = _executed.Index().ToDictionary(arm => (arm.Item.Name, arm.Item.OwnSetting), arm => arm.Index);
+        var bySeed = folders.Chunk(_executed.Length).ToArray();
         var file = _file with
         {
             Format = Math.Max(_file.Format, StudyFile.LastUncorrectedFormat),
             Arms =
             [
-                .. _file.Arms.Select((arm, i) => arm with
+                .. _file.Arms.Zip(_arms.Select(arm => indices[(arm.Name, arm.OwnSetting)]), (arm, i) => arm with
                 {
                     Search = found[i].Tuning,
-                    Runs = [.. _file.Seeds.Select((seed, j) => StudiedRun.FromDirectory(seed, folders[(j * _arms.Count) + i], Folder))],
+                    Runs = [.. _file.Seeds.Select((seed, j) => StudiedRun.FromDirectory(seed, bySeed[j][i], Folder))],
                 }),
             ],
         };
@@ -154,7 +166,7 @@ internal sealed class Study
         var isSweep = _arms[0].Setting != Setting.None;
         return new()
         {
-            Format = former?.Format ?? StudyFile.NewestFormat,
+            Format = former?.Format ?? (isSweep ? StudyFile.NewestFormat : StudyFile.FormatWithoutSweepTimes),
             TranslatesModules = former?.TranslatesModules ?? _arms[0].Experiment.Catalogue.Program?.Workers is not null,
             Baseline = _arms[0].Name,
             Measure = _measure?.Name,
@@ -166,6 +178,7 @@ internal sealed class Study
                 .. _arms.Select(arm => new StudyArm(arm.Name, arm.File, runs[(arm.Name, arm.Setting)].FirstOrDefault([]))
                 {
                     Setting = isSweep ? arm.Setting.Values : null,
+                    UnusedKeys = arm.UnusedKeys.Count > 0 ? arm.UnusedKeys : null,
                     Experiment = StudyRules.HashOf(arm),
                 }),
             ],
@@ -177,8 +190,8 @@ internal sealed class Study
         Folder,
         [
             .. from seed in _file.Seeds
-               from arm in _arms.Zip(experiments)
-               select new PlannedRun(arm.First.Name, arm.Second with { Seed = seed }) { Setting = arm.First.Setting },
+               from arm in _executed.Zip(experiments)
+               select new PlannedRun(arm.First.Name, arm.Second with { Seed = seed }) { Setting = arm.First.OwnSetting },
         ],
         _elsewhere)
     {
@@ -189,14 +202,14 @@ internal sealed class Study
         Action<StudyStep> ended, CancellationToken cancellation)
     {
         if (_trials.Length == 0)
-            return [.. _arms.Select(arm => (arm.Candidates[0], (TuningResult?)null))];
+            return [.. _executed.Select(arm => (arm.Candidates[0], (TuningResult?)null))];
         _runner = new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere);
         var folders = await _runner.RunAsync(run => ended(new(run, ++_done, IsTrial: true)), cancellation);
         _before = (_runner.Rounds, _runner.RoundsRun);
         var runs = new Queue<StudyRun>(folders.Select(StudyRun.Read));
         return
         [
-            .. _arms.Select(arm => arm.Distinct.Count == 1
+            .. _executed.Select(arm => arm.Distinct.Count == 1
                 ? (arm.Candidates[0], (TuningResult?)null)
                 : Search.Choose(arm, [.. arm.Distinct.Select(_ => runs.Dequeue())], _measure)),
         ];

@@ -14,10 +14,13 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
     private readonly bool _asFormat1 = results[0].Comparison.Options.AsFormat1;
     private readonly string[] _varied = [.. results[0].Arm.Setting.Values.Keys];
 
+    private bool HasTimes => _varied.Length > 0 && results[0].Comparison.Options.Format > StudyFile.FormatWithoutSweepTimes
+        && results.Any(result => result.Row.Seconds is not null);
+
     /// <summary>table.csv, with a row for each arm.</summary>
     public string Arms() => File(
         "seeds,diverged,measure,result,deviation,difference,low,high,level,verdict,target,reached,rounds_to_target,bytes,gradients"
-            + (_varied.Length > 0 ? $",{Recorded}" : ""),
+            + (_varied.Length > 0 ? $",{Recorded}" : "") + (HasTimes ? ",simulated_seconds,seconds_to_target" : ""),
         from result in results
         let row = result.Row
         select Line(result.Arm,
@@ -28,6 +31,7 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
             $"{row.Reached}", Number(double.IsFinite(row.RoundsToTarget) ? row.RoundsToTarget : null),
             Number(row.Bytes), Number(row.Gradients),
             .. _varied.Length > 0 ? [Number(result.Arm.LabelDistance), Number(result.Arm.SpectralGap)] : (string[])[],
+            .. HasTimes ? [Number(row.Seconds), Number(double.IsFinite(row.SecondsToTarget) ? row.SecondsToTarget : null)] : (string[])[],
         ]));
 
     /// <summary>runs.csv, with a row for each run and its result by each of the three definitions.</summary>

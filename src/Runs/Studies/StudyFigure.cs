@@ -30,12 +30,13 @@ internal static class StudyFigure
         // The steep start is cut off, so that late differences are visible.
         var last = curves.SelectMany(curve => curve).Max(point => point.X);
         var late = curves.SelectMany(curve => curve).Where(point => point.X > StudyRun.Late * last);
-        var y = FitValues(comparison, late.SelectMany(point => new[] { point.Mean - point.Deviation, point.Mean + point.Deviation }));
+        var y = FitValues(comparison, late.SelectMany(point => new[] { point.Low, point.High }));
         var plot = new Plot(frame, Axis.Fit(comparison.Options.At.ToQuantity(), [last], tight: true), y);
         var drawn = curves.Index().Where(curve => curve.Item.Length > 1);
         var bands = drawn.Select(curve => new Area(
-            [.. Points(curve.Item, 1), .. Points(curve.Item, -1).Reverse()], Palette.Colour(curve.Index), 0.13));
-        var lines = drawn.Select(curve => new Line(Palette.Curve(curve.Index, curve.Index), [.. Points(curve.Item, 0)]));
+            [.. Points(curve.Item, point => point.High), .. Points(curve.Item, point => point.Low).Reverse()],
+            Palette.Colour(curve.Index), 0.13));
+        var lines = drawn.Select(curve => new Line(Palette.Curve(curve.Index, curve.Index), [.. Points(curve.Item, point => point.Mean)]));
         var from = (1 - StudyRun.Late) * comparison.Most;
         Shape[] scored = comparison.Options.Result != RunResultKind.Quarter ? [] :
         [
@@ -44,8 +45,8 @@ internal static class StudyFigure
         ];
         return [.. plot.DrawYAxis(), .. plot.DrawXAxis(), .. scored, new Group([.. seeds > 1 ? bands : [], .. lines]) { Clip = frame }];
 
-        IEnumerable<Point> Points(MeanPoint[] curve, int deviations) =>
-            curve.Select(point => plot.At(point.X, point.Mean + (deviations * point.Deviation)));
+        IEnumerable<Point> Points(MeanPoint[] curve, Func<MeanPoint, double> value) =>
+            curve.Select(point => plot.At(point.X, value(point)));
     }
 
     // Uses the rounds that were evaluated with every seed.
@@ -59,7 +60,8 @@ internal static class StudyFigure
         [
             .. from round in rounds.Where((_, i) => i % step == 0 || i == rounds.Length - 1)
                let values = Array.ConvertAll(runs, run => run[round].Value)
-               select new MeanPoint(runs.Average(run => run[round].Spent), values.Average(), PairedDifference.DeviationOf(values)),
+               let band = comparison.Measure.ClipInterval(values.Average(), PairedDifference.DeviationOf(values))
+               select new MeanPoint(runs.Average(run => run[round].Spent), values.Average(), band.Low, band.High),
         ];
     }
 
@@ -83,7 +85,7 @@ internal static class StudyFigure
         {
             var (y, pen) = (plot.YAt(i + 0.5), Palette.Curve(i, i));
             shapes.AddRange(Legend.Entry(LegendLeft, y, names[i], pen with { Thickness = 1.6 }));
-            if (row.ShownInterval is var (low, high))
+            if (row.DrawnInterval is var (low, high))
                 shapes.AddRange(ErrorBar(plot.XAt(low), plot.XAt(high), y, new(pen.Colour, 1.2)));
             if (row.Difference is { Mean: var mean })
                 shapes.Add(new Dot(new(plot.XAt(mean), y), 2.6, pen.Colour));
@@ -97,7 +99,7 @@ internal static class StudyFigure
     // Long names leave a narrow panel, in which only every second or third tick from zero has a label.
     private static Axis DifferenceAxis(ArmComparison comparison, double width)
     {
-        var ends = comparison.Rows.SelectMany(row => new[] { row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High });
+        var ends = comparison.Rows.SelectMany(row => new[] { row.Difference?.Mean, row.DrawnInterval?.Low, row.DrawnInterval?.High });
         var axis = FitValues(comparison, [0, .. ends.OfType<double>()]);
         var (zero, step) = (axis.Ticks.Count(tick => tick.Value < 0), (int)Math.Ceiling(axis.Ticks.Count * TickWidth / width));
         var ticks = axis.Ticks.Select((tick, i) => tick with { Text = (i - zero) % step != 0 ? "" : (i > zero ? "+" : "") + tick.Text });
@@ -111,5 +113,5 @@ internal static class StudyFigure
     private static Line[] ErrorBar(double from, double to, double y, Pen pen) =>
         [new(pen, new(from, y), new(to, y)), new(pen, new(from, y - 3), new(from, y + 3)), new(pen, new(to, y - 3), new(to, y + 3))];
 
-    private readonly record struct MeanPoint(double X, double Mean, double Deviation);
+    private readonly record struct MeanPoint(double X, double Mean, double Low, double High);
 }

@@ -17,10 +17,15 @@ internal sealed record StudyFile
     public const double LaterLevel = 0.01;
 
     /// <summary>
-    /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
+    /// The version of new sweeps. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
     /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
     /// </summary>
-    public const int NewestFormat = 4;
+    public const int NewestFormat = 5;
+
+    /// <summary>
+    /// The last format in which the tables of a sweep have no times and are not fitted to the page. Studies that are not sweeps keep it.
+    /// </summary>
+    public const int FormatWithoutSweepTimes = 4;
 
     /// <summary>The last format whose runs use no correction. A study of an earlier format is completed in this one.</summary>
     public const int LastUncorrectedFormat = 3;
@@ -73,6 +78,10 @@ internal sealed record StudyFile
     /// <summary>Whether its runs, including those that have not started, keep the rules from before the corrections.</summary>
     [JsonIgnore]
     public bool IsUncorrected => Format <= LastUncorrectedFormat;
+
+    /// <summary>Whether its stored tables can differ from those that this version makes of the same runs.</summary>
+    [JsonIgnore]
+    public bool HasEarlierTables => IsUncorrected || (Varied is not null && Format <= FormatWithoutSweepTimes);
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>
@@ -150,7 +159,7 @@ internal sealed record StudyFile
     /// <summary>Says which rounds are no longer those of the study; a run that is gone is not among them.</summary>
     /// <param name="folder">The folder of the study.</param>
     public IEnumerable<string> ChangesIn(string folder) =>
-        from run in Arms.SelectMany(arm => arm.Runs)
+        from run in Arms.SelectMany(arm => arm.Runs).Distinct()
         let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
         where File.Exists(metrics) && StudiedRun.HashOf(metrics) != run.MetricsSha256
         select $"{metrics}: this file was changed after the study; delete its run directory and rerun the study command.";
@@ -161,7 +170,7 @@ internal sealed record StudyFile
     {
         var faults = ChangesIn(folder).ToList();
         faults.AddRange(
-            from run in Arms.SelectMany(arm => arm.Runs)
+            from run in Arms.SelectMany(arm => arm.Runs).Distinct()
             let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
             where !File.Exists(metrics)
             select $"{metrics}: this run of the study is missing; rerun the study command to recreate it.");
@@ -175,6 +184,7 @@ internal sealed record StudyFile
             {
                 Origin = OriginOf(arm),
                 Setting = SettingOf(arm),
+                UnusedKeys = arm.UnusedKeys ?? [],
             }),
         ];
     }
@@ -195,6 +205,10 @@ internal sealed record StudyArm(string Name, string File, IReadOnlyList<StudiedR
     /// <summary>The values of the varied keys, as YAML; null if the study is not a sweep.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Setting { get; init; }
+
+    /// <summary>The varied keys that do not apply to it, or null. It lists the same runs for all their values.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? UnusedKeys { get; init; }
 
     /// <summary>SHA-256 of all that the arm may run, but for the seed; null where an earlier version wrote the file.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -32,7 +32,7 @@ internal static class StudyPackage
         {
             foreach (var name in Results.Prepend(StudyFile.Name))
                 Add(zip, name, Path.Combine(folder, name));
-            foreach (var run in study.Arms.SelectMany(arm => arm.Runs))
+            foreach (var run in study.Arms.SelectMany(arm => arm.Runs).DistinctBy(run => run.Folder))
             {
                 var from = new RunFolder(Path.Combine(folder, run.Folder));
                 foreach (var path in new[] { from.Experiment, from.Manifest, from.Metrics })

@@ -14,7 +14,7 @@ internal static class StudyRules
            where same.Count() > 1
            select $"{same.First().File}: this file is listed more than once; remove {AllButOne([.. same])}.",
         .. from file in arms.GroupBy(arm => arm.Name)
-           from same in Duplicates(file.DistinctBy(arm => arm.Setting))
+           from same in Duplicates(file.DistinctBy(arm => arm.OwnSetting))
            select $"--vary: {string.Join(" and ", same.Select(arm => arm.Setting))} give the same experiment; remove {AllButOne(same)}.",
 
         // External clients name their metrics only when they report them.
@@ -79,7 +79,8 @@ internal static class StudyRules
         var settings = study.Arms.Select(study.SettingOf).ToHashSet();
         var hashes = study.Arms.Select(arm => arm.Experiment).ToHashSet();
         var removed = reported.GroupBy(former.SettingOf)
-            .Where(same => !settings.Contains(same.Key) && !same.Any(arm => hashes.Contains(arm.Experiment))).Select(same => same.Key);
+            .Where(same => !settings.Contains(same.Key) && !same.Any(arm => arm.UnusedKeys is null && hashes.Contains(arm.Experiment)))
+            .Select(same => same.Key);
         if (string.Join("; ", removed) is { Length: > 0 } values)
             yield return $"this sweep also has {values}, and values cannot be removed; list all values";
         else if (study.Arms.All(arm => arm.Name == former.Baseline) && former.Arms[0].Experiment != study.Arms[0].Experiment

@@ -153,7 +153,8 @@ internal sealed class StudyTable : IStudyTable
     private string Difference(ArmRow row) => row.Diverged > 0 ? Diverged(row)
         : row.Difference is null ? "" : _numbers.Signed(row.Difference, withInterval: !row.HasTooFewSeeds(row.Difference));
 
-    private static string Reached(ArmRow row) =>
+    /// <summary>The median rounds to the target, and how many runs reached it unless all did.</summary>
+    public static string Reached(ArmRow row) =>
         (double.IsFinite(row.RoundsToTarget) ? NumberFormat.Count(row.RoundsToTarget) : "–")
         + (row.Reached == row.Seeds ? "" : $" ({row.Reached}/{row.Seeds})");
 

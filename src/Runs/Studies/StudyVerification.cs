@@ -51,7 +51,8 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         var tableErrors = table is SweepTable sweep
             ? StoredResults.ErrorsIn(folder, sweep)
             : StoredResults.ErrorsIn(folder, table.Results[0].Comparison);
-        var all = (from arm in arms from run in arm.Runs select (Arm: arm.Setting.Qualify(arm.Name), Run: run)).ToArray();
+        var all = (from arm in arms from run in arm.Runs select (Arm: arm.Setting.Without(arm.UnusedKeys).Qualify(arm.Name), Run: run))
+            .DistinctBy(one => (one.Arm, one.Run.Folder)).ToArray();
         var count = Math.Min(most ?? all.Length, all.Length);
         var runs = Enumerable.Range(0, count).Select(i => all[(int)((long)i * all.Length / count)]).ToArray();
         var results = Repeat([.. runs.Select(run => run.Run)], catalogue, cancellation);

@@ -19,7 +19,7 @@ internal sealed class SweepComparison
             .Aggregate((some, others) => [.. some.Intersect(others)]);
         if (seeds.Count == 0)
             throw new InputException("These experiments have no seed in common, so they cannot be paired; run them with the same seeds.");
-        (Seeds, Excluded) = (seeds.Count, arms.Sum(arm => arm.Runs.Count - seeds.Count));
+        (Seeds, Excluded) = (seeds.Count, arms.DistinctBy(arm => arm.Runs).Sum(arm => arm.Runs.Count - seeds.Count));
         Settings = [.. arms.Select(arm => arm.Setting).Distinct()];
         string[] names = [.. arms.Select(arm => arm.Name).Distinct()];
         Baselines = names.Length > 1 ? names : [.. Settings.Select(NameOf)];
@@ -77,6 +77,10 @@ internal sealed class SweepComparison
     /// <summary>The probability of any false claim in the whole sweep.</summary>
     public double Level => Comparisons.Min(comparison => comparison.Level);
 
+    /// <summary>Whether the table and the figure show the simulated time, because it differs between arms or settings.</summary>
+    public bool ShowsTime => Comparisons[0].Options.Format > StudyFile.FormatWithoutSweepTimes
+        && Results.Select(result => result.Row.Seconds).OfType<double>().Distinct().Count() > 1;
+
     /// <summary>The recorded value that the figure must be plotted against, such as <see cref="Setting.SpectralGap"/>, or null.</summary>
     public string? Against { get; init; }
 
@@ -89,8 +93,14 @@ internal sealed class SweepComparison
 
     /// <summary>A recorded value in each of some settings. It is null where no arm has it, or where the arms differ in it.</summary>
     public double?[] Recorded(Setting[] settings, Func<Arm, double?> value) => Array.ConvertAll(settings, setting =>
-        Names.Select(name => ResultOf(name, setting) is { } result ? value(result.Arm) : null).OfType<double>().Distinct().ToArray()
-            is [var only] ? only : (double?)null);
+    {
+        var arms = Names.Where(name => !IsConstant(name)).Select(name => ResultOf(name, setting)?.Arm).OfType<Arm>();
+        return arms.Select(value).OfType<double>().Distinct().ToArray() is [var only] ? only : (double?)null;
+    });
+
+    /// <summary>Whether the first varied key does not apply to an arm, so that the figure shows it as a horizontal line.</summary>
+    public bool IsConstant(string name) =>
+        Results.First(result => result.Arm.Name == name).Arm.UnusedKeys.Contains(Settings[0].Values.Keys.First());
 
     private static string NameOf(Setting setting) => string.Join(", ", setting.Labels);
 

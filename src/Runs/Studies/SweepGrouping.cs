@@ -20,7 +20,7 @@ internal static partial class SweepGrouping
         var keys = ReadKeys(experiments);
         var differing = ArmDifferences.Find(experiments).Select(difference => difference.Name).Union(Configuration.Contrasting(keys))
             .Select(ArmDifferences.WithoutSelector).Where(key => SweepRules.ReasonAgainst(key) is null);
-        var recorded = _sections.Keys.Where(name => experiments.All(experiment => RecordedBy(experiment, name) is not null));
+        var recorded = _sections.Keys.Where(name => FindUnrecorded(experiments, name) is null);
         return differing.Except(TunedKeys(experiments)).Concat(recorded)
             .Where(axis => keys.Any(other => Configuration.Differ(_sections.GetValueOrDefault(axis, axis), keys[0], other)));
     }
@@ -46,10 +46,11 @@ internal static partial class SweepGrouping
                 "--vary: several experiments have the same arm and setting, and differ only in input files, tuned keys or the version "
                 + "of Starling; remove some.");
         var arms = experiments.Select((experiment, i) => experiment with { Name = names[i], Setting = settings[i] });
+        arms = varied.Aggregate(arms, (all, key) => RepeatWhereUnused([.. all], key));
         string[] order = [.. names.Distinct()];
         Arm[] sorted =
         [
-            .. arms.GroupBy(arm => arm.Setting).OrderBy(same => Setting.NumberOf(same.Key.Labels[0]) ?? same.Min(arm => arm.SpectralGap))
+            .. arms.GroupBy(arm => arm.Setting).OrderBy(same => Setting.NumberOf(same.Key.Labels[0]) ?? FindGap(same))
                 .ThenBy(same => Setting.NumberOf(same.Key.Labels[^1]))
                 .SelectMany(same => same.OrderBy(arm => Array.IndexOf(order, arm.Name))),
         ];
@@ -57,6 +58,31 @@ internal static partial class SweepGrouping
         {
             Against = _sections.ContainsKey(axes[0]) ? axes[0] : null,
         };
+    }
+
+    private static double? FindGap(IEnumerable<Arm> arms) => arms.Where(arm => arm.UnusedKeys.Count == 0).Min(arm => arm.SpectralGap);
+
+    // An arm without the key is paired with all its values, unless another arm has null as one of several values.
+    private static IEnumerable<Arm> RepeatWhereUnused(Arm[] arms, string key)
+    {
+        var users = arms.Where(arm => arm.Setting.Values[key] != Configuration.Unset).Select(arm => arm.Name).ToHashSet();
+        var byUse = arms.ToLookup(arm => users.Contains(arm.Name));
+        string[] values = [.. byUse[true].Select(arm => arm.Setting.Values[key]).Distinct()];
+        if (values.Length < 2 || values.Contains(Configuration.Unset))
+            return arms;
+        return byUse[true].Concat(byUse[false].SelectMany(_ => values, (arm, value) => arm with
+        {
+            Setting = new(new Dictionary<string, string>(arm.Setting.Values) { [key] = value }),
+            UnusedKeys = [.. arm.UnusedKeys, key],
+        }));
+    }
+
+    // A baseline with a server needs no spectral gap if there are several graphs to pair it with.
+    private static Arm? FindUnrecorded(IReadOnlyList<Arm> experiments, string name)
+    {
+        var allowsServer = name == Setting.SpectralGap
+            && experiments.Select(arm => arm.SpectralGap).OfType<double>().Distinct().Count() > 1;
+        return experiments.FirstOrDefault(arm => RecordedBy(arm, name) is null && (!allowsServer || arm.Keys.ContainsKey("topology.kind")));
     }
 
     // A resolved file has only the name of an input, so different files of one name get their version, as in inputs/edges.csv@1a2b3c4d.
@@ -82,14 +108,18 @@ internal static partial class SweepGrouping
     private static IEnumerable<string> TunedKeys(IReadOnlyList<Arm> arms) => arms.SelectMany(arm => arm.Origin?.TunedKeys ?? []).Distinct();
 
     // A recorded value stands for the one key of its section that differs, or else for the section.
-    private static string KeyOf(string axis, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) =>
-        ArmDifferences.WithoutSelector(!_sections.TryGetValue(axis, out var section) ? axis
-            : Configuration.Differing(experiments).Where(key => Configuration.IsIn(key, section)).ToArray() is [var only] ? only
-            : section);
+    private static string KeyOf(string axis, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments)
+    {
+        if (!_sections.TryGetValue(axis, out var section))
+            return ArmDifferences.WithoutSelector(axis);
+        var users = experiments.Where(keys => axis != Setting.SpectralGap || keys.ContainsKey("topology.kind"));
+        string[] differing = [.. Configuration.Differing([.. users]).Where(key => Configuration.IsIn(key, section))];
+        return differing is [var only] ? ArmDifferences.WithoutSelector(only) : section;
+    }
 
     private static string? ErrorOf(string axis, string key, IReadOnlyList<Arm> experiments)
     {
-        if (_sections.ContainsKey(axis) && experiments.FirstOrDefault(arm => RecordedBy(arm, axis) is null) is { } lacking)
+        if (_sections.ContainsKey(axis) && FindUnrecorded(experiments, axis) is { } lacking)
             return $"--vary {axis}: the manifest.json of {lacking.Name} does not record this value; use --vary {key}.";
         var keys = ReadKeys(experiments);
         return keys.Any(other => Configuration.Differ(key, keys[0], other)) ? null

@@ -7,7 +7,7 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
     private const int MaxListed = 4;
 
     /// <summary>All notes, one sentence each.</summary>
-    public IEnumerable<string> All() => [.. OfSettings(), .. Costs(), .. Doubts()];
+    public IEnumerable<string> All() => [.. DescribeUnusedKeys(), .. OfSettings(), .. Costs(), .. Doubts()];
 
     /// <summary>Explains the numbers.</summary>
     public string Caption()
@@ -29,6 +29,11 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
         };
     }
 
+    private IEnumerable<string> DescribeUnusedKeys() =>
+        from arm in sweep.Results.Select(result => result.Arm).DistinctBy(arm => arm.Name)
+        from key in arm.UnusedKeys
+        select $"{key} does not apply to {arm.Name}, so the same runs are paired with every value.";
+
     private IEnumerable<string> OfSettings() =>
         from comparison in sweep.Comparisons
         from note in NotesOn(comparison).Distinct()
@@ -38,10 +43,10 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
             : count > MaxListed ? $"In {count} of {sweep.Settings.Count} settings: {settings.Key}"
             : $"With {string.Join("; ", settings)}: {settings.Key}";
 
-    // The table has a row for each tuned key.
+    // The table has a row for each tuned key, and a note on each unused one.
     private IEnumerable<string> NotesOn(ArmComparison comparison) =>
     [
-        .. from difference in ArmDifferences.Find(comparison.Arms)
+        .. from difference in ArmDifferences.Find(comparison.Arms, [.. comparison.Arms.SelectMany(arm => arm.UnusedKeys)])
            where !comparison.Arms.Any(arm => arm.Origin?.TunedKeys.Contains(difference.Name) == true)
            select difference.Describe(comparison.Arms),
         .. from arm in comparison.Arms
@@ -55,7 +60,8 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
 
     private IEnumerable<string> Costs()
     {
-        foreach (var budget in new[] { Budget.Bytes, Budget.Gradients }.Where(_ => sweep.Comparisons[0].Options.At == Budget.Rounds))
+        Budget[] budgets = [Budget.Bytes, Budget.Gradients, Budget.Seconds];
+        foreach (var budget in budgets.Where(_ => sweep.Comparisons[0].Options.At == Budget.Rounds))
         {
             foreach (var arm in sweep.Results.GroupBy(result => result.Arm.Name))
             {
@@ -65,10 +71,11 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
                 var times = string.Join(" to ", new[] { ratios[0], ratios[^1] }.Select(ratio => NumberFormat.Number(ratio, 2)).Distinct());
                 var name = budget.ToString().ToLowerInvariant();
                 var who = sweep.Names.Count > 1 ? $"{arm.Key} uses" : "The other settings use";
-                yield return $"{who} {times} times the {name} of {sweep.BaselineTitle}; for equal cost, use `compare --at {name}`.";
+                var cost = budget == Budget.Seconds ? "simulated time" : name;
+                yield return $"{who} {times} times the {cost} of {sweep.BaselineTitle}; for equal cost, use `compare --at {name}`.";
             }
 
-            double? Cost(ArmResult? result) => budget == Budget.Bytes ? result?.Row.Bytes : result?.Row.Gradients;
+            double? Cost(ArmResult? result) => result?.Comparison.Spent(result.Arm, budget);
         }
     }
 

@@ -56,14 +56,8 @@ internal sealed class SweepTable : IStudyTable
     public string BodyOf(string extension) => extension switch
     {
         ".md" => string.Join("\n\n", Blocks.Select(MarkdownOf)),
-        ".tex" => $$"""
-            % \usepackage{booktabs}
-            \begin{tabular}{l{{new string('r', Columns)}}}
-            \toprule
-            {{string.Join("\n\\midrule\n", Blocks.Select(LatexOf))}}
-            \bottomrule
-            \end{tabular}
-            """,
+        ".tex" when Options.Format <= StudyFile.FormatWithoutSweepTimes => SweepLatex.Write(Blocks),
+        ".tex" => SweepLatex.Write(SweepLatex.FitToPage(Blocks)),
         _ => string.Join("\n\n", Blocks.SelectMany(TextOf)),
     };
 
@@ -80,7 +74,7 @@ internal sealed class SweepTable : IStudyTable
 
     public Drawing Figure() => new SweepFigure(Sweep).Draw();
 
-    private int Columns => Blocks.Max(block => block.Head[0].Cells.Count);
+    private ComparisonOptions Options => Sweep.Comparisons[0].Options;
 
     private IEnumerable<SweepRow> HeadOf(Setting[] settings) =>
     [
@@ -97,6 +91,9 @@ internal sealed class SweepTable : IStudyTable
             Sweep.Family == 0 || (name == Sweep.Baseline && Sweep.Names.Count > 1) ? null : Detail($"vs {Sweep.BaselineTitle}", Difference),
             Detail(OtherAccuracyTitle(Sweep.Measure), result =>
                 result.Comparison.OtherAccuracies(result.Arm) is { } others ? _numbers.Summary(others) : null),
+            Sweep.ShowsTime ? Detail("simulated time", result => FormatTime(result.Row.Seconds)) : null,
+            Options.Target is null ? null : Detail($"rounds to {_numbers.Target}", result => StudyTable.Reached(result.Row)),
+            Options.Target is null ? null : Detail($"time to {_numbers.Target}", result => FormatTime(result.Row.SecondsToTarget)),
             .. tuned.Select(key => Detail(key, result =>
                 result.Arm.Origin?.Tuning?.Chosen.GetValueOrDefault(key) is { } value ? Escapes.OneLine(value) : null)),
         ];
@@ -111,6 +108,8 @@ internal sealed class SweepTable : IStudyTable
     /// <summary>Names the results of <see cref="ArmComparison.OtherAccuracies"/>.</summary>
     public static string OtherAccuracyTitle(Measure measure) =>
         measure == Measure.NodeAccuracy ? "averaged model" : Measure.NodeAccuracy.Title;
+
+    private static string? FormatTime(double? seconds) => seconds < double.PositiveInfinity ? NumberFormat.Duration(seconds, 3) : null;
 
     private string Result(ArmResult? result) => result?.Row switch
     {
@@ -152,14 +151,5 @@ internal sealed class SweepTable : IStudyTable
             $"| {(row.IsDetail ? "&emsp;" : "")}{string.Join(" | ", row.Cells.Prepend(row.Name).Select(Escapes.Markdown))} |").ToList();
         lines.Insert(1, $"|---|{string.Concat(block.Head[0].Cells.Select(_ => "--:|"))}");
         return (block.Title == "" ? "" : $"**{Escapes.Markdown(block.Title)}**\n\n") + string.Join('\n', lines);
-    }
-
-    private string LatexOf(SweepBlock block)
-    {
-        string[] title = block.Title == "" ? [] : [$@"\multicolumn{{{Columns + 1}}}{{l}}{{\textbf{{{Escapes.Latex(block.Title)}}}}} \\"];
-        return string.Join('\n', [.. title, .. block.Head.Select(Line), @"\midrule", .. block.Rows.Select(Line)]);
-
-        static string Line(SweepRow row) =>
-            $@"{(row.IsDetail ? @"\quad " : "")}{string.Join(" & ", row.Cells.Prepend(row.Name).Select(Escapes.Latex))} \\";
     }
 }

@@ -63,6 +63,7 @@ public sealed class SweepCommandTests : IDisposable
     [InlineData("--vary local.steps=1,2 --tune local.steps=3,4", "local.steps is also tuned")]
     [InlineData("--vary rounds=1,2 --set rounds=3", "would replace --set rounds=3")]
     [InlineData("--vary algorithm.name=fedavg,moon", "one experiment file for each")]
+    [InlineData("--vary algorithm.mu=1,2", "not a key of scaffold")]
     [InlineData("--vary seed=1,2", "use --seeds")]
     [InlineData("--vary name=a,b", "does not affect the result")]
     [InlineData("--vary parallelism=1,2", "does not affect the result")]
@@ -115,6 +116,38 @@ public sealed class SweepCommandTests : IDisposable
         Assert.Matches("dfedavg clients 6 .*\n", await RunAsync("compare", _folder["sweep"], "--vary", "spectral_gap"));
         Assert.Contains("use one of data.clients, topology, spectral_gap.", (await Captured.RunAsync("compare", _folder["sweep"], "--vary", "rounds")).Error);
     }
+
+    [Theory]
+    [InlineData("fedprox, mu: 1", "algorithm.mu", "0.1,1", "0.1,2")]
+    [InlineData("dfedavg", "topology.kind", "ring,complete", "ring,exponential")]
+    public async Task ArmWithoutTheKey_RunsOncePerSeed_AndIsPairedWithEveryValue(string algorithm, string key, string values, string others)
+    {
+        var name = algorithm.Split(',')[0];
+        var file = _folder.Write($"{name}.yaml", $"{Experiment}\nalgorithm: {{ name: {algorithm} }}\n");
+        string[] command = ["run", Arm("fedavg"), file, "--seeds", "2", "--out", _folder["sweep"], "--vary"];
+
+        Assert.StartsWith("2 arms, 2 settings, 2 seeds: 6 runs", await RunAsync([.. command, $"{key}={values}"]));
+
+        Assert.Equal(6, Runs().Length);
+        Assert.Matches(@"\nfedavg +(\S+ ± \S+) +\1\n(.*\n)+.* does not apply to fedavg", Read("table.txt"));
+        Assert.StartsWith("identical: every round of 6 runs", await RunAsync("verify", _folder["sweep/study.zip"]));
+        Assert.StartsWith(Read("table.txt").Split("\n\n")[0], await RunAsync("compare", _folder["sweep"], "--vary", key));
+        Assert.Contains("values cannot be removed", (await Captured.RunAsync([.. command, $"{key}={others}"])).Error);
+    }
+
+    [Fact]
+    public async Task SweepOverSpeeds_ShowsTheTimes()
+    {
+        // A round has 2 steps of 16 samples.
+        var table = await SweepAsync("--set", "data.partition=null", "--set", "devices.kind=constant", "--vary", "devices.per_sample=10ms,20ms");
+
+        Assert.Matches("simulated time +1.28 s +2.56 s", table);
+        Assert.Matches("rounds to 1 % +1 +1\n +time to 1 % +0.32 s +0.64 s", await RunAsync("compare", _folder["sweep"], "--target", "0.01"));
+    }
+
+    [Fact]
+    public async Task SweepOfFormat4_VerifiesWithoutTimesAndWithItsWideTable() =>
+        Assert.StartsWith("identical", await RunAsync("verify", SourceTree.Path("tests/stored/be81f8dc-sweep/study.zip"), "--runs", "1"));
 
     [Fact]
     public async Task TuningAKeyOfTheProblem_SuggestsASweep()

@@ -23,9 +23,16 @@ public sealed class PickleReaderTests : IDisposable
     [NumPyFact]
     public void Objects_AreRefusedByName()
     {
-        Refusal.Says("numpy", () => Dump("np.float64(1)", 4));
+        Refusal.Says("numpy", () => Dump("np.load", 4));
         Refusal.Says("only numbers, strings, lists and dictionaries are supported", () => Dump("print", 2));
     }
+
+    [NumPyFact]
+    public void NumPyScalars_AreNumbers() =>
+        Assert.Equal([1.5, -2L, true], Assert.IsType<List<object?>>(Dump("[np.float32(1.5), np.int16(-2), np.bool_(1)]", 2)));
+
+    [Fact]
+    public void DeepNesting_IsRejected() => Refusal.Says("100 levels", () => PickleReader.Read(_folder.Write("x.pkl", new string('(', 200))));
 
     [Theory]
     [InlineData("")]

@@ -58,7 +58,7 @@ public sealed class PartitionErrorsTests : IDisposable
     [Theory]
     [InlineData(new long[] { 0, 1, 0 }, 2, "the shape is (3,), but it must be (4,)")]
     [InlineData(new long[] { 0, 1, 0, 2 }, 2, "sample 3 belongs to client 2, but clients are numbered 0 to 1")]
-    [InlineData(new long[] { 0, 1, 0, -1 }, 2, "belongs to client -1")]
+    [InlineData(new long[] { 0, 1, 0, -2 }, 2, "belongs to client -2")]
     [InlineData(new long[] { 0, 2, 0, 2 }, 3, "client 1 has no training samples")]
     public void WrongFile_IsRefused(long[] owners, int clients, string expected)
     {

@@ -25,13 +25,13 @@ internal static partial class PflLibFolder
             if (parts[false].Count() != 1 || parts[true].Count() > 1)
             {
                 throw new InputException(
-                    $"{rules.Path}: client {client.Key} has {string.Join(", ", client)}; it needs one file in train/, and at most one in test/.");
+                    $"{rules.Path}: client {client.Key} has {string.Join(", ", client)}; it needs one file in train/ and in test/.");
             }
 
             clients.Add(new(client.Key, parts[false].Single(), parts[true].SingleOrDefault()));
         }
 
-        return ClientFiles.Load(rules, clients) with { Conversions = ["data.path: the clients and their test samples are those of PFLlib."] };
+        return ClientFiles.Load(rules, clients) with { Conversions = ["data.path: the directory is read as a dataset of PFLlib."] };
     }
 
     private static object? ReadPickle(InputFolder folder, string name) => InputFile.Guard(folder.Where(name), () =>

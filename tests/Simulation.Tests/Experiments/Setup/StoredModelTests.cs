@@ -132,7 +132,7 @@ public sealed class StoredModelTests : IDisposable
         var stored = StoredModel.From(experiment with { Model = experiment.Model with { Init = new(null, _folder["ckpt.pt"]) } })!;
         var check = new StoredModelCheck(stored, ExperimentSetup.Load(experiment).Description!, experiment);
 
-        Assert.Contains("trained with model.heads: 2. With 4", Assert.Throws<InputException>(check.CheckModel).Message);
+        Assert.Contains("trained with model.heads: 2. With 4", Assert.Throws<InputException>(() => check.CheckModel()).Message);
     }
 
     [Theory]

@@ -128,6 +128,34 @@ public sealed class SweepComparisonTests : IDisposable
         Assert.StartsWith(name, Assert.Single(StoredResults.ErrorsIn(_folder.Path, table)));
     }
 
+    [Theory]
+    [InlineData("", 5)]
+    [InlineData("a rather long category ", 6)]
+    [InlineData("one_word_that_cannot_be_wrapped_", 20)]
+    public void EveryValue_HasItsOwnLabel(string prefix, int count)
+    {
+        string[] values = [.. Enumerable.Range(0, count).Select(i => i < 5 ? $"{prefix}{(int)Math.Pow(10, i) - 1}" : $"{prefix}{i + 10}")];
+        var table = new SweepTable(new([.. values.Select(value => Arm("a", value, [0.5]))], new()));
+
+        var columns = table.Figure().Shapes.OfType<Label>().GroupBy(label => label.X, label => label.Text).ToArray();
+
+        double[] x = [.. values.Select(value => columns.First(texts => texts.Contains("") != (count == 20) && $" {string.Join(' ', texts)} ".Contains($" {value} ")).Key)];
+        Assert.All(x.Zip(x.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, 20, 100));
+        Assert.All(table.BodyOf(".tex").Split('\n'), line => Assert.InRange(line.Length, 0, 100));
+    }
+
+    [Fact]
+    public void Intervals_StayWithinTheRangeOfAnAccuracy()
+    {
+        Arm[] arms = [Arm("a", "1", [0.01, 0.02, 0.6]), Arm("a", "2", [0.99, 0.98, 0.4])];
+
+        foreach (var figure in (Drawing[])[new SweepTable(new(arms, new())).Figure(), StudyFigure.Draw(new(arms, new()))])
+        {
+            string[] ticks = [.. figure.Shapes.OfType<Label>().Where(label => label is { Anchor: Anchor.End, X: < 50 }).Select(label => label.Text)];
+            Assert.Equal(("0", "100"), (ticks[0], ticks[^1]));
+        }
+    }
+
     [LatexFact]
     public void TheTable_CompilesWithPdflatex_AndTheFigureHasItsLabels()
     {

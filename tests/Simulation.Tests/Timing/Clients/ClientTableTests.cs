@@ -54,7 +54,7 @@ public sealed class ClientTableTests : IDisposable
     [Theory]
     [InlineData("0,1\n1,x\n", ":2: an edge must be two node IDs, such as '0,3', but this line is '1 x'.")]
     [InlineData("0,1\n1,0.5\n", ":2: an edge must be two node IDs")]
-    [InlineData("0 1 {'weight': 3.0}\n", ":1: an edge must be two node IDs")]
+    [InlineData("0 1 {'weight': 3.0}\n", "the file has 2 nodes, not 3")]
     [InlineData("0,1\n-1,0\n", ":2: an edge must be two node IDs")]
     [InlineData("#DIV/0!,1\n1,2\n2,0\n0,2\n", ":1: an edge must be two node IDs, such as '0,3', but this line is '#DIV/0! 1'.")]
     [InlineData("from,to\n", "the file contains no edges")]

@@ -194,6 +194,19 @@ public sealed class ImagesSourceTests : IDisposable
     }
 
     [Fact]
+    public void ValidationImages_AreTheTestSet_UnlessThereIsOne()
+    {
+        Write("train/a/1.png", Png(1, 1, 1, 1));
+        Write("train/b/1.png", Png(1, 1, 1, 2));
+        Write("val/b/1.png", Png(1, 1, 1, 255));
+        Assert.Equal([1f], Features(Load().Test!));
+
+        Write("test/a/1.png", Png(1, 1, 1, 0));
+        Assert.Equal([0f], Features(Load().Test!));
+        Assert.Contains("val/ is not used", string.Concat(Load().Notes));
+    }
+
+    [Fact]
     public void OtherLayouts_AreRefused()
     {
         Refusal.Says("nothing: there is no such file", () => Load(_folder["nothing"]));
