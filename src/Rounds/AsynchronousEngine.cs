@@ -11,16 +11,22 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
 {
     private readonly IAsynchronousExecutor _executor = executor;
     private readonly TimeSetup _time = setup.Time!;
-    private readonly ISchedule _schedule = setup.Time!.NewSchedule();
     private readonly Lazy<double[]> _shares = new(() => DrySchedule.Shares(setup));
 
     // By client: the bytes that it has received since the last aggregation.
     private readonly SortedDictionary<int, long> _received = [];
     private CancellationToken _cancellation;
 
-    public override ClientSchedule Schedule => new(_schedule.Now, _schedule.Totals, Setup.NeedsProbabilities ? ShareOf : null);
+    public override ClientSchedule Schedule => new(Events.Now, Events.Totals, Setup.NeedsProbabilities ? ShareOf : null)
+    {
+        Dispatched = (Events as OortSchedule)?.Dispatched.ToArray(),
+    };
 
     long? IScheduledWork.RealTime => _executor.Clock?.Now;
+
+    private ISchedule Events => field ??= Setup.Participation is Oort oort
+        ? new OortSchedule(_time, new(Setup, Workers, oort), Models)
+        : _time.NewSchedule();
 
     private ModelVersions Versions => _executor.Versions;
 
@@ -29,7 +35,7 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
         cancellation.ThrowIfCancellationRequested();
         (_cancellation, IsConsistent) = (cancellation, false);
         Aggregation? aggregation;
-        while ((aggregation = _schedule.Next(this)) is null)
+        while ((aggregation = Events.Next(this)) is null)
             await _executor.WaitForResults(round, cancellation);
 
         var updates = aggregation.Updates;
@@ -44,19 +50,19 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
         outcome = outcome.WithSchedule(aggregation, [.. _received.Select(download => (download.Key, download.Value))]);
         _received.Clear();
         IsConsistent = true;
-        return outcome;
+        return Events is OortSchedule ? outcome with { Scored = clients } : outcome;
     }
 
     public override void Save(CheckpointWriter to)
     {
         to.Write(Server!.Encode());
-        to.WriteBlock(_schedule.Save);
+        to.WriteBlock(Events.Save);
     }
 
     public override void Load(CheckpointReader from)
     {
         Server!.Load(from.ReadBuffer());
-        from.ReadBlock(block => _schedule.Load(block, this));
+        from.ReadBlock(block => Events.Load(block, this));
     }
 
     /// <summary>Encodes the length of the server state, that state, and the schedule.</summary>
@@ -68,7 +74,7 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
         {
             writer.Write(server.Length);
             writer.Write(server.Bytes);
-            _schedule.Save(writer);
+            Events.Save(writer);
         }
 
         server.Recycle();
@@ -81,8 +87,8 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
         Server!.Load(WireBuffer.Of(state.Bytes.Slice(sizeof(int), length).ToArray()));
         using var schedule = new BinaryReader(new MemoryStream(state.Bytes[(sizeof(int) + length)..].ToArray()));
         state.Recycle();
-        _schedule.Load(schedule, this);
-        _executor.Clock?.Offset = _schedule.Now!.Value;
+        Events.Load(schedule, this);
+        _executor.Clock?.Offset = Events.Now!.Value;
     }
 
     void IScheduledWork.Open(int version, int[] clients)

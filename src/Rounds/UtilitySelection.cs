@@ -12,10 +12,14 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
 
     private OortSelector Selector => field ??= new(oort, _samples, _durations);
 
-    // Real clients observe their losses while they train. Here they are computed first, before the server changes the model.
-    public override int[] Select(int round, IModels models)
+    public override int[] Select(int round, IModels models) =>
+        SelectAmong(round, models, [.. Enumerable.Range(0, _samples.Length)], overSelection: 1);
+
+    /// <summary>Like <see cref="Select"/>, with the arguments of <see cref="OortSelector.Select"/>.</summary>
+    public int[] SelectAmong(int round, IModels models, int[] present, double overSelection)
     {
-        var selected = Selector.Select();
+        // Real clients observe their losses while they train. Here they are computed first, before the server changes the model.
+        var selected = Selector.Select(present, overSelection);
         _pending = new double[selected.Length];
         ForEach(round, selected, models, (client, f, x) =>
         {
@@ -24,6 +28,16 @@ internal sealed class UtilitySelection(RunSetup setup, Workers workers, Oort oor
                 double.IsFinite(utility) ? utility : throw new DivergedException("loss", client, round, null);
         });
         return selected;
+    }
+
+    /// <summary>Ends a round that may have lost updates. Their clients get the mean utility of the others.</summary>
+    public void ReportArrivals(int[] selected, HashSet<int> arrived)
+    {
+        var mean = _pending.Where((_, place) => arrived.Contains(selected[place])).DefaultIfEmpty().Average();
+        double[] utilities = [.. selected.Select((client, place) => arrived.Contains(client) ? _pending[place] : mean)];
+        Rounds.Add(selected);
+        _reports.Add(utilities);
+        Selector.Report(selected, utilities);
     }
 
     public override RoundOutcome CompleteRound(int round, RoundOutcome outcome)

@@ -57,6 +57,12 @@ internal abstract class GuidedParticipation(Population population, int count) : 
         var kind = $"participation.kind: {v.Component.Kind!.Name}";
         v.Declare(Trait.CompleteRounds.Imposed.Or("use another participation kind"));
         v.Forbid($"{kind} waits for all participants, so no update is late; remove this key", "schedule.late", "schedule.staleness");
+        ValidateReports(v);
+    }
+
+    protected static void ValidateReports(Validation v)
+    {
+        var kind = $"participation.kind: {v.Component.Kind!.Name}";
         v.Forbid($"clients must report their loss at the exact model for {kind}; remove it", "compression.down");
         if (v.Get<string>("algorithm.weighting") == "inverse_probability")
             v.Reject("algorithm.weighting", $"{kind} has no known participation probabilities; use samples or uniform");

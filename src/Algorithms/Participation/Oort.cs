@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Participation;
 /// <param name="population">The clients.</param>
 /// <param name="options">The values of the options of <see cref="Kind"/>.</param>
 internal sealed class Oort(Population population, OptionValues options)
-    : GuidedParticipation(population, UniformParticipation.Count(options, population.Clients))
+    : GuidedParticipation(population, UniformParticipation.Count(options, population.Clients)), IParticipation
 {
     public static Kind<IParticipation, Population> Kind { get; } = new(
         "oort",
@@ -19,13 +19,33 @@ internal sealed class Oort(Population population, OptionValues options)
             Option.Count("pacer_rounds", 20, "Rounds W between adjustments of the percentile."),
         ],
         (o, population) => new Oort(population, o))
-    { Traits = [.. LossTraits, Trait.SampleLosses.Needed], Validate = ValidateRounds, SubmissionVersion = 5, IsMethod = true };
+    { Traits = [.. LossTraits, Trait.SampleLosses.Needed], Validate = Validate, SubmissionVersion = 5, IsMethod = true };
 
     public double Penalty { get; } = options.Number("penalty");
 
     public int Percentile { get; } = options.Integer("percentile");
 
     public int PacerRounds { get; } = options.Integer("pacer_rounds");
+
+    /// <summary>The uniform choice that stands in for the selection where nothing is trained.</summary>
+    public int[] Participants(int round, int[] present, double overSelection) =>
+        new UniformParticipation(Population.Key, Population.Clients, Count).Participants(round, present, overSelection);
+
+    private static void Validate(Validation v)
+    {
+        if (v.Get<string>("schedule.kind") is not (null or "rounds"))
+        {
+            ValidateRounds(v);
+            return;
+        }
+
+        if (v.IsSet("schedule.over_selection"))
+            v.Declare(Trait.FixedCount.Provided);
+        if (v.Get<string>("schedule.late") == "use")
+            v.Reject("schedule.late", "participation.kind: oort discards late updates; remove this key");
+        v.Forbid("participation.kind: oort discards late updates, so none is stale; remove this key", "schedule.staleness");
+        ValidateReports(v);
+    }
 }
 
 /// <summary>
@@ -51,10 +71,13 @@ internal sealed class OortSelector(Oort oort, int[] samples, long[] durations)
     public double UtilityOf(int client, double[] losses) => samples[client] * Math.Sqrt(losses.Average(loss => loss * loss));
 
     /// <summary>Returns the participants of the next round, in ascending order. The state does not change.</summary>
-    public int[] Select()
+    /// <param name="present">The available clients, in ascending order.</param>
+    /// <param name="overSelection">Multiplies the number of participants. At least 1.</param>
+    public int[] Select(int[] present, double overSelection)
     {
-        var (t, k) = (NextRound, oort.Count);
-        var clients = Enumerable.Range(0, samples.Length).ToLookup(client => _lastRounds[client] > 0);
+        var t = NextRound;
+        var k = Math.Min(present.Length, (int)Math.Ceiling((decimal)overSelection * oort.Count));
+        var clients = present.ToLookup(client => _lastRounds[client] > 0);
         var (seen, unseen) = (clients[true].ToArray(), clients[false].ToArray());
         var epsilon = Math.Max(0.2, 0.9 * PortableMath.Pow(0.95, t));
         var exploited = Math.Min(seen.Length, Math.Max((int)(k * (1 - epsilon)), k - unseen.Length));

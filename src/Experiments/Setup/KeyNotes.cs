@@ -66,7 +66,8 @@ internal static class KeyNotes
 
     /// <summary>The most updates that a round can have: how many clients toss a coin for it is not known beforehand.</summary>
     /// <param name="setup">The experiment, loaded.</param>
-    public static int MostUpdates(RunSetup setup) => setup.Experiment.Participation.Kind == "uniform"
+    public static int MostUpdates(RunSetup setup) => setup is { Experiment.Participation.Kind: "uniform" }
+        or { Participation: Oort, Time.TakesAll: false }
         ? (setup.Secure?.Drawn ?? setup.Participation).Participants(
             1, [.. Enumerable.Range(0, setup.Clients)], setup.Experiment.Schedule?.Options.NumberOrNull("over_selection") ?? 1).Length
         : setup.Clients;

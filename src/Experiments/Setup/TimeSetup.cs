@@ -70,16 +70,19 @@ public sealed class TimeSetup
     internal AvailableNodes? AvailableNodes { get; }
 
     /// <summary>Creates the schedule in its initial state.</summary>
-    public ISchedule NewSchedule() => NewSchedule(_task.Participation.Participants);
+    public ISchedule NewSchedule() => NewSchedule(_task.Participation);
 
     /// <summary>Creates the schedule of a run in its initial state.</summary>
     /// <param name="selected">Returns the participants of a round. It is used only if they depend on training.</param>
-    internal ISchedule NewSchedule(Func<int, int[]> selected) => _task.Participation switch
+    internal ISchedule NewSchedule(Func<int, int[]> selected) => NewSchedule(new Recorded(selected));
+
+    /// <summary>The same for a selection that may depend on which clients are available.</summary>
+    internal ISchedule NewSchedule(IParticipation selection) => _task.Participation switch
     {
         _ when AllReduce is not null => new AllReduceSchedule(Times!, AllReduce, _sites),
         _ when _problem?.Hierarchy is { } hierarchy => new HierarchySchedule(_task, hierarchy, _sites, _problem.ModelBytes),
         GuidedParticipation guided => new ReportingSchedule(
-            _kind.Create(_options, _task with { Participation = new Recorded(selected) }), Times!, guided),
+            _kind.Create(_options, _task with { Participation = selection }), Times!, guided),
         _ => _kind.Create(_options, _task),
     };
 

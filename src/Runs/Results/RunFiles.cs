@@ -73,7 +73,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             ClientsPerModel = ModelObservations.CountChoices(run),
         };
         var manifest = ManifestOf("complete", records, hash) with { Observations = [.. AllNotes, .. Observation.Collect(observed)] };
-        var timeline = Timeline.Create(setup, records.Count, run.Participants);
+        var timeline = Timeline.Create(setup, records.Count, run.ListDispatched);
         if (timeline is not null)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
         var views = RunViews.From(folder, run, timeline);
@@ -101,7 +101,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             pack(arrays);
             var rounds = Math.Min(records.Count, TimedRound.MostRounds);
             if (_begin.Rounds < rounds)
-                _begin = (rounds, Timeline.Create(setup, rounds, run.Participants));
+                _begin = (rounds, Timeline.Create(setup, rounds, run.ListDispatched));
             RunViews.From(arrays, run, _begin.Timeline).Write(folder);
         }
         finally

@@ -9,4 +9,8 @@ namespace Starling.Runs.Results;
 /// <param name="Schedule">What clients did in simulated time; null where there is none.</param>
 internal sealed record RunSoFar(
     RunSetup Setup, IModels Models, IReadOnlyList<RoundRecord> Records, ClientTotals Totals, Func<int, int[]> Participants,
-    ClientSchedule? Schedule);
+    ClientSchedule? Schedule)
+{
+    /// <summary>Returns the clients that a selection by loss chose in a round, including those whose updates did not arrive.</summary>
+    internal int[] ListDispatched(int round) => Schedule?.Dispatched?[round - 1] ?? Participants(round);
+}

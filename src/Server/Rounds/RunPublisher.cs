@@ -43,7 +43,7 @@ internal static class RunPublisher
             EventsFile.Write(folder, timings, records);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>().TakeLast(1));
         var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { Times = soFar.Schedule?.Times, IsRunning = true };
-        var timeline = Timeline.Create(setup, Math.Min(records.Count, TimedRound.MostRounds), soFar.Participants);
+        var timeline = Timeline.Create(setup, Math.Min(records.Count, TimedRound.MostRounds), soFar.ListDispatched);
         return new RunDetails(Observation.Collect(observed), RunViews.From(folder, soFar, timeline));
     });
 

@@ -54,6 +54,38 @@ public sealed class GuidedSelectionTests : IDisposable
     }
 
     [Fact]
+    public void Oort_WithOverSelection_EqualsALargerCount()
+    {
+        var larger = _runs.Run("fedavg", Oort, Devices, Network, "participation.count=3");
+
+        var run = _runs.Run("fedavg", Oort, Devices, Network, "schedule={ over_selection: 1.5, wait_for: 3 }");
+
+        Assert.Equal(larger.Records.Select(r => (r.StateHash, r.BytesUp, r.SimulatedSeconds)), run.Records.Select(r => (r.StateHash, r.BytesUp, r.SimulatedSeconds)));
+    }
+
+    [Fact]
+    public void Oort_WithAbsentClientsAndStragglers_Resumes_AndItsTimelineShowsTheRun()
+    {
+        string[] sets =
+            [Oort, Devices, Network, "rounds=14", "schedule={ over_selection: 1.5, wait_for: 2 }", "availability={ kind: on-off, on: 300ms, off: 200ms }"];
+
+        var run = _runs.Run("fedavg", sets);
+
+        var timeline = RunViews.Read(new(run.Directory))!.Timeline;
+        Assert.Equal((double)run.Records[timeline.Count - 1].SimulatedSeconds!, timeline[^1].End, 1e-9);
+        _runs.AssertResumes(7, "fedavg", sets);
+    }
+
+    [Fact]
+    public void Oort_SelectsOnlyAvailableClients()
+    {
+        var kind = Algorithms.Participation.Oort.Kind;
+        var oort = (Algorithms.Participation.Oort)kind.Create(kind.Values(("count", 3)), new(4, 9, new(1)));
+
+        Assert.Equal([1, 3], new OortSelector(oort, [9, 1, 9, 1], new long[4]).Select([1, 3], overSelection: 1));
+    }
+
+    [Fact]
     public void Oort_TakesGivenDurations_AndExploresFastClientsFirst()
     {
         var run = _runs.Run(
@@ -84,6 +116,6 @@ public sealed class GuidedSelectionTests : IDisposable
     [InlineData("use an integer from 3 to 6", "participation={ kind: power-of-choice, count: 3, candidates: 7 }")]
     [InlineData("participation.count: cannot sample 7 of 6", "participation={ kind: oort, count: 7 }")]
     [InlineData("algorithm.weighting: participation.kind: oort has no known", Oort, "algorithm.weighting=inverse_probability")]
-    [InlineData("schedule.late: participation.kind: oort waits for all", Oort, Devices, "schedule={ late: use }")]
+    [InlineData("schedule.late: participation.kind: oort discards late", Oort, Devices, "schedule={ late: use }")]
     public void BadInput_IsRejected(string error, params string[] sets) => Assert.Contains(error, Outcomes.Rejection("fedavg", sets));
 }
