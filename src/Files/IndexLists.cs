@@ -83,6 +83,9 @@ internal static class IndexLists
         return file.ReadByte() switch
         {
             0x80 or '(' or '}' or ']' => PickleReader.Read(path),
+
+            // Before protocol 2, a defaultdict begins with "ccollections".
+            'c' when file.ReadByte() == 'c' => PickleReader.Read(path),
             0x93 => NumPyPickle.ReadNpy(path, SharedFile.ReadAllBytes(path)) ?? throw new InputException(
                 $"{path}: this is not an NPZ archive but a single NPY array; save with numpy.savez(path, client=...), or {Remedy}."),
             _ => ReadJson(path, file),

@@ -20,6 +20,11 @@ internal static partial class EdgeListRows
     {
         var lines = CsvText.Read(graph.Path, text => ReadLines(text, graph));
         var separator = FindSeparator([.. lines.Where(line => !line.IsComment).Select(line => line.Cells[0])]);
+
+        // NetworkX also writes its separator before the attributes, so other punctuation belongs to names, as in Austin,TX.
+        if (lines.Find(line => !line.IsComment) is { Dictionary: not "", Cells: [[.., var last, ' ']] } && last != separator
+            && lines.TrueForAll(line => line.IsComment || line.Cells[0].Trim().Contains(' ')))
+            separator = ' ';
         var rows = lines.Select(line => line with { Cells = Split(line, line.IsComment ? FindSeparator(line.Cells) : separator) });
         return [.. rows.Where(row => row.Cells.Length > 0)];
     }

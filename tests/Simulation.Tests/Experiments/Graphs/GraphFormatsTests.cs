@@ -41,6 +41,7 @@ public sealed class GraphFormatsTests : IDisposable
     [InlineData(Gml)]
     [InlineData(GraphMl)]
     [InlineData("a b\nb c\nc d\nd a\na c")]
+    [InlineData("a,X b,X {}\nb,X c,Y {}\nc,Y d,X {}\nd,X a,X {}\na,X c,Y {}")]
     [InlineData("node1,node2\nnode2,node3\nnode3,node4\nnode4,node1\nnode1,node3")]
     [InlineData("\"a 1\"  b\nb c\nc d\nd \"a 1\"\n\"a 1\" c")]
     [InlineData("4\n0 1\n1 2\n2 3\n3 0\n0 2")]
