@@ -10,7 +10,7 @@ internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 15;
+    public const int Newest = 16;
 
     /// <summary>The <see cref="Version"/> of a submission whose built-in model is computed by Python workers.</summary>
     public const int VersionWithGraphWorkers = 12;
@@ -108,6 +108,8 @@ internal sealed partial record Submission(
             (algorithm == DFedSam.Entry && setup.Runtime.Settings is not { Attack: null, Aggregation: null }, 10),
             (algorithm == DFedSam.Entry && setup.Local is not { Optimizer: null, CountsSteps: false }, 10),
             (experiment.Model.Init.Word == ResNetModel.TorchvisionInit, 10),
+            (setup.Conversions.Count > 0, 16),
+            (experiment.Participation.Kind == "oort" && setup.Time is { TakesAll: false }, 16),
             (experiment.Model.Parts is not null && PlugInChecks.HasPythonAlgorithm(experiment), 15),
         ];
         var version = Math.Max(ExperimentFacts.Collect(experiment).SubmissionVersion, versions.Max(one => one.Applies ? one.Version : 1));

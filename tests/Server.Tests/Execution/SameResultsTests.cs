@@ -45,6 +45,16 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
     }
 
     [Fact]
+    public async Task OortWithStragglers_HasTheFilesOfOneProcess()
+    {
+        var yaml = Named("oort", rounds: 7) + "\nschedule: { over_selection: 1.5, wait_for: 2 }\navailability: { kind: on-off, on: 3s, off: 1s }";
+
+        await AssertSameFiles(shared.Silo, await shared.Silo.Begin(yaml), yaml);
+
+        Assert.Equal(16, Submission.VersionFor(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host)));
+    }
+
+    [Fact]
     public async Task NewTopologies_HaveTheFilesOfOneProcess_AcrossARestart()
     {
         var (log, ids) = (new CallLog { Drops = call => call.Result?.At.Round > 5 }, new List<string>());
