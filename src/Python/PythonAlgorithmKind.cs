@@ -23,7 +23,6 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
         TakesOptimizer = _names.CallsSolver,
         TakesOwnTraining = _names.CallsSolver && !_names.Members.Contains("gradient"),
         ComputesPersonalModels = _names.Personal is not null,
-        HasOnlyPersonalModels = _names is { Personal: not null, SendsModel: false },
         NeedsFixedTopology = _names.HasFixedGraph,
         BookkeepingOf = _ => _names.HasFixedGraph ? Bookkeeping.SumsMessages : Bookkeeping.None,
         IsPushSum = _names.IsPushSum,

@@ -189,9 +189,6 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether personal models are computed from the server and client states, as a Python algorithm does it.</summary>
     internal bool ComputesPersonalModels { get; init; }
 
-    /// <summary>Whether clients have personal models and never receive the global one, which therefore need not learn.</summary>
-    internal bool HasOnlyPersonalModels { get; init; }
-
     /// <summary>Whether a plug-in leaves whole rounds to the local solver, so that a task's own training loop can run them.</summary>
     internal bool TakesOwnTraining { get; init; }
 
