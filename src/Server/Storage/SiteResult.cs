@@ -1,4 +1,4 @@
-namespace Starling.Server.Common;
+namespace Starling.Server.Storage;
 
 /// <summary>An external client's evaluation of the model after a round.</summary>
 /// <param name="Samples">The number of its test samples, or 0 if it has no valid evaluation.</param>
