@@ -28,7 +28,7 @@ public sealed class PagePictureTests : IDisposable
         if (Environment.GetEnvironmentVariable("UPDATE_SNAPSHOTS") == "1")
             await DrawAsync();
 
-        string[] expected = ["list", "curves", "phone", "sweep", .. _views.SelectMany(view => new[] { $"{view.View}-light", $"{view.View}-dark" })];
+        string[] expected = ["list", "curves", "phone", "sites", "sweep", .. _views.SelectMany(view => new[] { $"{view.View}-light", $"{view.View}-dark" })];
         var pictures = new DirectoryInfo(Path.Combine(SourceTree.Root, "docs/page")).GetFiles("*.png");
         Assert.Equal(expected.Order(StringComparer.Ordinal), pictures.Select(picture => Path.GetFileNameWithoutExtension(picture.Name)).Order(StringComparer.Ordinal));
         Assert.All(pictures, picture => Assert.InRange(picture.Length, 1, MaxBytes));

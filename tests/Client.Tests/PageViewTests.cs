@@ -131,6 +131,9 @@ public sealed class PageViewTests : IDisposable
         await ChooseSeedsAsync(browser, "interval");
         var interval = (await ChartAsync(browser, "train_loss"))[^6..^3];
         Assert.Equal(12.7062 * Math.Abs(last[0] - last[1]) / 2, interval[2] - interval[0], 1e-4);
+        var accuracies = await ChartAsync(browser, "test_accuracy");
+        Assert.All(accuracies, accuracy => Assert.InRange(accuracy, 0, 1));
+        Assert.Contains(0, accuracies);
         await ChooseSeedsAsync(browser, "difference");
         await browser.EvaluateAsync("document.querySelectorAll('#charts details').forEach(table => table.open = true)");
         await browser.WaitAsync("document.querySelector('[data-chart=train_loss-difference] details data')");
@@ -224,7 +227,7 @@ public sealed class PageViewTests : IDisposable
     [BrowserFact]
     public async Task People_CanUseThePageWithoutSeeingOrPointing()
     {
-        await RunAsync("devices: { kind: constant, per_sample: 1ms }");
+        await RunAsync("devices: { kind: constant, per_sample: 1ms }\nparticipation: { kind: uniform, count: 3 }");
         await using var server = await PageServer.StartAsync(_folder["runs"], 0);
         await using var browser = await OpenAsync(server.Url);
         await browser.EvaluateAsync("document.querySelectorAll('details').forEach(table => table.open = true)");

@@ -16,14 +16,15 @@ internal static class PageFiles
     [
         "uPlot.iife.min.js", "text.js", "marks.js", "scales.js", "lines.js", "seeds.js", "experiments.js", "numbers.js", "chart.js",
         "drawing.js", "save.js", "legend.js", "curves.js", "sweep.js", "verdict.js", "heatmap.js", "clients.js", "graph.js",
-        "timeline.js", "traffic.js", "views.js",
+        "hierarchy.js", "timeline.js", "traffic.js", "views.js",
     ];
 
     /// <summary>The page.</summary>
     public static string Index => Join("index.html");
 
     /// <summary>Its scripts, one after another: a browser gets one file sooner than several.</summary>
-    public static string Script => Join(["link.js", "requests.js", .. _drawing, "filter.js", "list.js", "control.js", "runs.js"]);
+    public static string Script =>
+        Join(["link.js", "requests.js", .. _drawing, "filter.js", "list.js", "sites.js", "control.js", "runs.js"]);
 
     /// <summary>The scripts of report.html, each on a new line, in UTF-8: as text, their copies take a megabyte of every run.</summary>
     public static ReadOnlySpan<byte> ReportScript => Read(["link.js", .. _drawing, "report.js"]);

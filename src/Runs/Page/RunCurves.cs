@@ -197,7 +197,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
 {
     private static readonly HashSet<string> _shares =
     [
-        .. RequestedMetrics.Shares, SecurePattern.Cut.Name,
+        .. RequestedMetrics.Shares, SecurePattern.Cut.Name, "site_accuracy",
         .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
     ];
 

@@ -4,6 +4,8 @@
 const ATTENDANCE = { taken: "participants", staleness: "staleness of updates" };
 
 function participationView(run, { participation }, member) {
+  if (!participation.staleness && participation.measured.every(rate => rate === 1))
+    return `Every ${member} participated in every round.`;
   const place = element("div");
   const maps = { taken: participation.taken, staleness: participation.staleness };
   const show = kind => {

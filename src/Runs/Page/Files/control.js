@@ -26,7 +26,7 @@ function showActions(row, runs) {
     button.addEventListener("click", () => Promise.all(some.map(work)).then(() => "", fault => fault.message).then(text => said.textContent = text));
     return [button];
   }), said);
-  row.firstChild.append(place);
+  row.querySelector("label").after(place);
 }
 
 async function download(run) {

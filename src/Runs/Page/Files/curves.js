@@ -143,7 +143,8 @@ class Curves {
     return this.places.get(runs.length === 1 ? runs[0].id : runs[0].group);
   }
 
-  line({ id, place, label, runs, kind, groups }, { key, column: name = key }) {
+  line({ id, place, label, runs, kind, groups }, metric) {
+    const { key, column: name = key } = metric;
     const x = this.axis;
     if (groups) {
       const line = difference(groups, this.curves, name);
@@ -151,7 +152,8 @@ class Curves {
     }
 
     const columns = this.curves.get(runs[0].id);
-    const line = runs.length > 1 ? lineOfSeeds(runs, this.curves, key, x, kind)
+    const line = runs.length > 1
+      ? clipInterval(lineOfSeeds(runs, this.curves, key, x, kind), metric, runs.map(run => this.curves.get(run.id)))
       : { isThin: columns.step > 1, round: columns.round, x: columns[x], y: column(columns, key) };
     return { id, place, label, ...line, ...view.smooth ? { smoothed: smooth(line, view.smooth / 100) } : {} };
   }

@@ -31,15 +31,16 @@ function resultOf({ runs: [run], results }) {
   return `${shownResult(run, mean(results))} ± ${resultKind(run)?.isLoss ? Number(spread.toPrecision(2)) : (100 * spread).toFixed(2)}`;
 }
 
-// The result. If clients or nodes use other models than the global one, each accuracy gets a labelled line.
+// The result. If clients or nodes use other models than the global one, each accuracy gets a label.
 function labelResults(summary) {
   const runs = counted(summary.runs).filter(run => run.other_results);
   if (runs.length === 0)
     return resultOf(summary);
   const [{ measure, other_results: others }] = runs;
   const labels = { personal_accuracy: "personal", mean_node_accuracy: "nodes", test_accuracy: "mean_node_accuracy" in others ? "averaged" : "global" };
-  const lines = Object.keys(others).map(key => `${labels[key]} ${resultOf({ runs, results: runs.map(run => run.other_results[key]) })}`);
-  return [`${labels[measure]} ${resultOf(summary)}`, ...lines].join("\n");
+  const parts = Object.keys(others).map(key => `${labels[key]} ${exactShare(mean(runs.map(run => run.other_results[key])))}`);
+  // The main result comes last, where it lines up with those of the other rows.
+  return [...parts, `${labels[measure]} ${resultOf(summary)}`].join(" · ");
 }
 
 function statesOf(runs) {
@@ -205,7 +206,8 @@ class RunList {
       const box = element("input", "", { type: "checkbox" });
       const label = element("label", "", {}, box, element("span", "", {}, element("b"), element("small"), element("small", "", { class: "folder" })));
       row = element("tr", "", { "data-key": key, class: isSeed ? "seed" : "arm" },
-        element("th", "", { scope: "row" }, element("button", "", { type: "button", class: "opener" }), label), ...COLUMNS.slice(1).map(() => element("td")));
+        element("th", "", { scope: "row" }, element("button", "", { type: "button", class: "opener" }), element("div", "", {}, label)),
+        ...COLUMNS.slice(1).map(() => element("td")));
       this.rows.set(key, row);
     }
 
@@ -219,7 +221,7 @@ class RunList {
     opener.setAttribute("aria-label", `Seeds of ${runs[0].name}`);
     const [run] = runs;
     const what = run.state === "unreadable" || isSeed ? []
-      : [run.algorithm, ...differs, runs.length > 1 ? seeds(bySeed(runs).size) : `seed ${run.seed}`];
+      : [...differs, run.algorithm, runs.length > 1 ? seeds(bySeed(runs).size) : `seed ${run.seed}`];
     const submitters = new Set(runs.map(run => run.submitter).filter(Boolean));
     if (submitters.size > 0)
       what.push(`by ${[...submitters].join(", ")}`);
@@ -228,6 +230,7 @@ class RunList {
     write(row.querySelector("b"), isSeed ? `seed ${run.seed}` : run.name);
     write(row.querySelector("small"), [...what, ...run.message ? [run.message] : []].join(" · "));
     write(row.querySelector(".folder"), folder);
+    row.querySelector("label").title = [run.name, ...what, run.message, folder].filter(Boolean).join(" · ");
     texts.forEach((text, i) => write(row.cells[i + 1], text));
     row.cells[1].className = new Set(runs.map(run => run.state)).size === 1 ? run.state : "";
     this.actions(row, runs);

@@ -9,6 +9,7 @@ const USUAL = 10000; // milliseconds in which a server that has answered before 
 const [shown, status, signIn, older, compared] = ["shown", "status", "sign-in", "older", "compared"].map(id => document.getElementById(id));
 const list = new RunList(document.querySelector(".runs"), () => update(), showActions);
 const charts = new Curves(document.getElementById("curves"));
+const siteTable = new SiteTable(document.getElementById("sites"));
 const firstCurves = first.curves && takeCurves(first.curves).catch(tell);
 let isFetching = false; // curves are on their way
 let [total, listed] = [0, 500]; // how many runs there are, and how many of the newest are listed
@@ -121,7 +122,16 @@ async function painted() {
   await new Promise(wake => setTimeout(wake));
 }
 
+// A row has no room for the whole reason why a run has failed or is waiting.
+function showMessages() {
+  const messages = new Set(chosenRuns().filter(run => run.message).map(run => `${run.name}: ${run.message}`));
+  write(document.getElementById("messages"), [...messages].join("\n"));
+}
+
 async function update() {
+  showMessages();
+  const isServer = !document.getElementById("submit").hidden;
+  siteTable.setRuns(isServer ? chosenRuns() : []);
   await fetchCurves().catch(tell);
   // The choice may be another one by now.
   charts.draw(chosenRuns(), curves);

@@ -106,6 +106,18 @@ function lineOfSeeds(group, curves, key, axis, kind) {
   };
 }
 
+// With few seeds, a confidence interval can extend to values that the metric cannot have. The range of a user's own loss or
+// metric is unknown, so it counts as non-negative unless a run has a negative value.
+function clipInterval(line, kind, columns) {
+  const isShare = kind.mark === share;
+  const isNonNegative = columns.every(one => column(one, kind.key).every(value => value >= 0));
+  return {
+    ...line,
+    low: isNonNegative ? line.low.map(value => Math.max(0, value)) : line.low,
+    high: isShare ? line.high.map(value => Math.min(1, value)) : line.high,
+  };
+}
+
 // Seed by seed, what one group has more than the other; null where they have no seed in common.
 function difference([ours, theirs], curves, key) {
   const [one, other] = [bySeed(ours), bySeed(theirs)];

@@ -17,11 +17,12 @@ function trafficView(run, { traffic, parameters, is_decentralised: isDecentralis
       shape("rect", { class: "f0", width: 100 * (link.all - link.wasted) / most, height: 1 }),
       shape("rect", { class: "f1", x: 100 * (link.all - link.wasted) / most, width: 100 * link.wasted / most, height: 1 })),
   ]);
+  const legend = element("ul", "", { class: "key" },
+    ...["used", "wasted: late or lost"].map((part, i) => element("li", "", {}, element("i", "", { class: `b${i}` }), part)));
   const each = traffic.updates > 0 ? traffic.up / traffic.updates : 0;
   return [
-    ...bars,
-    element("ul", "", { class: "key" }, ...["used", "wasted: late or lost"].slice(0, isDecentralised ? 1 : 2)
-      .map((part, i) => element("li", "", {}, element("i", "", { class: `b${i}` }), part))),
+    // A single bar would have nothing to be compared with.
+    ...isDecentralised ? [element("p", `Total between neighbours: ${bytes(traffic.up)}.`)] : [...bars, legend],
     ...[["Up", traffic.up_by], ["Down", traffic.down_by]].slice(0, isDecentralised ? 1 : 2).filter(([, fields]) => fields?.length > 0).map(([name, fields]) =>
       element("p", `${isDecentralised ? "Messages" : name}: ${fields.map(field => `${bytes(field.bytes)} for ${field.name}`).join(", ")}.`)),
     element("p", `A ${isDecentralised ? "node" : "participant"} sent ${bytes(each)} per round on average; the ${count(parameters)} parameters take `

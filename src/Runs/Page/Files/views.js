@@ -22,6 +22,7 @@ function tilesOf(run, views, curves) {
     ...epsilon ? [[`ε ${epsilon}`, `with ${delta}`]] : [],
     ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],
     ...run.result !== null && measure ? [[measure.show(run.result), `${measure.title.toLowerCase()}, last quarter`], [measure.show(run.best), "best"]] : [],
+    ...Object.entries(run.other_results ?? {}).map(([key, value]) => [exactShare(value), `${key.replaceAll("_", " ")}, last quarter`]),
     ...staleness === undefined ? time : [],
     [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
   ];
@@ -55,7 +56,7 @@ function showRun(parent, run, { observations, views }, curves) {
 
   const lacking = all.filter(({ made }) => typeof made === "string");
   if (lacking.length > 0) {
-    parent.append(element("details", "", { class: "lacking" }, element("summary", `No data for ${lacking.map(({ title }) => title.toLowerCase()).join(", ")}`),
+    parent.append(element("details", "", { class: "lacking" }, element("summary", `Not shown: ${lacking.map(({ title }) => title.toLowerCase()).join(", ")}`),
       element("ul", "", {}, ...lacking.map(({ key, title, made }) => element("li", `${title}: ${made}`, { "data-view": key })))));
   }
 }
