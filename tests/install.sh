@@ -4,6 +4,7 @@
 # - Debian's packages, as root. Other users get the command to run.
 # - A second Python with the current PyTorch, from conda-forge, in .starling/python. That needs micromamba on the PATH, and is left out if
 #   STARLING_TEST_PYTHON names a Python. The benchmarks use it too.
+# - ESLint and the libraries of the Node.js client, with npm, in .starling/node. Debian's ESLint is too old for the dashboard's syntax.
 set -euo pipefail
 
 cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
@@ -21,6 +22,9 @@ debian_packages=(
   libopenblas0                                                          # makes Debian's NumPy and PyTorch fast
 )
 conda_packages=(python=3.12 pytorch-cpu torchvision transformers peft numpy pytest pip grpcio protobuf pyyaml cryptography mlflow-skinny scikit-learn cloudpickle)
+npm_packages=(eslint@9.39.1 @eslint/js@9.39.1 globals@17.15.1)
+# Other distributions of Node.js include npm, and conflict with Debian's package.
+command -v npm >/dev/null || debian_packages+=(nodejs npm)
 
 say() { echo "starling test: $*" >&2; }
 
@@ -71,5 +75,20 @@ create_current_python() {
   echo "${conda_packages[*]}" >"$environment/packages.txt"
 }
 
+install_npm_packages() {
+  local prefix=$PWD/.starling/node manifest=examples/clients/node/package.json wanted
+  command -v npm >/dev/null || return 0
+  wanted="${npm_packages[*]} $(<$manifest)"
+  [[ $(cat "$prefix/packages.txt" 2>/dev/null) != "$wanted" ]] || return 0
+  say "installing the packages of $manifest and ${npm_packages[*]} in .starling/node"
+  rm -rf "$prefix"
+  mkdir -p "$prefix"
+  cp $manifest "$prefix"
+  # With --prefix, npm would not find the machine's configuration.
+  (cd "$prefix" && quietly npm install --ignore-scripts --no-audit --no-fund "${npm_packages[@]}")
+  echo "$wanted" >"$prefix/packages.txt"
+}
+
 install_debian_packages
+install_npm_packages
 create_current_python

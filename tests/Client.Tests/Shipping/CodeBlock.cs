@@ -42,5 +42,6 @@ internal sealed record CodeBlock(string Page, int Line, string Language, string 
     public override string ToString() => $"{Page}:{Line}";
 
     private static IEnumerable<string> Below(string folder) => Directory.GetFiles(SourceTree.Path(folder), "*.md", SearchOption.AllDirectories)
+        .Where(path => !path.Contains("node_modules", StringComparison.Ordinal))
         .Select(path => Path.GetRelativePath(SourceTree.Root, path)).Order(StringComparer.Ordinal);
 }

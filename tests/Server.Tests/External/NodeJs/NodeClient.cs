@@ -1,0 +1,35 @@
+using System.Diagnostics;
+
+namespace Starling.Server.Tests.External.NodeJs;
+
+/// <summary>Runs the client of examples/clients/node with the libraries that tests/install.sh has installed.</summary>
+internal static class NodeClient
+{
+    /// <summary>Why the client cannot run here, or null.</summary>
+    public static string? Missing { get; } = Needs.Tool(
+        File.Exists(SourceTree.Path(".starling/node/packages.txt")), "The Node.js client's libraries are missing: run tests/install.sh");
+
+    /// <summary>Joins an experiment, and returns the exit code and everything that the client printed.</summary>
+    public static async Task<(int Code, string Output)> Join(Uri server, string id, int client, string data, params string[] options)
+    {
+        string[] arguments = ["join.js", "--server", $"{server}", "--experiment", id, "--client-id", $"{client}", "--data", data];
+        using var process = Process.Start(new ProcessStartInfo("node", [.. arguments, .. options])
+        {
+            WorkingDirectory = SourceTree.Path("examples/clients/node"),
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["NODE_PATH"] = SourceTree.Path(".starling/node/node_modules"), ["no_grpc_proxy"] = "127.0.0.1,localhost" },
+        })!;
+        var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await using var killing = timeout.Token.Register(process.Kill);
+        await process.WaitForExitAsync();
+        return (process.ExitCode, string.Concat(await output));
+    }
+}
+
+/// <summary>A test that needs the Node.js client.</summary>
+public sealed class NodeFactAttribute() : ToolFactAttribute(NodeClient.Missing);
+
+/// <summary>A test with data that needs the Node.js client.</summary>
+public sealed class NodeTheoryAttribute() : ToolTheoryAttribute(NodeClient.Missing);
