@@ -26,7 +26,9 @@ internal sealed class OortSchedule : ISchedule, IParticipation
 
     public Aggregation? Next(IScheduledWork work)
     {
-        var aggregation = _rounds.Next(work)!;
+        // On a server, the schedule may have to wait for the length of an update.
+        if (_rounds.Next(work) is not { } aggregation)
+            return null;
         _selection.ReportArrivals(_selected, [.. aggregation.Updates.Select(update => update.Client)]);
         return aggregation;
     }
