@@ -11,7 +11,8 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
 {
     private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [ModuleKeys.Semantics]);
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
-    private readonly PythonDefinition[] _algorithms = Read(content, "algorithms", typeof(AlgorithmSection), [PythonAlgorithmKind.Weighting]);
+    private readonly PythonDefinition[] _algorithms =
+        Read(content, "algorithms", typeof(AlgorithmSection), [PythonAlgorithmKind.Weighting]);
     private readonly PythonDefinition[] _gossip = Read(content, "gossip", typeof(AlgorithmSection), []);
     private readonly PythonDefinition[] _topologies = Read(content, "topologies", typeof(KindSection), []);
     private readonly PythonDefinition[] _compressors = Read(content, "compressors", typeof(CompressorSection), []);
