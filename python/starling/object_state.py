@@ -125,7 +125,7 @@ def _describe(value: Any) -> bytes:
     if isinstance(value, (dict, list, tuple, set, deque)):
         return b"[%d]" % len(value)
     if isinstance(value, np.ndarray) and not value.dtype.hasobject:
-        elements = np.asarray(value).reshape(-1) if value.flags.c_contiguous else value.flat
+        elements: Any = np.asarray(value).reshape(-1) if value.flags.c_contiguous else value.flat
         return bytes(elements[::value.size // _ELEMENTS | 1].tobytes())
     if is_torch(value, "Tensor"):
         torch = sys.modules["torch"]
