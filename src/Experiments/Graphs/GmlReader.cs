@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 
 namespace Starling.Experiments.Graphs;
@@ -5,6 +6,8 @@ namespace Starling.Experiments.Graphs;
 /// <summary>Reads GML, which consists of keys whose values are numbers, strings, or lists of further keys in brackets.</summary>
 internal sealed class GmlReader(string text, ParsedGraph graph)
 {
+    private static readonly SearchValues<char> _wordEnds = SearchValues.Create(" \t\r\n[]\"");
+
     private int _position;
     private int _line = 1;
     private bool _hasGraph;
@@ -88,7 +91,7 @@ internal sealed class GmlReader(string text, ParsedGraph graph)
             '[' or ']' => 1,
             '"' when rest[1..].IndexOf('"') is >= 0 and var end => end + 2,
             '"' => throw graph.CreateError(_line, "the string has no closing quote; add it"),
-            _ => rest.IndexOfAny(" \t\r\n[]\""),
+            _ => rest.IndexOfAny(_wordEnds),
         };
         var token = length < 0 ? rest : rest[..length];
         _position += token.Length;
