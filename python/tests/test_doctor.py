@@ -42,7 +42,10 @@ def run_doctor(folder, *options, python=sys.executable, interrupt_after=None):
     line = [*shlex.split(os.environ["STARLING"]), "doctor", "--json", *options]
     environment = {**os.environ, "STARLING_PYTHON": str(python), "TMPDIR": str(home)}
     checks = {}
-    with subprocess.Popen(line, cwd=home, env=environment, stdout=subprocess.PIPE, start_new_session=True) as process:
+    with subprocess.Popen(
+        line, cwd=home, env=environment, stdout=subprocess.PIPE, start_new_session=True,
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),        # a shell's background jobs ignore it
+    ) as process:
         for event in map(json.loads, process.stdout):
             if event["event"] == "check":
                 checks[event["name"]] = event
