@@ -115,7 +115,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonModel?
         return (float)f.Loss(ReadArgument(frame), batch);
     }
 
-    // Every call starts the round anew, so that a second model is not trained with the moments of the first.
+    // Every call restores the optimiser state, so that a second model is not trained with the moments of the first.
     private Vector TakeLocalSteps(Vector y)
     {
         ctx.Steps = 0;

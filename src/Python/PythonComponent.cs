@@ -14,7 +14,7 @@ internal sealed class PythonComponent(PythonProgram program, PythonDefinition ki
     public string Description { get; } = JsonSerializer.Serialize<object[]>([kind.Name, kind.Arguments(options, setsFirst: true)]);
 
     /// <summary>Returns a seed for Python, from 0 to 2⁶³ − 1.</summary>
-    public static long DrawSeed(RandomKey key, Purpose purpose) => (long)(key.Stream(purpose).NextUInt64() >> 1);
+    public static long DrawSeed(RandomKey key, Purpose purpose) => PythonModule.DrawSeed(key.Stream(purpose));
 
     /// <summary>Returns the names and shapes of the tensors, as layout.py reads them.</summary>
     public static object[][] DescribeLayout(ParameterLayout layout) => [.. layout.Slots.Select(slot => (object[])[slot.Name, slot.Shape])];

@@ -120,7 +120,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
         }))];
     }
 
-    /// <summary>Returns the seed with which a module is created, from the stream for initial values.</summary>
+    /// <summary>Draws a seed for Python, from 0 to 2⁶³ − 1.</summary>
     public static long DrawSeed(RandomStream random) => (long)(random.NextUInt64() >> 1);
 
     private sealed record Findings(JsonElement Report, IReadOnlyList<SafeTensor> Buffers);

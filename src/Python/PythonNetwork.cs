@@ -210,7 +210,7 @@ internal sealed class PythonNetwork(PythonProgram program, PythonModel model, in
         clip_norm = fit.Context.Options.ClipNorm,
         frozen = fit.Context.Problem.Parts?.Layout.Frozen.Layout.Slots.Select(tensor => tensor.Name) ?? [],
         are_frozen = fit.Context.Buffers?.AreFrozen == true,
-        seed = (long)(fit.Context.Key.Stream(Purpose.Python).NextUInt64() >> 1),
+        seed = PythonComponent.DrawSeed(fit.Context.Key, Purpose.Python),
     };
 
     // Only the batches of local steps have draws.

@@ -27,7 +27,7 @@ internal sealed class Oort(Population population, OptionValues options)
 
     public int PacerRounds { get; } = options.Integer("pacer_rounds");
 
-    /// <summary>The uniform choice that stands in for the selection where nothing is trained.</summary>
+    /// <summary>Samples uniformly for plans and other dry runs, which have no losses.</summary>
     public int[] Participants(int round, int[] present, double overSelection) =>
         new UniformParticipation(Population.Key, Population.Clients, Count).Participants(round, present, overSelection);
 

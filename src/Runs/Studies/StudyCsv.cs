@@ -19,8 +19,7 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
 
     /// <summary>table.csv, with a row for each arm.</summary>
     public string Arms() => File(
-        "seeds,diverged,measure,result,deviation,difference,low,high,level,verdict,target,reached,rounds_to_target,bytes,gradients"
-            + (_varied.Length > 0 ? $",{Recorded}" : "") + (HasTimes ? ",simulated_seconds,seconds_to_target" : ""),
+        CreateArmsHeader(),
         from result in results
         let row = result.Row
         select Line(result.Arm,
@@ -66,5 +65,16 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
         return text.AsSpan().IndexOfAny(_asFormat1 ? ",\"\n\r" : ",\"\n\r;\t") < 0
             ? text
             : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    }
+
+    private string CreateArmsHeader()
+    {
+        var header = "seeds,diverged,measure,result,deviation,difference,low,high,level,verdict,"
+            + "target,reached,rounds_to_target,bytes,gradients";
+        if (_varied.Length > 0)
+            header += $",{Recorded}";
+        if (HasTimes)
+            header += ",simulated_seconds,seconds_to_target";
+        return header;
     }
 }

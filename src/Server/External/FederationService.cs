@@ -104,8 +104,9 @@ internal sealed class FederationService(
         }
 
         var isNamed = hello.Experiment != "";
-        var id = isNamed ? hello.Experiment : await Task.Run(() => hello.Follow ? FindOldest(hello) : OnlyOne());
-        hello.Experiment = id;
+        if (!isNamed)
+            hello.Experiment = await Task.Run(() => hello.Follow ? FindOldest(hello) : OnlyOne());
+        var id = hello.Experiment;
         if (!ExperimentId.IsOne(id) || await Task.Run(() => _silo.Store.Submission(id)) is not { } submission)
             throw Error(StatusCode.NotFound, "There is no such experiment; run `starling list` to see all experiments.");
 

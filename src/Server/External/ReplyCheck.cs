@@ -6,9 +6,11 @@ internal static class ReplyCheck
     /// <summary>Checks the declared length, before any byte is received.</summary>
     public static ApiProblem? CheckLength(Slot slot, RemoteRequest order, long length)
     {
-        var expected = order.Work == RemoteWork.Mix ? order.WantsModel ? 4L * slot.Setup.Gossip.FirstModel.Length : 0
-            : slot.IsSecure ? order.ReplyLength ?? KeyEntry.KeyBytes
-            : (long?)null;
+        long? expected = null;
+        if (order.Work == RemoteWork.Mix)
+            expected = order.WantsModel ? 4L * slot.Setup.Gossip.FirstModel.Length : 0;
+        else if (slot.IsSecure)
+            expected = order.ReplyLength ?? KeyEntry.KeyBytes;
         var most = expected ?? Math.Min(BlobLimits.MessageBytes(slot.Dim), Array.MaxLength);
         return length <= most && length >= (expected ?? 1)
             ? null
