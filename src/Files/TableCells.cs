@@ -24,11 +24,14 @@ internal static class TableCells
         return Names.Composed(cell.ToString());
     }
 
+    /// <summary>Whether a spreadsheet would run a cell as a formula, which it does even in quotes.</summary>
+    public static bool LooksLikeFormula(string text) => text.TrimStart() is ['=' or '+' or '-' or '@', ..];
+
     /// <summary>Quotes a text for a CSV file that a spreadsheet may open.</summary>
     public static string Quote(string text)
     {
-        // A spreadsheet runs a cell that begins like a formula, even in quotes. An apostrophe marks it as text.
-        var mark = text.TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "";
+        // An apostrophe marks the cell as text.
+        var mark = LooksLikeFormula(text) ? "'" : "";
         return $"\"{mark}{text.ReplaceLineEndings(" ").Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 }

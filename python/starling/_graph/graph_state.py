@@ -9,22 +9,19 @@ from __future__ import annotations
 import dis
 import functools
 import pickle
-import random
 import sys
 import zlib
 from types import CodeType, FunctionType, ModuleType
 from typing import Any, Callable, Dict, Iterator, List, Optional, Set, Tuple
 
-import numpy as np
 import torch
 from torch import Tensor, nn
 
-from .._state.walker import CONTAINERS, SCALARS, STATELESS_PACKAGES, Children, Variable, find_package, list_children, prepare_undo, walk
+from .._state.walker import CONTAINERS, GENERATORS, SCALARS, STATELESS_PACKAGES, Children, Variable, find_package, list_children, prepare_undo, walk
 from .graph_builder import Tensors
 from .graph_format import Unsupported
 
 _MAX_OBJECTS = 500_000
-_GENERATORS = (random.Random, np.random.RandomState, np.random.Generator)
 
 
 class PythonState:
@@ -92,8 +89,7 @@ class PythonState:
 
     def _back_up(self, name: str, root: Any) -> None:
         for path, value in self._walk(name, root, self._saved):
-            if hasattr(type(value), "__next__"):
-                raise Unsupported(f"{path} is an iterator, which forward could advance")
+            _reject_iterator(path, value)
             if id(value) not in self._tensors.names:
                 self._undo.extend(prepare_undo(value, enters_libraries=True))
 
@@ -125,11 +121,15 @@ class PythonState:
             return value.get_state().numpy().tobytes()
         if isinstance(value, (type, FunctionType, ModuleType)):
             return getattr(value, "__code__", None) or value.__name__
-        if hasattr(type(value), "__next__"):
-            raise Unsupported(f"{path} is an iterator, which forward could advance")
-        if (hasattr(value, "__dict__") or hasattr(value, "__slots__")) and not isinstance(value, _GENERATORS):
+        _reject_iterator(path, value)
+        if (hasattr(value, "__dict__") or hasattr(value, "__slots__")) and not isinstance(value, GENERATORS):
             return type(value)
         try:
             return pickle.dumps(value)
         except Exception:
             return type(value)
+
+
+def _reject_iterator(path: str, value: Any) -> None:
+    if hasattr(type(value), "__next__"):
+        raise Unsupported(f"{path} is an iterator, which forward could advance")

@@ -9,7 +9,6 @@ from __future__ import annotations
 import functools
 import io
 import logging
-import random
 from collections import deque
 from types import FunctionType, ModuleType
 from typing import Any, Callable, Dict, List
@@ -20,7 +19,7 @@ from torch import Tensor
 
 from .._reflection.user_code import References, is_user_class
 from .object_state import fingerprint
-from .walker import BYTE_ARRAYS, CONTAINERS, Children, is_iterator, list_children, list_global_generators, read_members, walk
+from .walker import BYTE_ARRAYS, CONTAINERS, GENERATORS, Children, is_iterator, list_children, list_global_generators, read_members, walk
 
 _MAX_OBJECTS = 4096
 
@@ -28,7 +27,6 @@ _MAX_OBJECTS = 4096
 _SHORT_ITEMS = 64
 _FIRST_ITEMS = 4
 
-_GENERATORS = (random.Random, np.random.RandomState, np.random.Generator, torch.Generator)
 _IGNORED = (ModuleType, logging.Logger, io.IOBase)
 
 
@@ -56,7 +54,7 @@ class DatasetWatch:
         if isinstance(value, np.ndarray) and value.dtype == object:
             self._watch_result(lambda: list(value.flat[:_SHORT_ITEMS]))
             return list_children(value, enters_libraries=True, max_items=_FIRST_ITEMS)
-        if isinstance(value, (np.ndarray, Tensor, *BYTE_ARRAYS, *_GENERATORS)):
+        if isinstance(value, (np.ndarray, Tensor, *BYTE_ARRAYS, *GENERATORS, torch.Generator)):
             self._watch_result(functools.partial(_summarise, value))
             return []
         if isinstance(value, type) or read_members(value):

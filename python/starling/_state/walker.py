@@ -29,6 +29,7 @@ from .._reflection.user_code import is_user_class, is_user_file
 SCALARS = (type(None), bool, int, float, complex, str, bytes, PurePath, np.generic)
 CONTAINERS = (dict, list, tuple, set, frozenset, deque)
 BYTE_ARRAYS = (bytearray, array.array)
+GENERATORS = (random.Random, np.random.RandomState, np.random.Generator)
 MISSING = object()
 
 STATELESS_PACKAGES = {"builtins", "torch", "numpy", "starling", "typing", "abc", "collections", "enum", "functools", "types"}

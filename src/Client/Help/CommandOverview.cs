@@ -18,7 +18,7 @@ internal static class CommandOverview
             ("algorithms", "List the algorithms, or describe one"),
             ("data", "Download datasets, and show a partition"),
             ("topology", "Show the spectral gap of a graph"),
-            ("plan", "Estimate traffic and memory without training"),
+            ("plan", "Estimate traffic, memory and duration"),
             ("time", "Compute the simulated time without training"),
             ("advise", "Recommend local steps for measured network links"),
             ("schema", "Print the JSON schema of experiment files"),

@@ -49,7 +49,7 @@ internal sealed class PredictionWriter
 
     private static string FormatText(string text)
     {
-        var isPlain = text.TrimStart() is not ['=' or '+' or '-' or '@', ..] && !text.AsSpan().ContainsAny(_special);
+        var isPlain = !TableCells.LooksLikeFormula(text) && !text.AsSpan().ContainsAny(_special);
         return isPlain || decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _) ? text : TableCells.Quote(text);
     }
 

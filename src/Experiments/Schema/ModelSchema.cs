@@ -3,13 +3,15 @@ namespace Starling.Experiments.Schema;
 /// <summary>The keys of <c>model</c>, and the checks that apply to every kind of model.</summary>
 internal static class ModelSchema
 {
+    public const string Balanced = "balanced";
+
     public static Option ClassWeights { get; } = TableOptions.MarkLater(new(
         "class_weights", OptionKind.Numbers,
         "The factor of each class's training loss. With balanced, n/(K·n_c) over all clients' training samples.")
     {
         Min = 0,
         Max = 1e9,
-        Keyword = "balanced",
+        Keyword = Balanced,
         DefaultText = "1 for all classes",
         Traits = [Trait.ClassLabels.Needed],
         Validate = CheckClassWeights,

@@ -124,7 +124,7 @@ internal sealed class SitePolicy
             : "a list of allowed values, or a range such as { min: 1, max: 200 }";
         if (ParseRule(key, value) is not { } allows)
             _errors.Add(place, key, $"expected {expected}");
-        else if (key is "data.missing" or "model.class_weights" && (allows(TableRules.Mean) || allows("balanced")))
+        else if (key is FittedKeys.Missing or FittedKeys.Weights && (allows(TableRules.Mean) || allows(ModelSchema.Balanced)))
             _errors.Add(place, key, "the server replaces this word with numbers; limit what is sent instead, as in `statistics: [means]`");
         else if (!_rules.TryAdd(key, new(place, allows)))
             _errors.Add(place, key, "this key has two rules; remove one");

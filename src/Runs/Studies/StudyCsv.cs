@@ -64,7 +64,7 @@ internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
     // A spreadsheet runs a cell that begins like a formula, even in quotes. An apostrophe marks it as text.
     private string Text(string name)
     {
-        var text = name.TrimStart() is ['=' or '+' or '-' or '@', ..] && !_asFormat1 ? $"'{name}" : name;
+        var text = TableCells.LooksLikeFormula(name) && !_asFormat1 ? $"'{name}" : name;
         return text.AsSpan().IndexOfAny(_asFormat1 ? ",\"\n\r" : ",\"\n\r;\t") < 0
             ? text
             : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

@@ -26,7 +26,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         {
             if (TryReadSubmission(id) is not { } submission || submission.CountExternalClients() == 0 || !IsInvited(submission))
                 continue;
-            if (submission.ProgramName is null || silo.Experiments.CanRun(submission))
+            if (CanRun(submission))
                 runnable.Add(id);
             else
                 paused.Add(id);
@@ -49,11 +49,13 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
             from id in silo.Store.Active().Except(hello.Skipped)
             let submission = TryReadSubmission(id)
             where submission is not null && IsExternal(submission, hello.Client) && IsInvited(submission)
-            where silo.Store.Status(id).IsActive && (submission.ProgramName is null || silo.Experiments.CanRun(submission))
+            where silo.Store.Status(id).IsActive && CanRun(submission)
             orderby submission.SubmittedAt
             select id;
         return waiting.FirstOrDefault() ?? throw Error(StatusCode.NotFound, NothingToFollow);
     }
+
+    private bool CanRun(Submission submission) => submission.ProgramName is null || silo.Experiments.CanRun(submission);
 
     private static bool IsExternal(Submission submission, uint client) => submission.CountExternalClients() is > 0 and var count
         && (submission.Clients == 0 || (client >= submission.Clients - count && client < submission.Clients));

@@ -6,9 +6,6 @@ namespace Starling.Training.Threads;
 /// </summary>
 internal class CoreBudget
 {
-    [ThreadStatic]
-    private static CoreBudget? _current;
-
     /// <param name="cores">The number of threads that may compute at a time, at least 1.</param>
     public CoreBudget(int cores)
     {
@@ -17,7 +14,8 @@ internal class CoreBudget
     }
 
     /// <summary>The budget of the calling thread. Without one, clients get all the threads they ask for, and steps get none.</summary>
-    public static CoreBudget? Current { get => _current; set => _current = value; }
+    [field: ThreadStatic]
+    public static CoreBudget? Current { get; set; }
 
     /// <summary>The cores of runs and clients.</summary>
     public CoreCount Cores { get; }
@@ -28,9 +26,9 @@ internal class CoreBudget
     /// <summary>Makes this the calling thread's budget, and occupies a core until the result is disposed.</summary>
     public Scope Enter()
     {
-        var outer = _current;
+        var outer = Current;
         Cores.Take();
-        _current = this;
+        Current = this;
         return new(this, outer);
     }
 
@@ -55,7 +53,7 @@ internal class CoreBudget
     {
         public void Dispose()
         {
-            _current = outer;
+            Current = outer;
             budget.Cores.Return();
         }
     }

@@ -20,7 +20,7 @@ internal static class FittedKeys
         [Categories] = TableRules.Auto,
         [Missing] = TableRules.Mean,
         [Normalise] = "true",
-        [Weights] = "balanced",
+        [Weights] = ModelSchema.Balanced,
     };
 
     /// <summary>Returns the experiment for the resolved file.</summary>
