@@ -12,7 +12,7 @@ from conftest import ROOT, call
 pytestmark = pytest.mark.engine_only
 
 PAPERS = ROOT / "studies" / "papers"
-SCRIPTS = ["collect", "results", "verdicts"]
+SCRIPTS = ["collect", "finished_runs", "results", "verdicts"]
 
 
 @pytest.fixture
@@ -87,6 +87,28 @@ def test_an_unfinished_study_gives_the_scores_of_its_table_and_keeps_other_seeds
     rows = collect.read_results("study")
     assert [bool(row["best"]) for row in rows] == [False, True]
     assert {row["seed"]: float(row["last_quarter"]) for row in rows} == pytest.approx(finished)
+
+
+def test_another_directory_completes_a_study_from_its_recorded_runs(collect, tmp_path, monkeypatch):
+    monkeypatch.setattr(sys.modules["results"], "locate_results", lambda study: tmp_path / "results")
+    first = tmp_path / "first"
+    second = tmp_path / "second"
+    command = ["run", ROOT / "examples" / "quickstart.yaml", "--seeds", 3, "--out"]
+    call(*command, first)
+    (first / "runs.csv").unlink()
+    manifest = next(first.glob("*/*/manifest.json"))
+    manifest.write_text(manifest.read_text().replace('"complete"', '"running"'))
+    collect.store_results(first, first, {})
+    archives = collect.locate_archives("study")
+
+    collect.restore_runs(second, archives)
+    _, output = call(*command, second)
+    collect.store_results(second, second, {})
+
+    assert "2 kept, 1 to train" in output
+    for name in ["table.txt", "figure.svg"]:
+        assert (tmp_path / "results" / name).read_bytes() == (first / name).read_bytes()
+    assert not archives.exists()
 
 
 @pytest.mark.parametrize("cell", ["zero-third", "gradient-third"])

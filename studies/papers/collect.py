@@ -6,7 +6,8 @@ from typing import Any
 
 import yaml
 
-from results import read_results, replace_text, store_results
+from finished_runs import restore_runs
+from results import locate_archives, read_results, replace_text, store_results
 from verdicts import judge_claim
 
 PAPERS = Path(__file__).resolve().parent
@@ -60,7 +61,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("study", type=Path, nargs="?", help="a study directory, such as runs/papers/fedau, which may be unfinished")
     parser.add_argument("tables", type=Path, nargs="?", help="the directory with its table and figure, if that is another")
+    parser.add_argument("--restore", type=Path, metavar="STUDY", help="only unpack the recorded runs into this study directory")
     arguments = parser.parse_args()
+    if arguments.restore:
+        restore_runs(arguments.restore, locate_archives(arguments.restore.name))
+        return
     if arguments.study:
         targets = {study["study"]: study.get("target", {}) for study in read_studies()}
         store_results(arguments.study, arguments.tables or arguments.study, targets.get(arguments.study.name, {}))

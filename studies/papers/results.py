@@ -3,10 +3,12 @@ import csv
 import io
 import json
 import os
+import shutil
 import statistics
 from pathlib import Path
 from typing import Any
 
+from finished_runs import save_runs
 from verdicts import Row, identify_run
 
 FINAL_COLUMNS = ["round", "test_accuracy", "mean_node_accuracy", "consensus_distance", "test_loss"]
@@ -19,6 +21,10 @@ def read_rows(path: Path) -> list[Row]:
 
 def locate_results(study: str) -> Path:
     return Path(__file__).parent / study / "results"
+
+
+def locate_archives(study: str) -> Path:
+    return locate_results(study) / "finished"
 
 
 def read_results(study: str) -> list[Row]:
@@ -71,7 +77,7 @@ def describe_finished_study(study: Path, tables: Path, target: dict[str, Any]) -
 def describe_unfinished_study(study: Path, target: dict[str, Any]) -> list[Row]:
     design = json.loads((study / "study.json").read_bytes())
     if "varied" in design:
-        raise SystemExit(f"{study}: this sweep has no table yet. Finish it with run.sh.")
+        raise SystemExit(f"{study}: the finished runs are saved, but a sweep gets its rows only at the end. Finish it with run.sh.")
     measure = design.get("measure", "test_accuracy")
     rows = []
     for path in sorted(study.glob("*/*/manifest.json")):
@@ -92,7 +98,11 @@ def replace_text(path: Path, text: str) -> None:
 def store_results(study: Path, tables: Path, target: dict[str, Any]) -> None:
     """Records the runs that have ended, and keeps the recorded runs that the directory lacks."""
     is_finished = (tables / "runs.csv").exists()
-    rows = describe_finished_study(study, tables, target) if is_finished else describe_unfinished_study(study, target)
+    if is_finished:
+        rows = describe_finished_study(study, tables, target)
+    else:
+        save_runs(study, locate_archives(study.name))
+        rows = describe_unfinished_study(study, target)
     if not rows:
         raise SystemExit(f"{study}: no run has ended yet. Continue the study with run.sh.")
     present = {identify_run(row) for row in rows}
@@ -108,3 +118,4 @@ def store_results(study: Path, tables: Path, target: dict[str, Any]) -> None:
     if is_finished:
         for name in ["table.txt", "figure.svg"]:
             replace_text(results / name, (tables / name).read_text(encoding="utf-8"))
+        shutil.rmtree(locate_archives(study.name), ignore_errors=True)

@@ -11,7 +11,10 @@ python=${STARLING_PYTHON:-python3}
 
 run_starling() { "${STARLING:-./starling}" "$@"; }
 
-run_study() { run_starling run "$@" --out "$output" "${options[@]}"; }
+run_study() {
+  [[ ! -d $files/results/finished ]] || "$python" studies/papers/collect.py --restore "$output"
+  run_starling run "$@" --out "$output" "${options[@]}"
+}
 
 fetch_dataset() { run_starling data fetch "$1" --json | "$python" -c 'import json, sys; print(json.load(sys.stdin)["folder"])'; }
 

@@ -1,0 +1,42 @@
+"""Keeps the finished runs of an unfinished study in its `results` directory, so that another machine can complete its table and figure."""
+import json
+import os
+import shutil
+import tempfile
+import zipfile
+from pathlib import Path
+
+# A study needs no more than these to keep a run.
+FILES = ["experiment.yaml", "metrics.csv", "manifest.json"]
+
+
+def save_runs(study: Path, archives: Path) -> None:
+    """Writes one archive per run. Runs with input files are left out, because those may be data or models."""
+    for manifest in study.glob("*/*/manifest.json"):
+        run = manifest.parent
+        archive = archives / run.parent.name / f"{run.name}.zip"
+        has_ended = json.loads(manifest.read_bytes())["status"] in ("complete", "diverged")
+        if has_ended and not archive.exists() and not any(run.glob("inputs/*")):
+            pack_run(run, archive)
+
+
+def pack_run(run: Path, archive: Path) -> None:
+    archive.parent.mkdir(parents=True, exist_ok=True)
+    temporary = archive.with_suffix(f".{os.getpid()}.partial")
+    with zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as file:
+        for name in FILES:
+            file.write(run / name, name)
+    temporary.replace(archive)
+
+
+def restore_runs(study: Path, archives: Path) -> None:
+    """Unpacks the runs that the study directory lacks. The manifest comes last, because Starling ignores a run without one."""
+    for archive in archives.glob("*/*.zip"):
+        run = study / archive.parent.name / archive.stem
+        if (run / "manifest.json").exists():
+            continue
+        run.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=run) as temporary:
+            shutil.unpack_archive(archive, temporary)
+            for name in FILES:
+                Path(temporary, name).replace(run / name)
