@@ -6,6 +6,8 @@ import tempfile
 import zipfile
 from pathlib import Path
 
+FINAL_STATUSES = ("complete", "diverged")
+
 # A study needs no more than these to keep a run.
 FILES = ["experiment.yaml", "metrics.csv", "manifest.json"]
 
@@ -15,7 +17,7 @@ def save_runs(study: Path, archives: Path) -> None:
     for manifest in study.glob("*/*/manifest.json"):
         run = manifest.parent
         archive = archives / run.parent.name / f"{run.name}.zip"
-        has_ended = json.loads(manifest.read_bytes())["status"] in ("complete", "diverged")
+        has_ended = json.loads(manifest.read_bytes())["status"] in FINAL_STATUSES
         if has_ended and not archive.exists() and not any(run.glob("inputs/*")):
             pack_run(run, archive)
 

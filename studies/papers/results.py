@@ -8,7 +8,7 @@ import statistics
 from pathlib import Path
 from typing import Any
 
-from finished_runs import save_runs
+from finished_runs import FINAL_STATUSES, save_runs
 from verdicts import Row, identify_run
 
 FINAL_COLUMNS = ["round", "test_accuracy", "mean_node_accuracy", "consensus_distance", "test_loss"]
@@ -77,12 +77,12 @@ def describe_finished_study(study: Path, tables: Path, target: dict[str, Any]) -
 def describe_unfinished_study(study: Path, target: dict[str, Any]) -> list[Row]:
     design = json.loads((study / "study.json").read_bytes())
     if "varied" in design:
-        raise SystemExit(f"{study}: the finished runs are saved, but a sweep gets its rows only at the end. Finish it with run.sh.")
+        raise SystemExit(f"{study}: this sweep has no table yet. Finish it with run.sh.")
     measure = design.get("measure", "test_accuracy")
     rows = []
     for path in sorted(study.glob("*/*/manifest.json")):
         manifest = json.loads(path.read_bytes())
-        if manifest["status"] in ("complete", "diverged") and manifest["seed"] in design["seeds"]:
+        if manifest["status"] in FINAL_STATUSES and manifest["seed"] in design["seeds"]:
             row = {"arm": manifest["name"], "seed": str(manifest["seed"]), "status": manifest["status"], "measure": measure}
             row["last_quarter"] = average_last_quarter(read_rows(path.with_name("metrics.csv")), measure)
             rows.append(row | describe_run(path.parent, target))
