@@ -20,6 +20,9 @@ internal static unsafe class Transposition
     public static void Add<T>(T alpha, T* from, nint line, int rows, int columns, T beta, T* to, nint toLine)
         where T : unmanaged, IBinaryFloatingPointIeee754<T>
     {
+        var isCopy = typeof(T) == typeof(float) && alpha == T.One && T.IsZero(beta);
+        if (isCopy && TryCopyWide((float*)from, line, rows, columns, (float*)to, toLine))
+            return;
         if (rows < 4 && T.IsZero(beta))
         {
             WriteFewRows(alpha, from, line, rows, columns, to, toLine);
@@ -66,6 +69,19 @@ internal static unsafe class Transposition
     {
         var (ac, bd, ac2, bd2) = (ZipLow(a, c), ZipLow(b, d), ZipHigh(a, c), ZipHigh(b, d));
         return (ZipLow(ac, bd), ZipHigh(ac, bd), ZipLow(ac2, bd2), ZipHigh(ac2, bd2));
+    }
+
+    private static bool TryCopyWide(float* from, nint line, int rows, int columns, float* to, nint toLine)
+    {
+        if (!Avx512F.IsSupported || columns < WideTransposition.Side)
+            return false;
+        if (rows >= WideTransposition.Side)
+            WideTransposition.Write(from, line, rows, columns, to, toLine);
+        else if (rows == 3 && toLine == 3)
+            WideTransposition.InterleaveThreeRows(from, line, columns, to);
+        else
+            return false;
+        return true;
     }
 
     // Such as the three channels of an image. The long loop is the inner one.

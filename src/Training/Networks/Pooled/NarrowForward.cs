@@ -31,50 +31,10 @@ internal sealed unsafe class NarrowForward(PooledShape shape, ConvolutionMemory 
         var laneOutputs = laneInputs + (inputSize * Lanes);
         var laneChoices = laneOutputs + (outputSize * Lanes);
 
-        // The last square overlaps the one before it. The sums are not in use during a transposition.
-        for (var next = 0; next < inputSize; next += Lanes)
-        {
-            var first = Math.Min(next, inputSize - Lanes);
-            TransposeSquare(inputs + first, inputSize, sums, laneInputs + (first * Lanes), Lanes);
-        }
-
+        WideTransposition.Write(inputs, inputSize, Lanes, inputSize, laneInputs, Lanes);
         PoolWindows(filters, bias, laneInputs, sums, laneOutputs, (int*)laneChoices);
-        for (var next = 0; next < outputSize; next += Lanes)
-        {
-            var first = Math.Min(next, outputSize - Lanes);
-            TransposeSquare(laneOutputs + (first * Lanes), Lanes, sums, outputs + first, outputSize);
-            TransposeSquare(laneChoices + (first * Lanes), Lanes, sums, (float*)choices + first, outputSize);
-        }
-    }
-
-    // Unlike Transposition, this only moves bits, so it also suits the integer choices.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void TransposeSquare(float* from, nint fromLine, float* scratch, float* to, nint toLine)
-    {
-        InterleaveQuarters(from, fromLine, scratch, Lanes);
-        InterleaveQuarters(scratch, Lanes, to, toLine);
-    }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void InterleaveQuarters(float* from, nint fromLine, float* to, nint toLine)
-    {
-        var low = Vector512.Create(0, 16, 1, 17, 2, 18, 3, 19, 4, 20, 5, 21, 6, 22, 7, 23);
-        var high = low + Vector512.Create(8);
-        for (var row = 0; row < 4; row++, from += fromLine, to += 4 * toLine)
-        {
-            var a = Vector512.Load(from);
-            var b = Vector512.Load(from + (4 * fromLine));
-            var c = Vector512.Load(from + (8 * fromLine));
-            var d = Vector512.Load(from + (12 * fromLine));
-            var lowAc = Avx512F.PermuteVar16x32x2(a, low, c);
-            var lowBd = Avx512F.PermuteVar16x32x2(b, low, d);
-            var highAc = Avx512F.PermuteVar16x32x2(a, high, c);
-            var highBd = Avx512F.PermuteVar16x32x2(b, high, d);
-            Avx512F.PermuteVar16x32x2(lowAc, low, lowBd).Store(to);
-            Avx512F.PermuteVar16x32x2(lowAc, high, lowBd).Store(to + toLine);
-            Avx512F.PermuteVar16x32x2(highAc, low, highBd).Store(to + (2 * toLine));
-            Avx512F.PermuteVar16x32x2(highAc, high, highBd).Store(to + (3 * toLine));
-        }
+        WideTransposition.Write(laneOutputs, Lanes, outputSize, Lanes, outputs, outputSize);
+        WideTransposition.Write(laneChoices, Lanes, outputSize, Lanes, (float*)choices, outputSize);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -42,15 +42,18 @@ internal sealed unsafe class PooledInputDeltas<F>(PooledShape shape, Convolution
         }
     }
 
-    /// <summary>After <see cref="PackFilters"/>, returns the deltas of one padded input. The choices need slack.</summary>
+    /// <summary>After <see cref="PackFilters"/>, returns the deltas of one padded input. Both operands need slack.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public float* Compute(float* deltas, int* choices)
     {
-        var terms = (SparseTerm*)_terms.Pin(checked(2 * shape.Pooled.Size));
+        var terms = (SparseTerm*)_terms.Pin(checked(2 * (shape.Pooled.Size + WideTerms.Lanes)));
         var starts = (int*)_starts.Pin((_height * _width) + 1);
         var result = _result.Pin(shape.Padded.Size + PooledShape.Slack);
         _result.Span.Clear();
-        ListTerms(deltas, choices, terms, starts);
+        if (F.Count == WideTerms.Lanes && Avx512F.IsSupported)
+            ListWideTerms(deltas, choices, terms, starts);
+        else
+            ListTerms(deltas, choices, terms, starts);
         if (shape.SumsByRow)
             AddByRows(terms, starts, result);
         else
@@ -92,6 +95,34 @@ internal sealed unsafe class PooledInputDeltas<F>(PooledShape shape, Convolution
         }
 
         *starts = count;
+    }
+
+    // Like ListTerms, with one output channel in each lane.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void ListWideTerms(float* deltas, int* choices, SparseTerm* terms, int* starts)
+    {
+        var outputs = shape.Outputs;
+        var filterSize = shape.FilterRows * _run;
+        var laneOffsets = Vector512<int>.Indices * filterSize;
+        var end = terms;
+        *starts++ = 0;
+        for (var y = 0; y < _height; y++)
+        {
+            var line = shape.Pooled.IndexOf(0, y >> 1, 0);
+            for (var x = 0; x < _width; x++)
+            {
+                var at = line + ((x >> 1) * outputs);
+                var choice = Vector512.Create((2 * (y & 1)) + (x & 1));
+                for (var first = 0; first < outputs; first += WideTerms.Lanes, at += WideTerms.Lanes)
+                {
+                    var isChosen = Vector512.Equals(Vector512.Load(choices + at), choice)
+                        & Vector512.LessThan(Vector512<int>.Indices, Vector512.Create(outputs - first));
+                    end = WideTerms.Append(end, isChosen, laneOffsets + Vector512.Create(first * filterSize), deltas + at);
+                }
+
+                *starts++ = (int)(end - terms);
+            }
+        }
     }
 
     // An input gets its addends in the order of the positions.
