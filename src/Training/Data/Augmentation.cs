@@ -56,18 +56,39 @@ internal sealed class Augmentation
         var (height, width) = (_image.Height, _image.Width);
         var isMirrored = _flips && Happens(random.Flip, 0.5);
         var (dx, dy) = Happens(random.Crop, _cropShare) ? (Shift(random.X), Shift(random.Y)) : (0, 0);
-        var (left, right) = (Math.Max(0, -dx), Math.Min(width, width - dx));
+        var left = Math.Max(0, -dx);
+        var length = width - Math.Abs(dx);
+        var sourceLeft = Math.Max(0, isMirrored ? -dx : dx);
+        var top = Math.Max(0, -dy);
+        var bottom = Math.Min(height, height - dy);
         into.Clear();
-        for (var line = 0; line < _image.Channels * height; line++)
+        for (var channel = 0; channel < _image.Channels; channel++)
         {
-            if ((line % height) + dy is var y && (y < 0 || y >= height))
-                continue;
-            var source = from.Slice((line + dy) * width, width);
-            var target = into.Slice(line * width, width)[left..right];
-            (isMirrored ? source[(width - right - dx)..(width - left - dx)] : source[(left + dx)..(right + dx)]).CopyTo(target);
-            if (isMirrored)
-                target.Reverse();
+            for (var line = (channel * height) + top; line < (channel * height) + bottom; line++)
+            {
+                var source = from.Slice(((line + dy) * width) + sourceLeft, length);
+                var target = into.Slice((line * width) + left, length);
+                if (isMirrored)
+                    CopyReversed(source, target);
+                else
+                    source.CopyTo(target);
+            }
         }
+    }
+
+    // Reversing a short line after copying it would wait for the stores of the copy.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void CopyReversed(ReadOnlySpan<float> source, Span<float> target)
+    {
+        var done = 0;
+        for (; done + 4 <= source.Length; done += 4)
+        {
+            var pixels = Vector128.LoadUnsafe(in source[source.Length - 4 - done]);
+            Vector128.Shuffle(pixels, Vector128.Create(3, 2, 1, 0)).StoreUnsafe(ref target[done]);
+        }
+
+        for (; done < source.Length; done++)
+            target[done] = source[source.Length - 1 - done];
     }
 
     private static bool Happens(uint random, double share) => random < share * (1L << 32);

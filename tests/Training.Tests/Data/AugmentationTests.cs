@@ -24,6 +24,20 @@ public sealed class AugmentationTests
         Assert.Equal(expected, string.Join(' ', seen));
     }
 
+    [Theory]
+    [InlineData(0u, "0 0 11 10 9 8 7 6 5 4 3")]
+    [InlineData(0x8000_0000, "11 10 9 8 7 6 5 4 3 2 1")]
+    [InlineData(Never, "9 8 7 6 5 4 3 2 1 0 0")]
+    public void LongLines_AreMirroredAndShifted(uint x, string expected)
+    {
+        var augmentation = Augmentation.From(Section(("flip", true), ("crop", 2)), new(33, 5, new ImageShape(1, 3, 11)));
+        var seen = new float[33];
+
+        augmentation.Change([.. Enumerable.Range(1, 33).Select(value => (float)value)], (0, 0, x, 0x8000_0000), seen);
+
+        Assert.Equal(expected, string.Join(' ', seen[..11]));
+    }
+
     [Fact]
     public void WhatIsNotAskedFor_IsNotDone()
     {
