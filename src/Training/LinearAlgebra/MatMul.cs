@@ -34,6 +34,8 @@ internal static unsafe class MatMul
         {
             if (!IsFast)
                 ScalarMatMul.Multiply(s, alpha, pa, pb, beta, pc);
+            else if (alpha == 1 && beta == 0 && StreamedMatMul.Suits(s))
+                StreamedMatMul.Multiply(s, pa, pb, pc);
             else if (HasWideVectors)
                 TiledMatMul<Float512, Vector512<float>, float>.Multiply(s, alpha, pa, pb, beta, pc);
             else if (Vector256.IsHardwareAccelerated)

@@ -10,11 +10,14 @@ namespace Starling.Training.LinearAlgebra;
 /// <param name="ResultNext">From the first vector of C to the second.</param>
 internal record struct Strides(nint Terms, nint Row, nint Step, nint Line, nint Next, nint ResultRow, nint ResultNext)
 {
-    /// <summary>With <see cref="PrefetchingScalars"/>, the address that the tile prefetches with its first term.</summary>
+    /// <summary>The address that a prefetching or streaming tile prefetches with its first term.</summary>
     public nint Ahead { get; set; }
 
-    /// <summary>How far <see cref="Ahead"/> advances after every four terms.</summary>
+    /// <summary>The bytes that <see cref="Ahead"/> advances per term of a streaming tile, or per four of a prefetching one.</summary>
     public nint AheadStep { get; set; }
+
+    /// <summary>Whether the sums of a streaming tile start with C instead of zero.</summary>
+    public bool Continues { get; set; }
 }
 
 /// <summary>
@@ -47,9 +50,10 @@ internal static unsafe class Tile<L, V, T, TRows, TWide, TFactor>
         nint k = s.Terms, step = s.Step, line = s.Line, next = s.Next;
         // x64 adds a register times 1, 2, 4 or 8 to an address for nothing.
         nint row = s.Row, row3 = row * 3, row5 = row * 5, row7 = row * 7, row9 = row * 9, row11 = row * 11;
+        nint ahead = s.Ahead, aheadStep = s.AheadStep;
         if (typeof(TFactor) == typeof(PrefetchingScalars))
         {
-            for (nint ahead = s.Ahead, aheadStep = s.AheadStep; k > 4; k -= 4, ahead += aheadStep)
+            for (; k > 4; k -= 4, ahead += aheadStep)
             {
                 Sse.Prefetch1((void*)ahead);
                 AddTerm(ref r0, ref r1, ref r2, ref r3, ref r4, ref r5, a, row, row3, row5, b);
@@ -61,8 +65,32 @@ internal static unsafe class Tile<L, V, T, TRows, TWide, TFactor>
             }
         }
 
+        if (typeof(TFactor) == typeof(StreamingScalars) && s.Continues)
+        {
+            var from = c;
+            r0.Load(from);
+            if (sizeof(TRows) > 1) r1.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 2) r2.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 3) r3.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 4) r4.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 5) r5.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 6) r6.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 7) r7.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 8) r8.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 9) r9.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 10) r10.Load(from += s.ResultRow);
+            if (sizeof(TRows) > 11) r11.Load(from += s.ResultRow);
+        }
+
         do
         {
+            if (typeof(TFactor) == typeof(StreamingScalars))
+            {
+                Sse.Prefetch1((void*)ahead);
+                ahead += aheadStep;
+                next = sizeof(V);
+            }
+
             var b0 = L.Load(b);
             var b1 = sizeof(TWide) > 1 ? L.Load(b + next) : default;
             r0.Add(a, b0, b1);
@@ -121,6 +149,13 @@ internal static unsafe class Tile<L, V, T, TRows, TWide, TFactor>
         private V _second;
 
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void Load(byte* c)
+        {
+            _first = L.Load(c);
+            _second = L.Load(c + sizeof(V));
+        }
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Add(byte* a, V b0, V b1)
         {
             var x = sizeof(TFactor) > 1 ? L.Load(a) : L.Spread(*(T*)a);
@@ -173,6 +208,9 @@ internal static unsafe class Tiles<L, V, T, TWide, TFactor>
 
 /// <summary>As the factor of a tile, like <see cref="N1"/>, but the tile also prefetches. It needs x86 and at most six rows.</summary>
 [StructLayout(LayoutKind.Sequential, Size = 1)] internal readonly struct PrefetchingScalars;
+
+/// <summary>As the factor of a tile, like <see cref="N1"/>, for a <see cref="StreamingTile"/>. It needs two neighbouring vectors.</summary>
+[StructLayout(LayoutKind.Sequential, Size = 1)] internal readonly struct StreamingScalars;
 
 [StructLayout(LayoutKind.Sequential, Size = 1)] internal readonly struct N1;
 [StructLayout(LayoutKind.Sequential, Size = 2)] internal readonly struct N2;

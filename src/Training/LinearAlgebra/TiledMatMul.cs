@@ -17,6 +17,9 @@ internal static unsafe class TiledMatMul<L, V, T>
     // Rows of B this far apart share the places of the first cache: they drive each other out of it.
     private const int ConflictBytes = 1024;
 
+    // Rows of A that are whole pages apart share one set of the L1 cache, which holds only so many of them.
+    private const int PageBytes = 4096, CacheWays = 8;
+
     // Products with so many rows, columns and terms use each copy of an operand often enough to pay for it.
     private const int Large = 128;
 
@@ -135,7 +138,8 @@ internal static unsafe class TiledMatMul<L, V, T>
             k, a.Row * sizeof(T), a.Column * sizeof(T), b.Row * sizeof(T), sizeof(V), c.Row * sizeof(T), sizeof(V));
         // A row of C after the other where sums are short and C is most of what is moved; else a tile's columns of B serve all rows of A.
         var byRows = k <= 64;
-        var (down, across) = ((m + L.Rows - 1) / L.Rows, (n + Wide - 1) / Wide);
+        var maxRows = a.Row * sizeof(T) % PageBytes == 0 ? Math.Min(L.Rows, CacheWays) : L.Rows;
+        var (down, across) = ((m + maxRows - 1) / maxRows, (n + Wide - 1) / Wide);
         var (height, higher) = Math.DivRem(m, down);
         for (var outer = 0; outer < (byRows ? down : across); outer++)
         {

@@ -37,6 +37,31 @@ public sealed unsafe class MatMulTests
     public void LargeProducts_AreThoseOfTheDefinition(int m, int n, int k) => Parallel.For(0, 4, i =>
         CheckAllWidths(new Random(i + k), new MatMulShape(m, n, k, i % 2 == 0, i < 2)));
 
+    // With AVX-512, these read B in bands, of which the last may be short.
+    [FmaTheory]
+    [InlineData(16, 2048, 128, 0)]
+    [InlineData(9, 1024, 300, 5)]
+    [InlineData(23, 288, 1000, 1)]
+    public void FewRows_TimesALargeMatrix_AreThoseOfTheDefinition(int m, int n, int k, int gap)
+    {
+        var shape = new MatMulShape(m, n, k) { StrideA = k + gap, StrideB = n + gap, StrideC = n + gap };
+        var random = new Random(m);
+        var a = Numbers<float>(random, m * shape.StrideA);
+        var b = Numbers<float>(random, k * shape.StrideB);
+        var expected = Numbers<float>(random, m * shape.StrideC);
+        float[] actual = [.. expected];
+        fixed (float* pa = a, pb = b, pc = expected)
+            ScalarMatMul.Multiply(shape, 1, pa, pb, 0, pc);
+
+        MatMul.Multiply(shape, 1, a, b, 0, actual);
+
+        Assert.Equal(MatMul.HasWideVectors, StreamedMatMul.Suits(shape));
+        Assert.Equal(expected, actual);
+    }
+
+    [FmaFact]
+    public void RowsThatAreAPageApart_AreThoseOfTheDefinition() => CheckAllWidths(new(1), new MatMulShape(29, 40, 1024));
+
     [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]

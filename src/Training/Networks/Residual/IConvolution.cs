@@ -20,6 +20,9 @@ internal interface IConvolution
             return new PointwiseConvolution(shape);
         if (shape is { Groups: > 1, GroupChannels: 1, GroupOutputs: 1, Taps: <= DepthwiseConvolution<F>.MaxTaps })
             return new DepthwiseConvolution<F>(shape, memory);
-        return new ConvolutionLayer(shape, ConvolutionScheme.For<F>(shape), memory);
+        var scheme = ConvolutionScheme.For<F>(shape);
+        if (StreamedWinograd.Suits(shape, scheme))
+            return new StreamedWinograd(shape, scheme, memory);
+        return new ConvolutionLayer(shape, scheme, memory);
     }
 }

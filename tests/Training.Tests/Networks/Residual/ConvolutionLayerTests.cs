@@ -12,6 +12,9 @@ public sealed class ConvolutionLayerTests
     [InlineData(9, 14, 16, 32, 3, 1, 11, true)]       // ragged tiles, several blocks of them
     [InlineData(4, 4, 144, 128, 3, 1, 2, true)]       // blocks of channels
     [InlineData(4, 52, 16, 16, 3, 1, 2, true)]        // several strips in a row of tiles
+    [InlineData(9, 14, 32, 32, 3, 1, 19, true)]       // streamed with AVX-512, in three blocks, of which the last is short
+    [InlineData(8, 8, 32, 64, 3, 1, 9, true)]         // streamed, with two tiles side by side
+    [InlineData(8, 8, 64, 32, 3, 1, 9, true)]
     [InlineData(7, 6, 16, 32, 3, 2, 30, false)]
     [InlineData(7, 5, 32, 16, 1, 2, 3, false)]
     [InlineData(5, 5, 27, 16, 1, 1, 20, false)]       // no copies
