@@ -12,8 +12,8 @@ namespace Starling.Training.Graphs;
 /// <param name="lanes">The widest vectors to use: 1, 4, 8 or 16 numbers. The results do not depend on it.</param>
 internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMode batchNorm, int lanes) : INetwork
 {
-    private readonly LoadedSamples _samples = new(graph.Features);
-    private readonly LoadedSamples _evaluated = new(graph.Features);
+    private readonly LoadedSamples _samples = new(graph.Features) { Slack = ValueStorage.Slack };
+    private readonly LoadedSamples _evaluated = new(graph.Features) { Slack = ValueStorage.Slack };
     private readonly GraphMemory _memory = new();
     private readonly Dictionary<GraphProgram, NativeProgram> _programs = new(ReferenceEqualityComparer.Instance);
     private readonly bool _isPooledCnn = GraphRules.IsPooledCnn(graph);
@@ -87,7 +87,7 @@ internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMod
 
         var program = FindProgram(GraphMode.Training);
         var pass = program.CreatePass(x.Values, _samples.Inputs, MaskKey) with { IsCumulative = true, Target = x.Writable };
-        program.Forward(pass, _samples.Inputs, keepsValues: false);
+        program.ForwardInPlace(pass, _samples, keepsValues: false);
         program.UpdateBuffers(pass);
     }
 
@@ -121,7 +121,7 @@ internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMod
     private NativeProgram Predict(Vector x, LoadedSamples samples)
     {
         var program = FindProgram(GraphMode.Evaluation);
-        program.Forward(program.CreatePass(x.Values, samples.Inputs, MaskKey), samples.Inputs, keepsValues: false);
+        program.ForwardInPlace(program.CreatePass(x.Values, samples.Inputs, MaskKey), samples, keepsValues: false);
         return program;
     }
 
@@ -129,7 +129,7 @@ internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMod
     private Pass DifferentiateLoss(NativeProgram program, Vector x, float scale)
     {
         var pass = program.CreatePass(x.Values, _samples.Inputs, MaskKey);
-        program.Forward(pass, _samples.Inputs, keepsValues: true);
+        program.ForwardInPlace(pass, _samples, keepsValues: true);
         var deltas = program.Scores.Storage.TakeDeltas(out _);
         program.Scores.Data.CopyTo(deltas);
         if (graph.Loss is { } own)

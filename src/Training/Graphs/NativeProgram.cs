@@ -89,15 +89,15 @@ internal sealed class NativeProgram
         _memory.Reset();
         _input.Storage.Allocate(pass.Samples);
         inputs.CopyTo(_input.Data);
-        for (var i = 0; i < _layers.Length; i++)
-        {
-            _layers[i].Output.Storage.Allocate(pass.Samples);
-            _layers[i].Forward(pass);
-            if (keepsValues)
-                continue;
-            foreach (var value in _lastReads[i])
-                value.Release();
-        }
+        RunLayers(pass, keepsValues);
+    }
+
+    /// <summary>Like <see cref="Forward"/>, but reads the samples in place. They need the slack of a value, and must not change.</summary>
+    public void ForwardInPlace(in Pass pass, LoadedSamples samples, bool keepsValues)
+    {
+        _memory.Reset();
+        _input.Storage.UseBlock(samples.InputMemory, pass.Samples);
+        RunLayers(pass, keepsValues);
     }
 
     /// <summary>After <see cref="Forward"/>, writes the changing buffers after this batch to the pass's target.</summary>
@@ -133,6 +133,19 @@ internal sealed class NativeProgram
             PropagateBack(_layers[i], pass, representationDeltas);
         if (!inputDeltas.IsEmpty)
             _input.Storage.TakeDeltasToAdd().CopyTo(inputDeltas);
+    }
+
+    private void RunLayers(in Pass pass, bool keepsValues)
+    {
+        for (var i = 0; i < _layers.Length; i++)
+        {
+            _layers[i].Output.Storage.Allocate(pass.Samples);
+            _layers[i].Forward(pass);
+            if (keepsValues)
+                continue;
+            foreach (var value in _lastReads[i])
+                value.Release();
+        }
     }
 
     private void PropagateBack(GraphLayer layer, in Pass pass, ReadOnlySpan<float> representationDeltas)

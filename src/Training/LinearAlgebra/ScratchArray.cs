@@ -18,6 +18,13 @@ internal sealed class ScratchArray
         return Span;
     }
 
+    /// <summary>Uses the first numbers of a block that belongs to someone else, without copying them.</summary>
+    public void Borrow(FloatBlock block, int length)
+    {
+        _block = block;
+        _length = length;
+    }
+
     /// <summary>Like <see cref="Take"/>, but returns the address. The memory does not move until a later call needs more.</summary>
     public unsafe float* Pin(int length) => (float*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(Take(length)));
 }

@@ -9,6 +9,9 @@ internal sealed class LoadedSamples(int features)
     private float[] _targets = [];
     private double[]? _classWeights;
 
+    /// <summary>The numbers that <see cref="InputMemory"/> has room for after the samples.</summary>
+    public int Slack { get; init; }
+
     /// <summary>Number of samples.</summary>
     public int Count { get; private set; }
 
@@ -31,7 +34,7 @@ internal sealed class LoadedSamples(int features)
         _classWeights = data.ClassWeights;
         if (_labels.Length < Count)
         {
-            _inputs = FloatBlock.Allocate(Count * features);
+            _inputs = FloatBlock.Allocate((Count * features) + Slack);
             (_labels, _targets) = (new int[Count], new float[Count]);
         }
 

@@ -13,6 +13,7 @@ internal sealed class ValueStorage(ValueShape shape, BufferPool pool, DeltaSourc
 
     private ScratchArray? _data;
     private ScratchArray? _deltas;
+    private ScratchArray? _borrowed;
     private int _length;
 
     public DeltaSources Sources => sources;
@@ -41,10 +42,19 @@ internal sealed class ValueStorage(ValueShape shape, BufferPool pool, DeltaSourc
         _deltas = null;
     }
 
+    /// <summary>Starts a new pass with data that is already in a block. The block needs room for the <see cref="Slack"/>.</summary>
+    public void UseBlock(FloatBlock block, int samples)
+    {
+        _length = samples * shape.Size;
+        _data = _borrowed ??= new();
+        _data.Borrow(block, _length + Slack);
+        _deltas = null;
+    }
+
     /// <summary>Returns the buffers to their pool.</summary>
     public void Release()
     {
-        if (_data is not null)
+        if (_data is not null && _data != _borrowed)
             pool.Return(_data);
         if (_deltas is not null)
             pool.Return(_deltas);

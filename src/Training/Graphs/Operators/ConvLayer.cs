@@ -19,9 +19,14 @@ internal sealed unsafe class ConvLayer<F>(Value output, Value input, Node node, 
     private readonly ScratchArray _sums = new();
     private readonly ScratchArray _blockSums = new();
 
+    /// <summary>Whether the forward pass leaves out the bias, because the layer that reads the output adds it.</summary>
+    public bool LeavesBiasToReader { get; init; }
+
     public override void Forward(in Pass pass)
     {
         convolution.Forward(_weight.Read(pass), Input.Data, Output.Data);
+        if (LeavesBiasToReader)
+            return;
         if (_bias is not null)
             AddBiasAndClamp(_bias.Read(pass));
         else if (clamp is not null)

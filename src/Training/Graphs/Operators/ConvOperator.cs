@@ -65,6 +65,17 @@ internal sealed class ConvOperator(int[] stride, int[] padding, int[] dilation, 
             : IConvolution.For<F>(shape, memory);
         var input = lowering.Read(node.Input, isFirst ? ValueLayout.Plain : ValueLayout.ChannelsLast);
         var last = lowering.FindOnlyReader(node) is { Operator: IClamp } clamp ? lowering.Fuse(clamp) : node;
+        var pooling = lowering.FindOnlyReader(last);
+        if (last.Operator is IClamp bounds && pooling?.Operator is MaxPoolOperator { IsHalving: true }
+            && ClampedPoolLayer<F>.Supports(shape.Output))
+        {
+            var sums = lowering.CreateResult(node, ValueLayout.ChannelsLast);
+            var result = lowering.CreateResult(lowering.Fuse(pooling), ValueLayout.ChannelsLast);
+            lowering.Add(new ConvLayer<F>(sums, input, node, convolution, clamp: null) { LeavesBiasToReader = true });
+            lowering.Add(new ClampedPoolLayer<F>(result, sums, shape.Output, node.Inputs[2], bounds));
+            return;
+        }
+
         var output = lowering.CreateResult(last, ValueLayout.ChannelsLast);
         lowering.Add(new ConvLayer<F>(output, input, node, convolution, last.Operator as IClamp));
     }

@@ -1,8 +1,10 @@
 using System.Text.Json;
 using Starling.Training.Graphs;
+using Starling.Training.Graphs.Operators;
 using Starling.Training.Networks.Pooled;
 using Starling.Training.Networks.Residual;
 using Starling.Training.Tests.Networks.Residual;
+using Starling.Training.Tests.Threads;
 using static Starling.Training.Tests.Networks.Residual.ConvolutionReference;
 
 namespace Starling.Training.Tests.Graphs.Operators;
@@ -45,6 +47,7 @@ public sealed class ConvOperatorTests
     [Theory]
     [InlineData(51, 47, 2)]         // the gradient's chains end inside a window
     [InlineData(6, 2100, 1)]        // a row holds several chains
+    [InlineData(262, 262, 1)]       // too many windows to transpose them
     [InlineData(7, 7, 210)]         // a row of the filter holds several chains
     public void PooledConvolutions_WithLongSums_AgreeWithTheDefinition(int height, int width, int channels) =>
         Check(new(new(new(height, width, channels), 5, new(5), new(5)), HasBias: true, ["relu", "max_pool"]), new(height));
@@ -58,6 +61,40 @@ public sealed class ConvOperatorTests
     {
         var shape = new ConvolutionShape(new(13, 11, channels), outputs, new(5, Padding: padding), new(3, Padding: padding));
         Check(new(shape, HasBias: outputs > 1, ["relu", "max_pool"]), new(samples), samples);
+    }
+
+    [Theory]
+    [InlineData(8, 12, true, true)]
+    [InlineData(8, 8, false, true)]
+    [InlineData(7, 8, true, false)]
+    public void PoolingAfterWinograd_AgreesWithTheDefinition(int height, int width, bool hasBias, bool isFused)
+    {
+        var axis = new FilterAxis(3, Padding: 1);
+        var layers = new Layers(new(new(height, width, 16), 32, axis, axis), hasBias, ["relu", "max_pool"]);
+
+        Assert.Equal(isFused, HasClampedPool(layers.CreateGraph()));
+        Check(layers, new(height + width));
+    }
+
+    // A second ReLU changes no number, but keeps the layers apart. The few values give many ties, and a bias makes a channel NaN.
+    [Fact]
+    public void FusedPooling_HasTheBitsOfSeparateLayers_OnAnyThreads()
+    {
+        var shape = new ConvolutionShape(new(6, 4, 2), 16, new(1), new(1));
+        var fused = new Layers(shape, HasBias: true, ["relu", "max_pool"]) { IsFirst = true }.CreateGraph();
+        var separate = new Layers(shape, HasBias: true, ["relu", "relu", "max_pool"]) { IsFirst = true }.CreateGraph();
+        var random = new Random(4);
+        float[] values = [-1, -0f, 0, 1, 2];
+        float[] model = [.. random.GetItems(values, fused.Layout.Dim - 1), float.NaN];
+        var inputs = random.GetItems(values, 5 * shape.Input.Size);
+        var deltas = random.GetItems(values, 5 * fused.Outputs);
+
+        var expected = GraphTrial.Compute(separate, GraphMode.Training, model, inputs, deltas);
+        var actual = RandomSplits.Run(1, () => GraphTrial.Compute(fused, GraphMode.Training, model, inputs, deltas));
+
+        Assert.True(HasClampedPool(fused));
+        Assert.False(HasClampedPool(separate));
+        AssertSameBits([.. expected.Outputs, .. expected.Gradient, .. expected.InputDeltas], [.. actual.Outputs, .. actual.Gradient, .. actual.InputDeltas]);
     }
 
     [Theory]
@@ -76,6 +113,9 @@ public sealed class ConvOperatorTests
         Assert.Equal([maximum], trial.Outputs);
         Assert.Equal(Enumerable.Range(0, 6).Select(position => position == chosen ? 7f : 0f), trial.InputDeltas);
     }
+
+    private static bool HasClampedPool(LayerGraph graph) =>
+        new NativeProgram(graph, graph.Training, new(), lanes: 4).Layers.Any(layer => layer is ClampedPoolLayer<Floats4>);
 
     private static void Check(Layers layers, Random random, int? batchSize = null)
     {
