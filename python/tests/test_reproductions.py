@@ -111,6 +111,50 @@ def test_another_directory_completes_a_study_from_its_recorded_runs(collect, tmp
     assert not archives.exists()
 
 
+def write_run(study, name):
+    run = study / name / "run"
+    run.mkdir(parents=True)
+    for file in ["experiment.yaml", "metrics.csv", "manifest.json"]:
+        (run / file).write_text('{"status": "complete"}')
+    return run
+
+
+def test_a_run_with_input_files_is_not_recorded(collect, tmp_path):
+    write_run(tmp_path / "study", "plain")
+    inputs = write_run(tmp_path / "study", "private") / "inputs"
+    inputs.mkdir()
+    (inputs / "model.safetensors").write_text("weights")
+
+    sys.modules["finished_runs"].save_runs(tmp_path / "study", tmp_path / "archives")
+
+    assert [path.parent.name for path in tmp_path.glob("archives/*/*")] == ["plain"]
+
+
+@pytest.mark.parametrize("damage", [lambda data: data[:-30], lambda data: data.replace(b"metrics.csv", b"metrics.tsv")])
+def test_a_damaged_archive_is_named_and_restores_nothing(collect, tmp_path, damage):
+    write_run(tmp_path / "first", "arm")
+    sys.modules["finished_runs"].save_runs(tmp_path / "first", tmp_path / "archives")
+    archive = tmp_path / "archives" / "arm" / "run.zip"
+    archive.write_bytes(damage(archive.read_bytes()))
+
+    with pytest.raises(SystemExit, match="run.zip: the archive is damaged"):
+        collect.restore_runs(tmp_path / "second", tmp_path / "archives")
+
+    assert not list(tmp_path.glob("second/*/*/*"))
+
+
+def test_other_tables_of_a_finished_study_are_recorded(collect, tmp_path, monkeypatch):
+    monkeypatch.setattr(sys.modules["results"], "locate_results", lambda study: tmp_path / "results")
+    study = tmp_path / "study"
+    call("run", ROOT / "examples" / "quickstart.yaml", "--seeds", 2, "--out", study)
+    call("compare", study, "--result", "best", "--out", study / "other-tables" / "best")
+
+    collect.store_results(study, study, {})
+
+    assert "best evaluation" in " ".join((tmp_path / "results" / "best.txt").read_text().split())
+    assert "last quarter" in " ".join((tmp_path / "results" / "table.txt").read_text().split())
+
+
 @pytest.mark.parametrize("cell", ["zero-third", "gradient-third"])
 def test_econtrol_reaches_the_published_distance(cell, tmp_path):
     code, output = call("run", PAPERS / "econtrol-stability" / f"{cell}.yaml", cwd=tmp_path)

@@ -1,9 +1,9 @@
 """Keeps the finished runs of an unfinished study in its `results` directory, so that another machine can complete its table and figure."""
 import json
 import os
-import shutil
 import tempfile
 import zipfile
+import zlib
 from pathlib import Path
 
 FINAL_STATUSES = ("complete", "diverged")
@@ -31,6 +31,14 @@ def pack_run(run: Path, archive: Path) -> None:
     temporary.replace(archive)
 
 
+def unpack_run(archive: Path, directory: Path) -> None:
+    try:
+        with zipfile.ZipFile(archive) as file:
+            file.extractall(directory, FILES)
+    except (zipfile.BadZipFile, zlib.error, EOFError, KeyError) as error:
+        raise SystemExit(f"{archive}: the archive is damaged ({error}). Restore it with git, or delete it to train the run again.")
+
+
 def restore_runs(study: Path, archives: Path) -> None:
     """Unpacks the runs that the study directory lacks. The manifest comes last, because Starling ignores a run without one."""
     for archive in archives.glob("*/*.zip"):
@@ -39,6 +47,6 @@ def restore_runs(study: Path, archives: Path) -> None:
             continue
         run.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=run) as temporary:
-            shutil.unpack_archive(archive, temporary)
+            unpack_run(archive, Path(temporary))
             for name in FILES:
                 Path(temporary, name).replace(run / name)

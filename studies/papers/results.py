@@ -95,6 +95,13 @@ def replace_text(path: Path, text: str) -> None:
     temporary.replace(path)
 
 
+def copy_tables(study: Path, tables: Path, results: Path) -> None:
+    sources = {f"{path.parent.name}.txt": path for path in study.glob("other-tables/*/table.txt")}
+    sources |= {name: tables / name for name in ["table.txt", "figure.svg"]}
+    for name, path in sources.items():
+        replace_text(results / name, path.read_text(encoding="utf-8"))
+
+
 def store_results(study: Path, tables: Path, target: dict[str, Any]) -> None:
     """Records the runs that have ended, and keeps the recorded runs that the directory lacks."""
     is_finished = (tables / "runs.csv").exists()
@@ -116,6 +123,5 @@ def store_results(study: Path, tables: Path, target: dict[str, Any]) -> None:
     results.mkdir(parents=True, exist_ok=True)
     replace_text(results / "runs.csv", text.getvalue())
     if is_finished:
-        for name in ["table.txt", "figure.svg"]:
-            replace_text(results / name, (tables / name).read_text(encoding="utf-8"))
+        copy_tables(study, tables, results)
         shutil.rmtree(locate_archives(study.name), ignore_errors=True)

@@ -16,6 +16,9 @@ run_study() {
   run_starling run "$@" --out "$output" "${options[@]}"
 }
 
+# Usage: add_table NAME [options of starling compare]. The table is recorded as results/NAME.txt.
+add_table() { run_starling compare "$output" "${@:2}" --out "$output/other-tables/$1"; }
+
 fetch_dataset() { run_starling data fetch "$1" --json | "$python" -c 'import json, sys; print(json.load(sys.stdin)["folder"])'; }
 
 case $study in
@@ -30,11 +33,19 @@ case $study in
   fedavg-cnn) run_study "$files"/{network.py,cnn-batch-10.yaml} --seeds 5 ;;
   fedau-lenet) run_study "$files"/{fedavg,fedau}.yaml --seeds 10 ;;
   fedspeed-without-sam) run_study "$files"/fedspeed-without-sam.yaml --seeds 3 ;;
-  fedspeed-long) run_study "$files"/{fedavg,fedspeed}.yaml --seeds 4 ;;
-  dfedsam-ring) run_study "$files"/{dfedavg,dfedsam}.yaml --seeds 8 --measure mean_node_accuracy ;;
+  fedspeed-long)
+    run_study "$files"/{fedavg,fedspeed}.yaml --seeds 4
+    add_table best --result best
+    add_table equal-gradients --at gradients
+    ;;
+  dfedsam-ring)
+    run_study "$files"/{dfedavg,dfedsam}.yaml --seeds 8 --measure mean_node_accuracy
+    add_table equal-gradients --at gradients
+    ;;
   dfedsam-topologies)
     run_study studies/papers/dfedsam-ring/dfedsam.yaml --seeds 4 --measure mean_node_accuracy \
       --vary topology.kind=ring,grid,exponential,complete
+    add_table averaged-model --measure test_accuracy
     ;;
   fedau-cnn) run_study studies/papers/fedau/full/network.py "$files"/{participants,fedau}.yaml --seeds 1 ;;
   fedavg)
