@@ -59,6 +59,18 @@ def test_the_verdict_follows_from_the_interval_of_paired_differences(collect, re
     assert judge(collect, rows, region, versus="b") == ("+2.0 (−0.5 to +4.5)", verdict)
 
 
+@pytest.mark.parametrize("region, expected", [
+    ([-0.5, math.inf], ("+2.0 (−0.48 to +4.5)", "supported")),
+    ([-0.49, math.inf], ("+2.0 (−0.48 to +4.5)", "supported")),
+    ([-0.484, math.inf], ("+2.0 (−0.5 to +4.5)", "undecided")),
+    ([-math.inf, 4.5], ("+2.0 (−0.5 to +4.48)", "supported")),
+])
+def test_rounding_does_not_hide_the_verdict(collect, region, expected):
+    # The interval is from −0.4841 to 4.4841.
+    rows = list_runs("a", [0.11, 0.52, 0.93]) + list_runs("b", [0.1, 0.5, 0.9])
+    assert judge(collect, rows, region, versus="b") == expected
+
+
 def test_counts_have_a_geometric_mean(collect):
     assert judge(collect, list_runs("a", [10, 20, 40]), [3, 120], scale="log") == ("20.0 (3.57 to 112)", "supported")
 

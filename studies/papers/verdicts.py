@@ -10,6 +10,7 @@ from scipy import stats
 
 Row = dict[str, str]
 MINIMUM_SEEDS = 3
+MAXIMUM_EXTRA_DIGITS = 4
 
 
 @dataclass(frozen=True)
@@ -47,16 +48,25 @@ class Quantity:
     def undo_logarithm(self, value: float) -> float:
         return math.exp(value) if self.scale == "log" else value
 
-    def format_value(self, value: float) -> str:
+    def format_value(self, value: float, extra_digits: int = 0) -> str:
         sign = "+" if self.versus and self.scale != "log" else ""
         if self.scale == "points":
             digits = 2 if abs(value) < 0.05 else 1
-            text = f"{value:{sign}.{digits}f}"
+            text = f"{value:{sign}.{digits + extra_digits}f}"
         elif abs(value) >= 100:
-            text = f"{value:{sign},.0f}"
+            text = f"{value:{sign},.{extra_digits}f}"
         else:
-            text = f"{value:{sign}#.3g}"
+            text = f"{value:{sign}#.{3 + extra_digits}g}"
         return text.replace("-", "−")
+
+    def format_interval_end(self, value: float, region: list[float]) -> str:
+        """Adds digits until the reader can see on which side of the region's ends the value lies."""
+        for extra_digits in range(MAXIMUM_EXTRA_DIGITS + 1):
+            text = self.format_value(value, extra_digits)
+            shown = float(text.replace("−", "-").replace(",", ""))
+            if all(shown != end and (shown < end) == (value < end) for end in region):
+                break
+        return text
 
 
 def identify_run(row: Row) -> tuple[str, str, int]:
@@ -97,8 +107,8 @@ def judge_seeds(quantity: Quantity, region: list[float], seeds: list[list[Row]])
     if len(values) < MINIMUM_SEEDS:
         return ", ".join(quantity.format_value(quantity.undo_logarithm(value)) for value in values), "none"
     mean, low, high = map(quantity.undo_logarithm, compute_interval(values))
-    result = f"{quantity.format_value(mean)} ({quantity.format_value(low)} to {quantity.format_value(high)})"
-    return result, judge_interval(low, high, region)
+    interval = " to ".join(quantity.format_interval_end(end, region) for end in (low, high))
+    return f"{quantity.format_value(mean)} ({interval})", judge_interval(low, high, region)
 
 
 def judge_claim(study: dict[str, Any], claim: dict[str, Any], rows: list[Row]) -> tuple[str, str]:
