@@ -36,12 +36,8 @@ case $study in
   fedspeed-long)
     run_study "$files"/{fedavg,fedspeed}.yaml --seeds 4
     add_table best --result best
-    add_table equal-gradients --at gradients
     ;;
-  dfedsam-ring)
-    run_study "$files"/{dfedavg,dfedsam}.yaml --seeds 8 --measure mean_node_accuracy
-    add_table equal-gradients --at gradients
-    ;;
+  dfedsam-ring) run_study "$files"/{dfedavg,dfedsam}.yaml --seeds 8 --measure mean_node_accuracy ;;
   dfedsam-topologies)
     run_study studies/papers/dfedsam-ring/dfedsam.yaml --seeds 4 --measure mean_node_accuracy \
       --vary topology.kind=ring,grid,exponential,complete
