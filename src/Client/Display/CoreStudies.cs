@@ -18,14 +18,15 @@ internal static class CoreStudies
                 + "client that has less than one batch uses all its samples in each step."),
         ["fedspeed"] = (
             "fedspeed",
-            "Do not expect a large gain in a short run. With LeNet-5 and 120 of the authors' 1,000 rounds, FedSpeed does not get two "
-                + "points ahead of FedAvg, and it computes twice as many gradients. This says nothing about longer runs.",
+            "It helps in long runs. With LeNet-5 and the authors' 1,000 rounds, FedSpeed is more accurate than FedAvg, and it computes "
+                + "twice as many gradients. Do not expect a large gain in a short run: after 120 rounds, it is not two points ahead.",
             "With a ReLU network, set `local.clip_norm: 10`, as the authors do. LeNet-5 then trains with their learning rate and `rho` "
                 + "of 0.1. Those values leave ResNet-18 at chance level in a short run, so use 0.01 for both there."),
         ["dfedsam"] = (
             "dfedsam",
-            "On a ring with heterogeneous data, four gossip steps per round make the nodes' models more accurate than one step does, for "
-                + "four times the bytes. The studies have not decided whether SAM itself helps.",
+            "With LeNet-5 and heterogeneous data, more communication makes the nodes' models more accurate: a denser graph helps, and so "
+                + "do four gossip steps per round on a ring. SAM itself changes the accuracy on that ring by less than one point, for "
+                + "twice the gradients.",
             "ReLU networks need no special settings. LeNet-5 trains with the learning rate 0.1 and `rho: 0.01`, without clipping."),
         ["onebit_adam"] = (
             "1-bit-adam",
