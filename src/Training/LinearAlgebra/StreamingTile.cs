@@ -2,7 +2,7 @@ namespace Starling.Training.LinearAlgebra;
 
 /// <summary>
 /// The AVX-512 tile for products that would otherwise wait for memory. It prefetches <see cref="Strides.Ahead"/> while it computes, and
-/// can continue the sums in C. A chain that is computed in several parts has the same bits as one that is computed at once.
+/// can continue the sums in C. A chain that is computed in several parts is bit-identical to one that is computed at once.
 /// </summary>
 internal static unsafe class StreamingTile
 {
