@@ -11,6 +11,7 @@ internal sealed class TestSilo : IAsyncDisposable
 {
     private readonly IHost _host;
     private readonly int _port;
+    private bool _sharesRecords;
 
     private TestSilo(IHost host, int port)
     {
@@ -43,6 +44,7 @@ internal sealed class TestSilo : IAsyncDisposable
         {
             silo.AddStarling(folder, "cpu");
             silo.Services.AddSingleton(Of<IRecordStore>());
+            _sharesRecords = true;
             more(silo);
         },
         _port);
@@ -133,6 +135,10 @@ internal sealed class TestSilo : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _host.StopAsync();
+
+        // The other silo may outlive this one, and writes through its store.
+        if (!_sharesRecords)
+            await Of<WriteGate>().Close();
         _host.Dispose();
     }
 }

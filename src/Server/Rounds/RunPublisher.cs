@@ -79,6 +79,7 @@ internal static class RunPublisher
 
     private static T InFolder<T>(SiloResources silo, Func<RunFolder, T> work)
     {
+        using var writing = silo.WriteGate.Enter();
         var folder = silo.RunFolders.CreateFolder();
         try
         {

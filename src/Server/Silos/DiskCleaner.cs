@@ -106,6 +106,10 @@ internal sealed class DiskCleaner(SiloResources silo, string inputs, ILogger<Dis
                     _clean.Add(id);
             }
         }
+        catch (OperationCanceledException)
+        {
+            // The silo has stopped. The sweep at its next start finishes the clean-up.
+        }
         catch (Exception e)
         {
             log.CleanUpFailed(e);
@@ -127,6 +131,7 @@ internal sealed class DiskCleaner(SiloResources silo, string inputs, ILogger<Dis
 
     private void DeleteLocalFiles(string id)
     {
+        using var writing = silo.WriteGate.Enter();
         Folders.DeleteTree(Path.Combine(inputs, ExperimentId.Require(id)));
         silo.ReplyFiles.Forget(id);
     }

@@ -6,7 +6,8 @@ namespace Starling.Server.Silos;
 /// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
 /// <param name="folder">Folder into which input files are copied.</param>
 internal sealed partial class LoadedExperiments(
-    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, CancellationToken stopping)
+    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, WriteGate gate,
+    CancellationToken stopping)
 {
     private readonly ConcurrentDictionary<(string Id, string Device), Entry> _loaded = [];
     private readonly StoredPlugIns _code = new(catalogue, plugIns);
@@ -63,18 +64,7 @@ internal sealed partial class LoadedExperiments(
     {
         var submission = store.Submission(id)!;
         var home = Path.Combine(folder, ExperimentId.Require(id));
-        Directory.CreateDirectory(Path.Combine(home, "inputs"));
-        foreach (var (number, input) in submission.Inputs.Index())
-        {
-            var path = Path.Combine(home, "inputs", InputName.Require(input.Name));
-            if (File.Exists(path))
-                continue;
-            using var file = new AtomicFile(path);
-            foreach (var piece in files.Read(id, Table.Input, number))
-                file.Stream.Write(piece);
-            file.Commit();
-        }
-
+        CopyInputs(id, submission, home);
         var experiment = ExperimentFile.ParseStored(submission.Text, home, _code.Open(submission, home, () => Forget(id), forgotten));
 
         // The hash of its data tells with which reading of the files it began.
@@ -96,6 +86,22 @@ internal sealed partial class LoadedExperiments(
         var loaded = new LoadedExperiment(id, setup, store, folder, stopping);
         forgotten.Register(loaded.Unload);
         return loaded;
+    }
+
+    private void CopyInputs(string id, Submission submission, string home)
+    {
+        using var writing = gate.Enter();
+        Directory.CreateDirectory(Path.Combine(home, "inputs"));
+        foreach (var (number, input) in submission.Inputs.Index())
+        {
+            var path = Path.Combine(home, "inputs", InputName.Require(input.Name));
+            if (File.Exists(path))
+                continue;
+            using var file = new AtomicFile(path);
+            foreach (var piece in files.Read(id, Table.Input, number))
+                file.Stream.Write(piece);
+            file.Commit();
+        }
     }
 
     // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.

@@ -9,7 +9,7 @@ namespace Starling.Server.Silos;
 internal sealed record SiloResources(
     ExperimentStore Store, FileChunks Files, LoadedExperiments Experiments, DeviceTrainers Trainers, Instruments Instruments,
     ReplyFiles ReplyFiles, Transfers Transfers, Delivery Delivery, ClusterView Cluster, TimeProvider Time, ExecutionOptions Options,
-    Holders Holders, RunFolders RunFolders, CommitPolicy CommitPolicy)
+    Holders Holders, RunFolders RunFolders, CommitPolicy CommitPolicy, WriteGate WriteGate)
 {
     /// <summary>Limits how many uploads of external clients are read from files at a time, for validation or aggregation.</summary>
     public SemaphoreSlim Uploads { get; } = new(1);

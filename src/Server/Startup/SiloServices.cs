@@ -37,9 +37,8 @@ internal static class SiloServices
         services.AddSingleton<Rejections>();
         if (database is not null)
             services.AddSingleton(_ => NpgsqlDataSource.Create(database));
-        services.AddSingleton<IRecordStore>(provider => provider.GetService<NpgsqlDataSource>() is { } source
-            ? new PostgresRecordStore(source)
-            : new FileRecordStore(Path.Combine(folder, "experiments"), new(Path.Combine(folder, "disk-reserve"))));
+        services.AddSingleton(new WriteGate(TimeProvider.System));
+        services.AddSingleton(provider => CreateRecordStore(provider, folder));
         services.AddSingleton<ExperimentStore>();
         services.AddSingleton<FileChunks>();
         services.AddSingleton(provider => new PlugInCache(
@@ -47,7 +46,7 @@ internal static class SiloServices
             provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         services.AddSingleton(provider => new LoadedExperiments(
             provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
-            catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(),
+            catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(), provider.GetRequiredService<WriteGate>(),
             provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         services.AddSingleton(_ => new DeviceTrainers(DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn)));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
@@ -73,5 +72,13 @@ internal static class SiloServices
         // The supervisor calls Orleans' management grain, the only stateless worker here, which would then be inspected twice a second.
         silo.Configure<StatelessWorkerOptions>(workers => workers.RemoveIdleWorkers = false);
         return silo;
+    }
+
+    private static IRecordStore CreateRecordStore(IServiceProvider provider, string folder)
+    {
+        if (provider.GetService<NpgsqlDataSource>() is { } source)
+            return new PostgresRecordStore(source);
+        var reserve = new DiskReserve(Path.Combine(folder, "disk-reserve"));
+        return new FileRecordStore(Path.Combine(folder, "experiments"), reserve, provider.GetRequiredService<WriteGate>());
     }
 }

@@ -78,6 +78,7 @@ public sealed class StarlingServer : IAsyncDisposable
     {
         await FinishedRounds.CommitAll(Services.GetRequiredService<SiloResources>(), Services.GetRequiredService<IGrainFactory>());
         await _app.StopAsync();
+        await Services.GetRequiredService<WriteGate>().Close();
         await _app.DisposeAsync();
         _lock.Dispose();
     }
@@ -121,6 +122,7 @@ public sealed class StarlingServer : IAsyncDisposable
             // The failure to start is reported instead. Orleans refuses to stop a silo that still waits for others.
         }
 
+        await app.Services.GetRequiredService<WriteGate>().Close();
         await app.DisposeAsync();
     }
 

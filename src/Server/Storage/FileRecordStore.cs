@@ -7,7 +7,8 @@ namespace Starling.Server.Storage;
 /// </summary>
 /// <param name="directory">Created if it is missing.</param>
 /// <param name="reserve">Space for the records that stop, clean up or delete an experiment.</param>
-internal sealed class FileRecordStore(string directory, DiskReserve? reserve = null) : IRecordStore
+/// <param name="gate">Ends the writes when the silo has stopped.</param>
+internal sealed class FileRecordStore(string directory, DiskReserve? reserve = null, WriteGate? gate = null) : IRecordStore
 {
     private const string Ending = ".row";
 
@@ -20,6 +21,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value)
     {
+        using var writing = gate?.Enter();
         var path = PathOf(key);
         if (File.Exists(path))
             return false;
@@ -46,6 +48,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
 
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
+        using var writing = gate?.Enter();
         if (Rounds(first.Experiment, first.Table, first.Owner).Any(round => round >= first.Round && round < first.Round + values.Length))
             return false;
         Write(with, content);
@@ -74,6 +77,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
 
     public void Write(RecordKey key, ReadOnlySpan<byte> value)
     {
+        using var writing = gate?.Enter();
         if (reserve is not null && key.Table is Table.Status or Table.Active or Table.Completion or Table.Deletion)
         {
             var content = value.ToArray();
@@ -115,6 +119,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
 
     public void Delete(RecordKey key)
     {
+        using var writing = gate?.Enter();
         var path = PathOf(key);
         try
         {
@@ -129,6 +134,7 @@ internal sealed class FileRecordStore(string directory, DiskReserve? reserve = n
 
     public void DeleteAll(string experiment, Table table)
     {
+        using var writing = gate?.Enter();
         if (table == Table.Active)
             Delete(new(experiment, table));
         Folders.DeleteTree(TableFolder(experiment, table));
