@@ -1,12 +1,11 @@
-# Not run. This is the CIFAR-10 setting of the authors' code, https://github.com/IBM/fedau (README.md and config.py at 6e9cce9).
+# This is the CIFAR-10 setting of the authors' code, https://github.com/IBM/fedau (README.md and config.py at 6e9cce9).
 # The model is a plug-in, so use `starling run network.py fedau.yaml`. For the authors' baseline, add
 # --set "algorithm={ name: fedavg, weighting: uniform, server_learning_rate: 1.78 }" --set local.learning_rate=0.0562
 #
 # Our choices: the clients have exactly equal sizes, whereas the authors' have roughly equal sizes. Each image gets its own
 # crop and flip, whereas the authors draw one per batch. The training loss is measured on one client.
 #
-# Estimated cost: 22 million per-image gradients, or 4 hours on one core, without evaluation. This model was not timed, so the
-# estimate uses the 0.67 ms per image of the larger FedAvgCnn in docs/performance.md.
+# The study fedau-cnn runs this setting with another seed and fewer evaluations. docs/reproductions.md has its result and its cost.
 name: fedau-full
 seed: 1
 rounds: 10000
