@@ -14,11 +14,7 @@ internal sealed class CommitHold(int lastRound)
 
     public void AddToSilo(ISiloBuilder silo) => AddToServices(silo.Services);
 
-    public void AddToServices(IServiceCollection services)
-    {
-        var create = services.Last(service => service.ServiceType == typeof(IRecordStore)).ImplementationFactory!;
-        services.AddSingleton<IRecordStore>(provider => new HeldRecords((IRecordStore)create(provider), this));
-    }
+    public void AddToServices(IServiceCollection services) => ForwardingRows.WrapStore(services, records => new HeldRecords(records, this));
 
     private sealed class HeldRecords(IRecordStore records, CommitHold hold) : ForwardingRows(records)
     {

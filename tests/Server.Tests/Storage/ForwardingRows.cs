@@ -1,8 +1,17 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Starling.Server.Tests.Storage;
 
 /// <summary>Rows of another store; a test overrides what shall happen differently.</summary>
 internal abstract class ForwardingRows(IRecordStore rows) : IRecordStore
 {
+    /// <summary>Replaces a silo's record store with a wrapper around it.</summary>
+    public static void WrapStore(IServiceCollection services, Func<IRecordStore, IRecordStore> wrap)
+    {
+        var create = services.Last(service => service.ServiceType == typeof(IRecordStore)).ImplementationFactory!;
+        services.AddSingleton(provider => wrap((IRecordStore)create(provider)));
+    }
+
     public bool Add(RecordKey key, ReadOnlySpan<byte> value)
     {
         BeforeAdd(key);

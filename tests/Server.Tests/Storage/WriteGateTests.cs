@@ -76,7 +76,7 @@ public sealed class WriteGateTests : IDisposable
             await hold.Reached.WaitAsync(_timeout);
         }
 
-        // Each deletion of a table refills this file, which kept callers from deleting the directory.
+        // Each deletion of a table refills this file, so a late one would create it again.
         File.Delete(_folder["disk-reserve"]);
         var before = ListEntries();
         hold.Release();
@@ -118,8 +118,7 @@ public sealed class WriteGateTests : IDisposable
     {
         ReplaceServices = services =>
         {
-            var create = services.Last(service => service.ServiceType == typeof(IRecordStore)).ImplementationFactory!;
-            services.AddSingleton<IRecordStore>(provider => new HeldRecords((IRecordStore)create(provider), hold));
+            ForwardingRows.WrapStore(services, records => new HeldRecords(records, hold));
             services.AddSingleton(new WriteGate(_time));
         },
     });
