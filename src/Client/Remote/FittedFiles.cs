@@ -22,10 +22,8 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
         if (await Task.Run(() => SubmittedModule.Translate(experiment, Report), cancellation) is { } translated)
             return translated;
         experiment = experiment with { KeepsPython = true };
-        if (!ModelForServer.MayBeUnknown(experiment))
-            return new(await Task.Run(() => InputAlignment.ForServer(experiment), cancellation));
-        if (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation))
-            return new(experiment);
+        if (!ModelForServer.MayBeUnknown(experiment) || (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation)))
+            return await Task.Run(() => SubmittedModule.Resolve(experiment, model: null), cancellation);
         var folder = Path.Combine(_folder.FullName, $"{_number++}");
         return new(await Task.Run(() => ModelForServer.Write(experiment, folder), cancellation));
     }

@@ -48,7 +48,7 @@ internal static class SubmittedModule
             var model = ExperimentSetup.LoadModel(experiment);
             foreach (var note in model.Module?.Warnings ?? [])
                 report(note);
-            return model.Graph is null ? null : Resolve(InputAlignment.ForServer(experiment), model);
+            return model.Graph is null ? null : Resolve(experiment, model);
         }
         catch (InputException e) when (backend is null)
         {
@@ -58,8 +58,15 @@ internal static class SubmittedModule
         }
     }
 
-    /// <summary>Returns the submission of an experiment, with its graph if the loaded model has one.</summary>
-    public static ResolvedFile Resolve(Experiment experiment, Architecture model) => model.Graph is null
-        ? new(experiment)
-        : new(experiment with { Model = experiment.Model with { Options = model.Module!.Options } }, model.Graph);
+    /// <summary>
+    /// Returns the submission of an experiment, with the inputs that <c>model.init</c> expects, and with the graph of the loaded model
+    /// if it has one.
+    /// </summary>
+    public static ResolvedFile Resolve(Experiment experiment, Architecture? model)
+    {
+        var aligned = InputAlignment.ForServer(experiment);
+        if (model?.Graph is null)
+            return new(aligned);
+        return new(aligned with { Model = aligned.Model with { Options = model.Module!.Options } }, model.Graph);
+    }
 }
