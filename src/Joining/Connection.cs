@@ -9,6 +9,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
 {
     private readonly Outbox<ClientMessage> _outbox = new(chunk => new() { Chunk = chunk });
     private long _heard = time.GetTimestamp();
+    private volatile bool _isHandling;
     private Welcome? _welcome;
 
     // The newest order: first its messages are downloaded, then the work runs, then the reply's message is sent.
@@ -31,6 +32,9 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     /// <summary>Whether the server has accepted a reply.</summary>
     public bool HasSucceeded { get; private set; }
 
+    // No heartbeat is read while a message is handled, and loading the data may take any time.
+    private TimeSpan Silence => _isHandling ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _heard));
+
     /// <summary>Takes part until the stream ends.</summary>
     /// <returns>How the experiment ended, or null if only the stream did.</returns>
     /// <exception cref="RpcException">The connection is broken, or the server rejects the client.</exception>
@@ -38,7 +42,8 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     {
         using var channel = ServerChannel.Open(server);
         Metadata headers = request.Token is { } token ? [new("authorization", $"Bearer {token}")] : [];
-        using var call = new Federation.FederationClient(channel).Join(headers, cancellationToken: cancellation);
+        using var disconnect = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var call = new Federation.FederationClient(channel).Join(headers, cancellationToken: disconnect.Token);
         using var over = new CancellationTokenSource();
         var (sending, beating) = (_outbox.Run(call.RequestStream, over.Token), Task.CompletedTask);
         _outbox.Post(new() { Hello = work.CreateHello() });
@@ -46,7 +51,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         {
             while (await call.ResponseStream.MoveNext(cancellation))
             {
-                _heard = time.GetTimestamp();
+                _isHandling = true;
                 var message = call.ResponseStream.Current;
                 if (message.Finished is { } finished)
                 {
@@ -57,8 +62,10 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 }
 
                 if (message.Welcome is { } welcome && !HasJoined)
-                    beating = Beat(call, welcome.HeartbeatSeconds, over.Token);
+                    beating = Beat(disconnect, welcome.HeartbeatSeconds, over.Token);
                 await Take(message);
+                _heard = time.GetTimestamp();
+                _isHandling = false;
                 if (request.DryRun is not null && work.Ready is not null)
                     break;
             }
@@ -253,14 +260,15 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     }
 
     // A server that has not been heard for three intervals is gone, even if the connection seems open.
-    private async Task Beat(AsyncDuplexStreamingCall<ClientMessage, ServerMessage> call, uint seconds, CancellationToken cancellation)
+    private async Task Beat(CancellationTokenSource disconnect, uint seconds, CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Math.Clamp(seconds, 1, 3600) / 2.0), time);
         while (await timer.WaitForNextTickAsync(cancellation))
         {
-            if (time.GetElapsedTime(_heard).TotalSeconds > 3.0 * seconds)
+            if (Silence.TotalSeconds > 3.0 * seconds)
             {
-                call.Dispose();
+                // Unlike disposing of the call, this makes every later read fail with the RpcException that leads to a new connection.
+                await disconnect.CancelAsync();
                 return;
             }
 

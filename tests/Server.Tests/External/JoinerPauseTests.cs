@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Starling.Server.Tests.External;
@@ -64,6 +65,67 @@ public sealed class JoinerPauseTests : IDisposable
 
         Assert.Equal(new JoinEnd(JoinEndReason.Complete, "f"), await joined);
         Assert.Equal([TimeSpan.FromMilliseconds(200)], time.Pauses);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task AClientThatLoadsItsDataForMinutes_KeepsItsConnection()
+    {
+        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        await using var server = await ScriptedServer.Start();
+        var time = new FakeTimeProvider();
+        var loading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var loaded = new ManualResetEventSlim();
+        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.FullName, "state"))
+        {
+            Progress = progress =>
+            {
+                if (progress?.Activity == "loading the data" && loading.TrySetResult())
+                    loaded.Wait(TimeSpan.FromMinutes(1));
+            },
+        };
+        var joined = Task.Run(() => new Joiner(request, time).Run(CancellationToken.None));
+        var stream = await server.Next();
+        await stream.Greet(experiment.Configuration, experiment.Initial);
+        await stream.Chunk(ScriptedStream.BlobOf(experiment.Initial), experiment.Initial, 0, experiment.Initial.Length);
+        await loading.Task;
+
+        for (var beat = 0; beat < 20; beat++)
+        {
+            time.Advance(TimeSpan.FromSeconds(15));
+            Assert.NotNull((await stream.Read()).Heartbeat);
+        }
+
+        loaded.Set();
+        Assert.NotNull((await stream.Next()).Ready);
+        time.Advance(TimeSpan.FromSeconds(15));
+        Assert.NotNull((await stream.Read()).Heartbeat);
+        await stream.Send(new() { Finished = new() { State = "complete", FinalHash = "f" } });
+        Assert.Equal(new JoinEnd(JoinEndReason.Complete, "f"), await joined);
+    }
+
+    [Fact(Timeout = 60_000)]
+    public async Task AServerWithoutHeartbeats_IsJoinedAgain()
+    {
+        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        await using var server = await ScriptedServer.Start();
+        var time = new FakeTimeProvider();
+        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.FullName, "state"));
+        var joined = new Joiner(request with { Retry = TimeSpan.FromDays(30) }, time).Run(CancellationToken.None);
+        await Welcome(await server.Next(), experiment);
+
+        var next = server.Next();
+        await FederationHost.Until(HasJoinedAgain, "the client joins again");
+
+        var stream = await next;
+        await stream.Next();
+        await stream.Send(new() { Finished = new() { State = "complete", FinalHash = "f" } });
+        Assert.Equal(new JoinEnd(JoinEndReason.Complete, "f"), await joined);
+
+        bool HasJoinedAgain()
+        {
+            time.Advance(TimeSpan.FromSeconds(15));
+            return next.IsCompleted;
+        }
     }
 
     // The client fetches the initial parameters before it is ready, on its first stream only.
