@@ -79,7 +79,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public string Text
     {
         get => field ??= $"{Describe(task.Input.Task?.Fingerprints).ToJsonString()}{Precision}{KeepsTies}{FirstBatch}"
-            + ClassWeights?.ToJsonString();
+            + ClassWeights?.ToJsonString() + task.Context.CorrectsProbabilities;
         private init;
     }
 
@@ -94,6 +94,9 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
 
     /// <summary>Whether it is a plain module with a member <c>loss</c>.</summary>
     public bool HasOwnLoss { get; private init; }
+
+    /// <inheritdoc cref="PlugInModule.ReturnsProbabilities"/>
+    public bool ReturnsProbabilities { get; private init; }
 
     /// <summary>Whether it is a module on the CPU whose random numbers are seeded with the CRC-32 of the parameters it is sent.</summary>
     public bool TakesCrc { get; private init; }
@@ -164,6 +167,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         FirstBatch = FirstBatch,
         HasSharedStorage = findings.TryGetProperty("shares_storage", out var shares) && shares.GetBoolean(),
         HasOwnLoss = findings.TryGetProperty("has_own_loss", out var hasLoss) && hasLoss.GetBoolean(),
+        ReturnsProbabilities = findings.TryGetProperty("returns_probabilities", out var probabilities) && probabilities.GetBoolean(),
         TakesCrc = Gpus.Count == 0 && findings.TryGetProperty("takes_crc", out var takesCrc) && takesCrc.GetBoolean(),
         BufferDim = findings.GetProperty("changing").EnumerateArray()
             .Sum(buffer => buffer[1].EnumerateArray().Aggregate(1, (length, size) => length * size.GetInt32())),
@@ -176,6 +180,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     private JsonNode AddWorkerSettings(JsonNode node)
     {
         node["keeps_ties"] = KeepsTies;
+        node["corrects_probabilities"] = task.Context.CorrectsProbabilities;
         if (FirstBatch is not null)
             node["first_batch"] = FirstBatch;
         if (ClassWeights is { } weights)

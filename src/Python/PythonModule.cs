@@ -67,6 +67,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
                 NeedsConstructionFix = construction.IsAffected || model.HasSharedStorage,
                 Unused = PythonDefinition.Texts(found.GetProperty("unused")),
                 Recipe = model.Recipe,
+                ReturnsProbabilities = model.ReturnsProbabilities,
                 HasOwnLoss = model.HasOwnLoss,
             },
         });

@@ -86,6 +86,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
                 Unused = PythonDefinition.Texts(found.GetProperty("unused")),
                 NeedsConstructionFix = model.HasSharedStorage,
                 Recipe = model.Recipe,
+                ReturnsProbabilities = model.ReturnsProbabilities,
             },
         });
         return _backend.Choose(model, inPython, task);

@@ -19,10 +19,12 @@ from .buffers import Buffers, restore_changed
 from .losses import Loss
 from .placement import Placement
 from .precision_key import Autocast
+from .probabilities import convert_to_logits
 from .shared_storage import SharedStorage
 from .trained_parameters import CopiedParameters
 
 _TASK = ". For other outputs, define the loss in a starling.Task"
+_LOGISTIC = ". For one output and two classes, set model.loss: logistic"
 
 
 class Traits(NamedTuple):
@@ -42,6 +44,8 @@ class Traits(NamedTuple):
     """The names of the buffers that training changes, or None if a trial step is to find them."""
     leaves_gradients: bool = False
     """Whether the forward pass and the loss are known to leave the parameters' `grad` alone."""
+    converts_probabilities: bool = False
+    """Whether the outputs are probabilities, which evaluation converts to logits."""
 
 
 class Network:
@@ -152,14 +156,15 @@ class Network:
         return values
 
     def evaluate(self, inputs: Tensor, labels: Tensor) -> Tuple[Tensor, Tensor]:
-        """Return the flattened outputs and the per-sample losses. The losses are empty unless the module defines its own `loss`."""
+        """Return the flattened logits and the per-sample losses. The losses are empty unless the module defines its own `loss`."""
         z, _ = self.layers(inputs)
         if not self.has_own_loss:
             return z.reshape(-1), torch.empty(0)
+        logits = convert_to_logits(z) if self.traits.converts_probabilities else z
         with torch.no_grad():
             if self.traits.is_plain_sum:
-                return z.reshape(-1), losses.of_each(self.loss, z, labels)
-            return z.reshape(-1), losses.shares(self.loss, self.traits.is_sum, z, labels)
+                return logits.reshape(-1), losses.of_each(self.loss, z, labels)
+            return logits.reshape(-1), losses.shares(self.loss, self.traits.is_sum, z, labels)
 
     def forward(self, inputs: Tensor) -> Tuple[Tensor, Tensor]:
         """Return the outputs and the representation, or the outputs twice."""
@@ -224,5 +229,6 @@ class Network:
             raise TypeError(
                 f"{name}: forward returned a {type(z).__name__} for a batch of two samples; expected one tensor of shape {wanted}{_TASK}")
         if z.numel() != math.prod(wanted) or (self.is_text and tuple(z.shape) != wanted):
-            raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}{_TASK}")
+            remedy = _LOGISTIC if wanted == (2, 2) and z.numel() == 2 else _TASK
+            raise TypeError(f"{name}: forward returned shape {tuple(z.shape)} for a batch of two samples; expected {wanted}{remedy}")
         return changing

@@ -7,11 +7,11 @@ from contextlib import contextmanager, suppress
 from typing import Any, Dict, Iterator, List, Tuple
 
 import torch
-from torch import Tensor
+from torch import Tensor, nn
 from torch.nn.modules.batchnorm import _BatchNorm
 
 from .._common import seeds
-from . import losses
+from . import losses, probabilities
 from .network import Network, Traits
 
 
@@ -28,6 +28,7 @@ class Probe:
         self._random = torch.Generator().manual_seed(0)
         self.traits = Traits()
         self.needs_whole_batch = self.needs_whole_evaluation = False
+        self.returns_probabilities = False
         self.corrections: List[str] = []
         self.notes = network.ties.list_notes()
         self.unused: List[str] = []
@@ -60,6 +61,7 @@ class Probe:
             takes_crc=self._network.takes_crc(self.traits),
             notes=self.notes, changing=self._changing, batch_norm=self.has_batch_norm,
             shares_storage=bool(self._network.ties.names), has_own_loss=self._network.has_own_loss,
+            returns_probabilities=self.returns_probabilities,
         )
 
     # The entries of the state dict that `named_parameters` lacks: further names of parameters and of changing buffers, and all buffers.
@@ -93,6 +95,10 @@ class Probe:
             if self._is_corrected:
                 raise
             return
+        if self._loss == "logistic":
+            # A loss need not be differentiable with respect to the outputs that it is given.
+            with suppress(Exception):
+                self.returns_probabilities = probabilities.is_binary_cross_entropy(self._network.loss, z.shape, losses.LABELS[form](labels))
         name = f"{self._name}.loss"
         if not is_certain:
             self.notes.append(f'{name} is zero or not finite for artificial samples, so it is taken for a sum; use reduction="sum".')
@@ -148,10 +154,23 @@ class Probe:
             with self._watch_gradients():
                 z, representation = self._network.forward(inputs)
                 loss = self._network.loss(z, losses.LABELS[self.traits.labels](labels))
+            self._note_final_activation(z)
             (loss + representation.sum()).backward()  # type: ignore[no-untyped-call]
         self.unused = [name for name, p in self._module.named_parameters() if p.grad is None]
         if changed := [name for name, p in self._module.named_parameters() if not torch.equal(p.float(), before[name].float())]:
             self.notes.append(f"{self._name}: forward changes the parameter {changed[0]}, but that change is not kept after the step.")
+
+    def _note_final_activation(self, z: Tensor) -> None:
+        activation = probabilities.find_final_activation(z)
+        if activation is None or self.returns_probabilities or self._loss == "half_squared_error":
+            return
+        if not self._network.has_own_loss or isinstance(self._module.loss, (nn.CrossEntropyLoss, nn.BCEWithLogitsLoss)):
+            self.notes.append(probabilities.describe_final_activation(self._name, activation))
+        elif self._loss == "logistic":
+            self.notes.append(
+                f"{self._name} ends in a {activation}, but the metrics expect a logit, so every sample counts as class 1; "
+                "remove that layer, and apply it in the loss."
+            )
 
     @contextmanager
     def _watch_gradients(self) -> Iterator[None]:

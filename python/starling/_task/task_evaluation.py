@@ -11,6 +11,7 @@ from torch import Tensor
 
 from .._common import seeds
 from .._data.task_data import Reference
+from .._model.probabilities import convert_to_logits
 from ..task import check_metric_names
 from .task_loader import create_ordered_loader
 from .task_network import Piece, TaskNetwork, TaskTraits, split_outputs
@@ -79,6 +80,8 @@ class TaskEvaluation:
         if self._needs_scores:
             scores = split_outputs(network.outputs(piece) if outputs is None else outputs)[0]
             self._reset_module()
+            if network.traits.converts_probabilities:
+                scores = convert_to_logits(scores)
             if scores.shape[1] == 1:
                 scores = torch.cat([torch.zeros_like(scores), scores], 1)
             rows[:, _ACCURACY] = scores.argmax(1) == network.find_targets(piece, labels, self._for_metrics)

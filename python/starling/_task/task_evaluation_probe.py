@@ -28,6 +28,7 @@ class EvaluationProbe:
         tests = [int(number) for number, text in description["task"]["fingerprints"].items() if int(number) % 2 and text.split(":")[1] != "0"]
         self._test_set = min(tests, default=samples[0].dataset)
         self.notes: List[str] = []
+        self.returns_probabilities = False
         self.needs_correction = False
         """Whether the results differ from those of a run without the correction `task-evaluation`."""
 
@@ -137,6 +138,9 @@ class EvaluationProbe:
         self._set_traits(**(corrected if is_corrected else earlier))
         if is_corrected and "accuracy" not in list_metrics(network.traits):
             self.notes.extend(probe.notes)
+        self.returns_probabilities = probe.returns_probabilities()
+        if self._description.get("corrects_probabilities"):
+            self._set_traits(converts_probabilities=self.returns_probabilities)
 
     # With its own loop, a task need not define a loss. The default one can often be computed for an autoencoder too, but means nothing.
     def _note_default_loss(self) -> None:

@@ -65,6 +65,8 @@ class TaskTraits(NamedTuple):
     """The training batch size, if evaluation must not exceed it."""
     nondeterministic_operator: Optional[str] = None
     """An operator in training that has no deterministic kernel on the GPU."""
+    converts_probabilities: bool = False
+    """Whether the single score is a probability, which evaluation converts to a logit."""
 
 
 class Piece(NamedTuple):
@@ -132,10 +134,14 @@ class TaskNetwork:
         return size
 
     @property
+    def has_own_loss(self) -> bool:
+        """Whether the task or its module defines `loss`."""
+        return self.defines("loss") or callable(getattr(self.module, "loss", None))
+
+    @property
     def uses_cross_entropy(self) -> bool:
         """Whether the loss of a batch that is a pair is Starling's own cross-entropy."""
-        has_own_loss = self.defines("loss") or callable(getattr(self.module, "loss", None))
-        return not has_own_loss and self.task._loss_name == "cross_entropy"
+        return not self.has_own_loss and self.task._loss_name == "cross_entropy"
 
     def defines(self, method: str) -> bool:
         """Whether the task overrides a method."""

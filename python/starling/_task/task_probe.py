@@ -16,6 +16,7 @@ from .._data.task_data import Reference, has_trial_samples
 from .._model.buffers import restore_changed
 from .._model.device_rules import describe_other_device
 from .._model.placement import are_equal
+from .._model.probabilities import describe_final_activation, find_final_activation
 from .._model.strict_mode import find_obstacle
 from ..task import Step
 from .declared_state import DeclaredState
@@ -26,7 +27,7 @@ from .own_training import call_fit, create_optimizer
 from .task_hooks import record_calls, record_devices
 from .task_loader import Loader
 from .task_methods import TaskMethods
-from .task_network import Piece, TaskNetwork, TaskTraits, base_hash
+from .task_network import Piece, TaskNetwork, TaskTraits, base_hash, split_outputs
 from .task_trial import LARGE_TRIAL, choose_samples, draws_random_numbers, explain_loader, explain_trial
 
 _SAMPLES = 4
@@ -58,6 +59,7 @@ class TaskProbe:
         self._notes = methods.notes + self._state.notes
         network.traits = TaskTraits(methods=methods.names, evaluation_size=self._local["batch_size"] if is_recent else None)
         self._needs_correction = False
+        self._returns_probabilities = False
         if has_trial_samples(network.data, description):
             self._run_trials(description)
         else:
@@ -99,6 +101,7 @@ class TaskProbe:
         self._note_device()
         self._notes += evaluation.notes
         self._needs_correction = evaluation.needs_correction
+        self._returns_probabilities = evaluation.returns_probabilities
 
     def report(self) -> Dict[str, Any]:
         """Return the findings for the engine."""
@@ -111,7 +114,7 @@ class TaskProbe:
             traits=network.traits._asdict(), width=network.traits.width, batch_norm=self._has_batch_norm, unused=self._unused,
             notes=self._notes + ties, whole_batch=True, whole_evaluation="evaluate" in network.methods,
             metrics=list_metrics(network.traits), has_loss=network.traits.evaluates_loss or "loss" in network.traits.evaluated,
-            needs_correction=self._needs_correction, has_state=bool(self._state.names),
+            needs_correction=self._needs_correction, has_state=bool(self._state.names), returns_probabilities=self._returns_probabilities,
             has_gradient="fit" not in network.methods or network.defines("loss") or network.traits.evaluates_loss,
         )
 
@@ -184,7 +187,15 @@ class TaskProbe:
             piece = network.piece(self._batch)
             self._check_weight(piece)
             network.module.train()
-            return network.compute(piece)[0]
+            loss, outputs = network.compute(piece)
+        if outputs is not None and not isinstance(piece.batch, Mapping):
+            self._note_final_activation(split_outputs(outputs)[0])
+        return loss
+
+    def _note_final_activation(self, scores: Tensor) -> None:
+        activation = find_final_activation(scores)
+        if activation and not self._network.has_own_loss and self._network.task._loss_name != "half_squared_error":
+            self._notes.append(describe_final_activation(f"{self._name}.model", activation))
 
     def _try_step(self) -> None:
         network = self._network
@@ -245,12 +256,11 @@ class TaskProbe:
             reason, remedy = "its loss is not the weighted mean of the losses of a batch's parts", "define weight(self, batch) if it should be"
             self._notes.append(f"{self._name}: batches are never split, and losses depend on the evaluation's batches, because {reason}.")
         else:
-            # A few samples cannot prove that a loss may be split: its class weights may differ only for a rare class.
-            has_own_loss = network.defines("loss") or callable(getattr(network.module, "loss", None))
             # The trial has not seen what these do in training, and rounding may have hidden a difference.
             if self._is_rounded or {"loss_step", "collate_train"} & set(network.methods):
                 return network.task.micro_batch is not None
-            return not has_own_loss or network.defines("weight") or network.task.micro_batch is not None
+            # A few samples cannot prove that a loss may be split: its class weights may differ only for a rare class.
+            return not network.has_own_loss or network.defines("weight") or network.task.micro_batch is not None
         if network.task.micro_batch is not None and network.task.micro_batch < (self._local["batch_size"] or math.inf):
             raise TypeError(f"model.micro_batch: the batches of {self._name} cannot be split, because {reason}; remove this option, and {remedy}")
         return False

@@ -8,10 +8,11 @@ import torch
 from torch import Tensor
 
 from .._model.placement import are_equal
+from .._model.probabilities import find_final_activation
 from ..task import default_outputs
 from .index_checks import checking_embeddings
 from .task_hooks import LayerCall, record_calls, record_results
-from .task_network import Piece, TaskNetwork, targets_of
+from .task_network import Piece, TaskNetwork, split_outputs, targets_of
 from .task_trial import draws_random_numbers
 
 
@@ -54,6 +55,21 @@ class ScoresProbe:
                 "in the batch as the second element of a pair or under the key label."
             )
         return traits
+
+    def returns_probabilities(self) -> bool:
+        """Return whether the task's single score is a probability. The network must already have the traits of its scores."""
+        network = self._network
+        is_trained_as_logit = not (network.has_own_loss or network.defines("outputs") or "fit" in network.methods)
+        if network.traits.outputs != 1 or not network.traits.has_targets or is_trained_as_logit:
+            return False
+        try:
+            with torch.enable_grad():
+                return find_final_activation(split_outputs(network.outputs(self._piece))[0]) is not None
+        except RuntimeError:
+            # `outputs` may work only without gradients, for example if it uses NumPy.
+            return False
+        finally:
+            self._reset()
 
     def _describe_outputs(self, outputs: Any) -> Dict[str, Any]:
         network = self._network

@@ -39,6 +39,8 @@ class ModuleCalls:
         with seeds.preserved():
             network = create_network(self._program, {**model, "is_earlier": False}, None, Traits())
             found = Probe(network, model["loss"], model["outputs"], is_corrected)
+        if model.get("corrects_probabilities"):
+            found.traits = found.traits._replace(converts_probabilities=found.returns_probabilities)
         if found.buffers:
             tensors.write(Path(buffers), found.buffers)
         return found.report()

@@ -68,6 +68,9 @@ internal sealed record CorrectionScope(Correction Correction, string Fault, Func
             "federation.min_clients: the mean model includes the outdated parameters of external nodes that were dropped",
             setup => setup is { IsGossip: true, HasExternalClients: true, NeedsFullParticipation: false }
                 && setup.Experiment.Federation.MinClients < setup.Clients),
+        new(Corrections.ProbabilityOutputs,
+            "model.kind: the model returns probabilities, but the metrics take them for logits, so every sample counts as class 1",
+            setup => setup.Architecture.Module is { ReturnsProbabilities: true }),
     ];
 
     public static CorrectionScope Find(Correction correction) => All.First(scope => scope.Correction == correction);

@@ -52,9 +52,11 @@ public sealed record ExternalSetup(
         target = DeviceSetup.TargetOf(experiment with { Device = device ?? experiment.Device }, target);
         var (train, test) = data.Load(experiment, client);
 
-        // The configuration omits this correction, because training does not need it.
+        // The configuration omits these corrections, because training does not need them.
         if (test?.Task is not null)
-            experiment = experiment with { Corrections = new([.. experiment.Corrections ?? new([]), Corrections.TaskEvaluation.Name]) };
+            experiment = AddCorrection(experiment, Corrections.TaskEvaluation);
+        if (test is not null)
+            experiment = AddCorrection(experiment, Corrections.ProbabilityOutputs);
 
         var loaded = DataStage.RunAtSite(experiment, train, test, data.Reader);
         var model = ModelStage.RunAtSite(loaded, target);
@@ -86,6 +88,9 @@ public sealed record ExternalSetup(
             : throw new InputException(
                 $"{Origin}: it is not configured for external clients, or it refers to files on this machine; update the server.");
     }
+
+    private static Experiment AddCorrection(Experiment experiment, Correction correction) =>
+        experiment with { Corrections = new([.. experiment.Corrections ?? new([]), correction.Name]) };
 
     private static Experiment Parse(string configuration, Catalogue catalogue)
     {

@@ -11,7 +11,7 @@ internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
     /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 17;
+    public const int Newest = 18;
 
     /// <summary>The <see cref="Version"/> of a submission whose built-in model is computed by Python workers.</summary>
     public const int VersionWithGraphWorkers = 12;
@@ -120,8 +120,7 @@ internal sealed partial record Submission(
             (setup.Conversions.Count > 0, 16),
             (experiment.Participation.Kind == "oort" && setup.Time is { TakesAll: false }, 16),
             (experiment.Model.Parts is not null && PlugInChecks.HasPythonAlgorithm(experiment), 15),
-            (CorrectionScope.All.Select(scope => scope.Correction).SkipWhile(one => one != Corrections.HeldOutFiles)
-                .Any(experiment.Lists), 17),
+            .. CorrectionScope.All.Select(scope => (experiment.Lists(scope.Correction), scope.Correction.SubmissionVersion)),
             (setup.Data.NeedsLaterReader, 17),
             (setup.HasClientWithoutFullBatch, 17),
             (SiteStatistics.FindAwaited(experiment) is not null || setup.SiteMetrics is not null, 17),

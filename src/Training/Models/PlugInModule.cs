@@ -27,6 +27,9 @@ internal sealed record PlugInModule(
     /// <summary>Whether it runs in Python and has a member <c>loss</c>.</summary>
     public bool HasOwnLoss { get; init; }
 
+    /// <summary>Whether its single output is the probability of class 1, and not a logit.</summary>
+    public bool ReturnsProbabilities { get; init; }
+
     /// <summary>The names of the parameters that got no gradient in a trial step.</summary>
     public IReadOnlyList<string> Unused { get; init; } = [];
 
@@ -135,6 +138,9 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 
     /// <summary>Whether the run has the correction <c>task-dropout</c>.</summary>
     public bool CorrectsTaskDropout { get; init; }
+
+    /// <summary>Whether the run has the correction <c>probability-outputs</c>.</summary>
+    public bool CorrectsProbabilities { get; init; }
 
     /// <summary>The value of <c>model.init</c>, or null if it names a file.</summary>
     public string? Initialisation { get; init; }

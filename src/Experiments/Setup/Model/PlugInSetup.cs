@@ -33,6 +33,7 @@ internal static class PlugInSetup
             HasPythonAlgorithm = PlugInChecks.HasPythonAlgorithm(experiment),
             CorrectsConstruction = experiment.Data.ExternalClients == 0 && experiment.Uses(Corrections.ModuleConstruction),
             CorrectsTaskDropout = experiment.Uses(Corrections.TaskDropout),
+            CorrectsProbabilities = experiment.Uses(Corrections.ProbabilityOutputs),
             Initialisation = experiment.Model.Init.Word,
             Run = experiment.PlugInRun ?? new() { SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions) },
             Seed = experiment.Seed,
