@@ -106,7 +106,7 @@ internal sealed class DiskCleaner(SiloResources silo, string inputs, ILogger<Dis
                     _clean.Add(id);
             }
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (silo.WriteGate.IsClosed)
         {
             // The silo has stopped. The sweep at its next start finishes the clean-up.
         }

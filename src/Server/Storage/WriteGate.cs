@@ -12,7 +12,10 @@ internal sealed class WriteGate(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _writers;
-    private bool _isClosed;
+    private volatile bool _isClosed;
+
+    /// <summary>Whether further writes are rejected.</summary>
+    public bool IsClosed => _isClosed;
 
     /// <summary>Begins a write or a deletion. Dispose the result when it has ended.</summary>
     /// <exception cref="OperationCanceledException">The gate is closed.</exception>

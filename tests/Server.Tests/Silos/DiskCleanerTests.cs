@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -34,6 +35,23 @@ public sealed class DiskCleanerTests : IDisposable
         await FederationHost.Until(() => !Directory.Exists(_folder[$"experiments/{id}/client"]), "the client states are removed");
         Assert.Equal(["my-data"], Directory.GetDirectories(_folder["inputs"]).Select(Path.GetFileName));
         Assert.Empty(Directory.GetDirectories(_folder["incoming"]));
+    }
+
+    [Fact]
+    public async Task ACancelledDeletion_IsLogged_UnlessTheSiloHasStopped()
+    {
+        await using var silo = await TestSilo.Start(_folder.Path);
+        await silo.End(await silo.Begin(Digits.Of("fedspeed")));
+        using var log = new Hostile.RejectionLog();
+        using var logs = new LoggerFactory([log]);
+        var resources = silo.Resources with { Store = new(new CancelledDeletions(silo.Store.Records)) };
+        using var cleaner = new DiskCleaner(resources, _folder["inputs"], logs.CreateLogger<DiskCleaner>());
+
+        await FederationHost.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep ends");
+        await silo.Resources.WriteGate.Close();
+        Assert.True(cleaner.Sweep(CancellationToken.None));
+
+        Assert.Equal("The query was cancelled.", Assert.Single(log.Exceptions).Message);
     }
 
     [Fact]
@@ -94,5 +112,10 @@ public sealed class DiskCleanerTests : IDisposable
             Assert.Equal(results[1], silo.Store.Records.HasSubmission(id));
             Assert.Equal(results[1], await grain.Cancel());
         }
+    }
+
+    private sealed class CancelledDeletions(IRecordStore records) : ForwardingRows(records)
+    {
+        public override void DeleteAll(string experiment, Table table) => throw new OperationCanceledException("The query was cancelled.");
     }
 }
