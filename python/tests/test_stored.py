@@ -1,18 +1,28 @@
 """Runs with Python plug-ins that an earlier version left unfinished. The files in tests/stored never change."""
 
 import base64
+import os
 import re
 import shutil
+import subprocess
 import sys
 
 import numpy as np
 import pytest
-from conftest import ROOT, call
+from conftest import ROOT, SEARCH_PATH, call
 
 import starling
 from starling._common import tensors
 
 STORED = ROOT / "tests" / "stored"
+
+
+def copy_stored(version, folder):
+    archive = STORED / f"{version}.tar.gz"
+    if not archive.exists():
+        return shutil.copytree(STORED / version / "python", folder / "python").parent
+    subprocess.run(["tar", "-xf", archive, "--strip-components=1"], cwd=folder, check=True)
+    return folder
 
 
 # The module has dropout, and PyTorch does not promise the same random numbers in every build.
@@ -23,13 +33,16 @@ STORED = ROOT / "tests" / "stored"
     ("dadfd328", "gossip", 1e-4),
     ("dadfd328", "loop", 1e-4),
     ("dadfd328", "shapes", 1e-4),
+    ("4f601473", "lent", 1e-4),
+    ("4f601473", "logged", 1e-4),
+    ("4f601473", "task", 1e-4),
 ])
 def test_an_interrupted_run_resumes_to_the_model_of_the_complete_one(tmp_path, version, name, tolerance):
-    copy = shutil.copytree(STORED / version / "python", tmp_path / "stored")
+    copy = copy_stored(version, tmp_path) / "python"
     [interrupted] = (copy / "interrupted" / name).iterdir()
     [complete] = (copy / "complete" / name).iterdir()
 
-    code, output = call("resume", copy / "experiments" / f"{name}.py", interrupted)
+    code, output = call("resume", copy / "experiments" / f"{name}.py", interrupted, cwd=tmp_path)
 
     assert code == 0, output
     resumed = starling.load(interrupted).parameters
@@ -37,6 +50,14 @@ def test_an_interrupted_run_resumes_to_the_model_of_the_complete_one(tmp_path, v
     assert resumed.keys() == expected.keys()
     for key in expected:
         np.testing.assert_allclose(resumed[key], expected[key], atol=tolerance)
+
+
+def test_a_script_for_an_earlier_version_still_runs(tmp_path):
+    environment = {**os.environ, "PYTHONPATH": SEARCH_PATH}
+
+    done = subprocess.run([sys.executable, "python/program.py"], cwd=copy_stored("4f601473", tmp_path), env=environment, capture_output=True)
+
+    assert done.returncode == 0 and done.stdout.endswith(b"ok\n"), done.stderr.decode()
 
 
 @pytest.mark.skipif(sys.version_info[:2] != (3, 12), reason="the pickle has the bytecode of Python 3.12")

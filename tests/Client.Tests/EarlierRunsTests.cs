@@ -4,12 +4,14 @@ namespace Starling.Client.Tests;
 [Integration]
 public sealed class EarlierRunsTests : IDisposable
 {
+    private const string SweepOfFormat6 = "--vary participation.probability=0.4,0.8 --measure auc --keep-checkpoints";
+
     private readonly TempFolder _folder = new();
 
     public static TheoryData<string> CompleteRuns =>
     [
-        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328"]
-           from folder in Directory.GetDirectories(SourceTree.Path($"tests/stored/{version}/complete")).Order(StringComparer.Ordinal)
+        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473"]
+           from folder in Directory.GetDirectories(StoredData.Locate($"{version}/complete")).Order(StringComparer.Ordinal)
            where Path.GetFileName(folder) != ".data"
            select $"{version}/complete/{Path.GetFileName(folder)}",
     ];
@@ -20,7 +22,7 @@ public sealed class EarlierRunsTests : IDisposable
     [MemberData(nameof(CompleteRuns))]
     public async Task CompleteRun_IsReproduced(string name)
     {
-        var run = Directory.GetDirectories(_folder.Copy(SourceTree.Path($"tests/stored/{name}"), $"runs/{Path.GetFileName(name)}")).Single();
+        var run = Directory.GetDirectories(_folder.Copy(StoredData.Locate($"{name}"), $"runs/{Path.GetFileName(name)}")).Single();
 
         var (code, output, error) = await Captured.RunAsync("verify", run);
 
@@ -33,9 +35,10 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("f680bdb3", "study.zip")]
     [InlineData("4fb2eeac", "study.zip")]
     [InlineData("dadfd328", "study.zip")]
+    [InlineData("4f601473", "study.zip")]
     public async Task FinishedStudy_IsVerified(string version, string file)
     {
-        var study = _folder.Copy(SourceTree.Path($"tests/stored/{version}/studies/finished"), "study");
+        var study = _folder.Copy(StoredData.Locate($"{version}/studies/finished"), "study");
 
         var (code, output, error) = await Captured.RunAsync("verify", Path.Combine(study, file));
 
@@ -100,9 +103,10 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("f680bdb3", "--tune local.learning_rate=0.1,0.3")]
     [InlineData("4fb2eeac", "--vary data.partition.alpha=0.5,5 --measure test_loss")]
     [InlineData("dadfd328", "--vary topology.kind=ring,complete")]
+    [InlineData("4f601473", SweepOfFormat6)]
     public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne(string version, string options)
     {
-        var stored = SourceTree.Path($"tests/stored/{version}");
+        var stored = StoredData.Locate($"{version}");
         var study = _folder.Copy($"{stored}/studies/interrupted", "study");
         var runs = Directory.GetFiles(study, "manifest.json", SearchOption.AllDirectories);
 
@@ -112,6 +116,39 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.True(code == ExitCode.Done, error);
         Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
+    }
+
+    [Fact]
+    public async Task AStudyWithKeptCheckpoints_IsExtended()
+    {
+        var study = _folder.Copy(StoredData.Locate("4f601473/studies/finished"), "study");
+        string[] arms = [StoredData.Locate("4f601473/experiments/arm-a.yaml"), StoredData.Locate("4f601473/experiments/arm-b.yaml")];
+        string[] command = ["run", .. arms, "--seeds", "2", "--set", "rounds=16", .. SweepOfFormat6.Split(' '), "--out"];
+
+        var (code, output, error) = await Captured.RunAsync([.. command, study]);
+        await Captured.RunAsync([.. command, _folder["new"]]);
+
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Contains("8 to extend", output + error);
+        Assert.Equal(File.ReadAllText(_folder["new/table.csv"]), File.ReadAllText($"{study}/table.csv"));
+    }
+
+    [Fact]
+    public async Task AStudyWhoseArmsStopAtAnAccuracy_IsVerified()
+    {
+        var (code, output, error) = await Captured.RunAsync("verify", StoredData.Locate("4f601473/studies/stopping/study.zip"));
+
+        Assert.True(code == ExitCode.Done, output + error);
+    }
+
+    [Fact]
+    public async Task AModelOfARawTable_GivesItsStoredPredictions()
+    {
+        var run = Directory.GetDirectories(StoredData.Locate("4f601473/complete/table-auto")).Single();
+
+        var (_, output, _) = await Captured.RunAsync("predict", run, StoredData.Locate("4f601473/experiments/new-patients.csv"));
+
+        Assert.Equal(File.ReadAllText(StoredData.Locate("4f601473/predictions.csv")), output);
     }
 
     [Fact]

@@ -20,6 +20,13 @@ public sealed class StoredRunsTests : IDisposable
                 runs.Add(Path.GetRelativePath(SourceTree.Root, Path.Combine(Path.GetDirectoryName(hashes)!, cells[0])), cells[1]);
         }
 
+        foreach (var name in (string[])["held-out", "module-loss", "table-auto", "table-bare", "table-gossip"])
+        {
+            var complete = Directory.GetDirectories(StoredData.Locate($"4f601473/complete/{name}")).Single();
+            var id = Path.GetFileName(Directory.GetDirectories(StoredData.Locate($"4f601473/interrupted/{name}")).Single());
+            runs.Add($"tests/stored/4f601473/interrupted/{name}/{id}", Manifest.Read($"{complete}/manifest.json").Hashes.Final!);
+        }
+
         return runs;
     }
 
@@ -29,7 +36,7 @@ public sealed class StoredRunsTests : IDisposable
     [MemberData(nameof(Runs))]
     public void RunOfAnEarlierVersion_EndsInItsHash(string run, string hash)
     {
-        var directory = _folder.Copy(SourceTree.Path(run), "runs/name/id");
+        var directory = _folder.Copy(StoredData.Locate(run["tests/stored/".Length..]), "runs/name/id");
         Assert.Equal(hash, Simulator.Resume(directory, new Recorder(), CancellationToken.None).FinalHash);
     }
 }
