@@ -9,7 +9,8 @@ namespace Starling.Chaos;
 public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
 {
     // A look reads the status of every experiment, on the cores that the servers need. While no round is committed, looks are rarer.
-    private static readonly TimeSpan _look = TimeSpan.FromMilliseconds(20), _idleLook = TimeSpan.FromMilliseconds(80);
+    private const int LookMilliseconds = 20;
+    private const int IdleLookMilliseconds = 80;
 
     /// <summary>Runs the experiments to their end.</summary>
     public async Task<ChaosResult> Run()
@@ -54,7 +55,7 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
         {
             if (!await Reach(deployment, Math.Min(last + disturbance.Rounds, latest), limit))
                 return number;
-            await Task.Delay(disturbance.DelayMilliseconds, limit);
+            await Wait.Pause(disturbance.DelayMilliseconds, limit);
             var at = string.Join(' ', deployment.Look().Select(standing => standing.Rounds));
             say($"{number + 1}/{disturbances.Count}: {disturbance}; rounds {at}");
             await disturber.Make(disturbance, limit);
@@ -78,7 +79,7 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
             if (done >= rounds)
                 return true;
             deployment.Keep();
-            await Task.Delay(done == (first ??= done) ? _idleLook : _look, limit);
+            await Wait.Pause(done == (first ??= done) ? IdleLookMilliseconds : LookMilliseconds, limit);
         }
     }
 
@@ -89,7 +90,7 @@ public sealed partial class ChaosRun(ChaosPlan plan, Action<string> say)
             if (!standings.Any(standing => standing.Status.IsActive))
                 return [.. ids.Select(id => standings.Single(standing => standing.Id == id).Status)];
             deployment.Keep();
-            await Task.Delay(TimeSpan.FromMilliseconds(200), limit);
+            await Wait.Pause(200, limit);
         }
 
         return [];

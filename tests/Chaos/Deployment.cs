@@ -5,7 +5,7 @@ namespace Starling.Chaos;
 /// <summary>Servers, and their database, as processes of this machine.</summary>
 public sealed class Deployment : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-chaos-");
+    private readonly TempFolder _folder = new();
     private readonly TestAuthority? _authority;
     private readonly SmallDisk? _disk;
     private readonly Progress _progress;
@@ -19,9 +19,9 @@ public sealed class Deployment : IDisposable
     public Deployment(int silos, string? database, bool needsDisk = false, Network? network = null)
     {
         _network = network;
-        _authority = silos > 1 ? new TestAuthority(Path.Combine(_folder.FullName, "certificates")) : null;
+        _authority = silos > 1 ? new TestAuthority(Path.Combine(_folder.Path, "certificates")) : null;
         _disk = needsDisk ? new SmallDisk() : null;
-        var data = _disk?.Path ?? _folder.FullName;
+        var data = _disk?.Path ?? _folder.Path;
         var reached = network is null ? database : database?.Replace("Host=127.0.0.1", $"Host={network.DatabaseAddress}", StringComparison.Ordinal);
         Silos =
         [
@@ -64,7 +64,7 @@ public sealed class Deployment : IDisposable
             while (!await IsHealthy(silo))
             {
                 Keep();
-                await Task.Delay(250, limit);
+                await Wait.Pause(250, limit);
             }
         }
 
@@ -85,7 +85,7 @@ public sealed class Deployment : IDisposable
     /// <returns>The experiment's id, and the client.</returns>
     public async Task<(string Id, OutsideClient Client)> SubmitAndJoin(string experiment, CancellationToken cancellation)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(_folder.FullName, $"client{_clients}")).FullName;
+        var folder = Directory.CreateDirectory(Path.Combine(_folder.Path, $"client{_clients}")).FullName;
         OutsideData.Export(experiment, folder);
         var others = await File.ReadAllBytesAsync(Path.Combine(folder, OutsideData.Others), cancellation);
         object file = new { name = OutsideData.Others, content = others };
@@ -113,12 +113,12 @@ public sealed class Deployment : IDisposable
             catch (HttpRequestException)
             {
                 Keep();
-                await Task.Delay(100, cancellation);
+                await Wait.Pause(100, cancellation);
             }
         }
     }
 
-    private string LogOf(int silo) => Path.Combine(_folder.FullName, $"silo{silo}.log");
+    private string LogOf(int silo) => Path.Combine(_folder.Path, $"silo{silo}.log");
 
     public void Dispose()
     {
@@ -127,6 +127,6 @@ public sealed class Deployment : IDisposable
         _progress.Dispose();
         _disk?.Dispose();
         _authority?.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 }

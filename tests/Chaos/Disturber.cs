@@ -31,7 +31,7 @@ public sealed class Disturber(Deployment deployment, PostgresServer? postgres, s
         begin();
         for (var left = disturbance.LengthMilliseconds; left > 0; left -= Step)
         {
-            await Task.Delay(Math.Min(left, Step), limit);
+            await Wait.Pause(Math.Min(left, Step), limit);
             if (disturbance.Kind == DisturbanceKind.Disk)
                 deployment.Disk.Fill();
             deployment.Keep(but: disturbance.Kind == DisturbanceKind.Kill ? silo : null);
@@ -48,11 +48,11 @@ public sealed class Disturber(Deployment deployment, PostgresServer? postgres, s
     private async Task AwaitProgress(long dead, CancellationToken limit)
     {
         while (ChaosRun.Dead(database) == dead)
-            await Task.Delay(2 * Step, limit);
+            await Wait.Pause(2 * Step, limit);
         var before = deployment.Look().ToDictionary(standing => standing.Id, standing => standing.Rounds);
         while (deployment.Look().Any(standing => standing.Status.IsActive && standing.Rounds == before[standing.Id]))
         {
-            await Task.Delay(2 * Step, limit);
+            await Wait.Pause(2 * Step, limit);
             deployment.Keep();
         }
 

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Starling.Chaos;
 
 /// <summary>The last client of an experiment as a process of its own, with the samples that it has where all clients are simulated.</summary>
@@ -7,7 +5,7 @@ public sealed class OutsideClient : IDisposable
 {
     private const string Patience = "300";
     private readonly string _log;
-    private readonly Process _process;
+    private readonly TestProcess _process;
 
     /// <param name="server">Where gRPC is served.</param>
     /// <param name="experiment">The experiment's id.</param>
@@ -21,7 +19,7 @@ public sealed class OutsideClient : IDisposable
             "--client-id", $"{OutsideData.Client}", "--data", Path.Combine(folder, OutsideData.Own), "--state", Path.Combine(folder, "state"),
             "--retry-seconds", Patience,
         ];
-        _process = Process.Start("/bin/sh", ["-c", "exec dotnet \"$@\" >\"$0\" 2>&1", _log, .. join]);
+        _process = TestProcess.Launch(new("/bin/sh", ["-c", "exec dotnet \"$@\" >\"$0\" 2>&1", _log, .. join]));
     }
 
     /// <summary>What it said last, once it has ended.</summary>
@@ -31,10 +29,5 @@ public sealed class OutsideClient : IDisposable
         return File.ReadLines(_log).LastOrDefault() ?? "";
     }
 
-    public void Dispose()
-    {
-        if (!_process.HasExited)
-            _process.Kill();
-        _process.Dispose();
-    }
+    public void Dispose() => _process.Dispose();
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Npgsql;
 
 namespace Starling.Chaos;
@@ -6,7 +5,7 @@ namespace Starling.Chaos;
 /// <summary>A PostgreSQL of the system's package, on a directory and a port of its own.</summary>
 public sealed class PostgresServer : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-postgres-");
+    private readonly TempFolder _folder = new();
     private readonly int _port = FreePort.Next();
     private readonly string _addresses;
     private readonly string _patience;
@@ -23,7 +22,7 @@ public sealed class PostgresServer : IDisposable
         _patience = address is null ? "" : ";Timeout=3;Command Timeout=5";
         // It refuses to be root, so its files belong to the package's user.
         if (Environment.UserName == "root")
-            Run("chown", "postgres", _folder.FullName);
+            Run("chown", "postgres", _folder.Path);
         RunAsUser("initdb", "-D", Data, "-A", "trust", "-U", "starling", "--no-sync");
         if (address is not null)
             File.AppendAllText(Path.Combine(Data, "pg_hba.conf"), "host all all samenet trust\n");
@@ -38,13 +37,13 @@ public sealed class PostgresServer : IDisposable
     public string ConnectionString => $"Host=127.0.0.1;Port={_port};Username=starling;Database=postgres{_patience}";
 
     /// <summary>The directory with its log and, in data, its files.</summary>
-    public string Folder => _folder.FullName;
+    public string Folder => _folder.Path;
 
-    private string Data => Path.Combine(_folder.FullName, "data");
+    private string Data => Path.Combine(_folder.Path, "data");
 
     public void Start() => RunAsUser(
-        "pg_ctl", "-D", Data, "-w", "-l", Path.Combine(_folder.FullName, "log"),
-        "-o", $"-c listen_addresses={_addresses} -p {_port} -c unix_socket_directories={_folder.FullName} -c fsync={_fsync}", "start");
+        "pg_ctl", "-D", Data, "-w", "-l", Path.Combine(_folder.Path, "log"),
+        "-o", $"-c listen_addresses={_addresses} -p {_port} -c unix_socket_directories={_folder.Path} -c fsync={_fsync}", "start");
 
     /// <summary>Makes an empty database and says how to connect to it.</summary>
     public string NewDatabase()
@@ -66,7 +65,7 @@ public sealed class PostgresServer : IDisposable
     /// <summary>Writes a backup of a database to a file, while it is in use. Which silos are alive is no part of it.</summary>
     public string Dump(string connection)
     {
-        var file = Path.Combine(_folder.FullName, "backup");
+        var file = Path.Combine(_folder.Path, "backup");
         RunAsUser(
             "pg_dump", "-h", "127.0.0.1", "-p", $"{_port}", "-U", "starling", "-F", "custom",
             "--exclude-table-data=starling_silo", "--exclude-table-data=starling_cluster", "-f", file, NameOf(connection));
@@ -84,7 +83,7 @@ public sealed class PostgresServer : IDisposable
     public void Dispose()
     {
         Stop();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     private static string NameOf(string connection) => new NpgsqlConnectionStringBuilder(connection).Database!;
@@ -101,9 +100,8 @@ public sealed class PostgresServer : IDisposable
     private static void Run(string program, params string[] arguments)
     {
         // Its output stays where it is: the server would keep a pipe open.
-        using var process = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "exec \"$0\" \"$@\" >/dev/null 2>&1", program, .. arguments]) { WorkingDirectory = "/" })!;
-        process.WaitForExit();
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}");
+        var (code, _, _) = TestProcess.Run(new("/bin/sh", ["-c", "exec \"$0\" \"$@\" >/dev/null 2>&1", program, .. arguments]) { WorkingDirectory = "/" });
+        if (code != 0)
+            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)} ended with {code}");
     }
 }

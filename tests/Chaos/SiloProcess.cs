@@ -14,7 +14,7 @@ public sealed class SiloProcess(int number, string folder, string log, string? d
 {
     private readonly int[] _ports = [.. Enumerable.Range(0, 4).Select(_ => FreePort.Next())];
     private readonly CertificateFiles? _certificate = authority?.Issue();
-    private Process? _process;
+    private TestProcess? _process;
 
     /// <summary>Its number, from 0.</summary>
     public int Number => number;
@@ -48,32 +48,21 @@ public sealed class SiloProcess(int number, string folder, string log, string? d
         var start = new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" >>\"$0\" 2>&1", log, .. serve]);
         if (database is not null)
             start.Environment["STARLING_DATABASE"] = database;
-        _process = Process.Start(start)!;
+        _process = TestProcess.Launch(start);
     }
 
     /// <summary>Ends it at once (SIGKILL).</summary>
-    public void Kill()
-    {
-        if (!IsAlive)
-            return;
-        _process!.Kill();
-        _process.WaitForExit();
-    }
+    public void Kill() => _process?.KillTree();
 
     /// <summary>Stops it where it is, or lets it go on.</summary>
     public void Signal(string signal)
     {
         if (!IsAlive)
             return;
-        using var kill = Process.Start("kill", [$"-{signal}", Text(_process!.Id)]);
-        kill.WaitForExit();
+        TestProcess.Run(new("kill", [$"-{signal}", Text(_process!.Id)]));
     }
 
-    public void Dispose()
-    {
-        Kill();
-        _process?.Dispose();
-    }
+    public void Dispose() => _process?.Dispose();
 
     private string UrlOf(int port) => $"http://{place.Address}:{Text(port)}";
 

@@ -4,13 +4,13 @@ namespace Starling.Chaos;
 public sealed class SmallDisk : IDisposable
 {
     private const string Size = "64m";
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-disk-");
+    private readonly TempFolder _folder = new();
 
     public SmallDisk()
     {
-        if (!Tool.Succeeds("mount", "-t", "tmpfs", "-o", $"size={Size}", "none", _folder.FullName))
+        if (!Tool.Succeeds("mount", "-t", "tmpfs", "-o", $"size={Size}", "none", _folder.Path))
         {
-            _folder.Delete();
+            _folder.Dispose();
             throw new InvalidOperationException("A tmpfs cannot be mounted here: this needs root.");
         }
     }
@@ -18,7 +18,7 @@ public sealed class SmallDisk : IDisposable
     /// <summary>Whether one can be had.</summary>
     public static bool IsPossible { get; } = Try();
 
-    public string Path => _folder.FullName;
+    public string Path => _folder.Path;
 
     private string Filler => System.IO.Path.Combine(Path, "filler");
 
@@ -46,7 +46,7 @@ public sealed class SmallDisk : IDisposable
     public void Dispose()
     {
         Tool.Succeeds("umount", "-l", Path);
-        _folder.Delete();
+        _folder.Dispose();
     }
 
     private static bool Try()

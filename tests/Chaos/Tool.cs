@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 
 namespace Starling.Chaos;
 
@@ -12,9 +11,7 @@ internal static class Tool
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
-            process.WaitForExit();
-            return process.ExitCode == 0;
+            return TestProcess.Run(new(program, arguments)).Code == 0;
         }
         catch (Win32Exception)
         {

@@ -9,16 +9,16 @@ public static class Undisturbed
     /// <summary>SHA-256 of the final parameters.</summary>
     public static string FinalHash(string text)
     {
-        var folder = Directory.CreateTempSubdirectory("starling-chaos-");
+        var folder = new TempFolder();
         try
         {
-            var experiment = ExperimentFile.Parse(text, Path.Combine(folder.FullName, "chaos.yaml"));
+            var experiment = ExperimentFile.Parse(text, Path.Combine(folder.Path, "chaos.yaml"));
             return new Simulator(TimeProvider.System).Run(
-                experiment with { Output = experiment.Output with { Directory = folder.FullName } }, new Silent(), CancellationToken.None).FinalHash;
+                experiment with { Output = experiment.Output with { Directory = folder.Path } }, new Silent(), CancellationToken.None).FinalHash;
         }
         finally
         {
-            folder.Delete(recursive: true);
+            folder.Dispose();
         }
     }
 

@@ -107,16 +107,10 @@ public sealed class EntryTests : IDisposable
         File.Copy(Path.Combine(SourceTree.Root, "starling"), Path.Combine(_folder.Path, "starling"), overwrite: true);
         var fake = _folder.Write("programs/dotnet", $"#!/bin/sh\n{dotnet}\n");
         File.SetUnixFileMode(fake, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        using var process = Process.Start(new ProcessStartInfo(Path.Combine(_folder.Path, "starling"), arguments)
+        var (code, _, errors) = TestProcess.Run(new ProcessStartInfo(Path.Combine(_folder.Path, "starling"), arguments)
         {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
             Environment = { ["PATH"] = $"{programs}:{_path}", ["DOTNET_ROOT"] = programs, ["StarlingDevice"] = _device, ["LC_ALL"] = "C" },
-        })!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        _ = output.Result;
-        return (process.ExitCode, errors.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        });
+        return (code, errors.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 }

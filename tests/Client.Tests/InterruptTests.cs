@@ -36,21 +36,19 @@ public sealed class InterruptTests : IDisposable
     public async Task TerminationRequestedTwiceAtOnce_EndsAsAnInterrupt()
     {
         using var process = Start();
-        while (!process.HasExited && !HasBegun())
-            await Task.Delay(10);
-        using (var signal = Process.Start("kill", ["-TERM", $"{process.Id}", $"{process.Id}"]))
-            await signal.WaitForExitAsync();
+        await Wait.Until(() => process.HasExited || HasBegun(), "the run has begun");
+        Tool.Run("/", "kill", "-TERM", $"{process.Id}", $"{process.Id}");
         await process.WaitForExitAsync();
 
         Assert.Equal(ExitCode.Interrupted, process.ExitCode);
         Assert.Equal("interrupted", Manifest.Read(Files("manifest.json").Single()).Status);
     }
 
-    private Process Start()
+    private TestProcess Start()
     {
         var file = _folder.Write("endless.yaml", Experiment);
         var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, "run", file, "--out", _folder.Path, "--quiet"]) { RedirectStandardError = true };
-        return Process.Start(start)!;
+        return TestProcess.Launch(start);
     }
 
     private bool HasBegun() => Files("metrics.csv") is [var metrics] && new FileInfo(metrics).Length > 500;

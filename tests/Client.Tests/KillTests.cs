@@ -187,12 +187,11 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
         for (var attempt = 0; attempt < 6; attempt++, rows = (earliest + rows) / 2)
         {
             var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command, "--quiet"]) { RedirectStandardOutput = true };
-            using var process = Process.Start(start)!;
+            using var process = TestProcess.Launch(start);
             while (!process.HasExited && Lines() <= rows)
-                Thread.Sleep(2);
-            Thread.Sleep(after);
-            process.Kill();
-            process.WaitForExit();
+                Wait.PauseThread(2);
+            Wait.PauseThread((int)after.TotalMilliseconds);
+            process.KillTree();
             if (process.ExitCode == KilledBySignal)
                 return;
             Assert.Equal(ExitCode.Done, process.ExitCode);

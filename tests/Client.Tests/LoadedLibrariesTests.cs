@@ -25,14 +25,11 @@ public sealed class LoadedLibrariesTests : IDisposable
     private async Task<IReadOnlyList<string>> LoadedByAsync(params string[] args)
     {
         var log = Path.Combine(_folder.Path, "loader");
-        var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. args]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. args]);
         start.Environment["LD_DEBUG"] = "files";
         start.Environment["LD_DEBUG_OUTPUT"] = log;
-        using var process = Process.Start(start)!;
-        var error = process.StandardError.ReadToEndAsync();
-        await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, await error);
+        var (code, _, errors) = await TestProcess.RunAsync(start);
+        Assert.True(code == 0, errors);
 
         const string Mark = "calling init: ";
         string[] loaded =

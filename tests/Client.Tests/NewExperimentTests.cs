@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace Starling.Client.Tests;
@@ -63,19 +62,8 @@ public sealed partial class NewExperimentTests : IDisposable
         Assert.Equal((0, ""), (code, error));
     }
 
-    private (int Code, string Output, string Errors) Run(params string[] command)
-    {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command])
-        {
-            WorkingDirectory = _folder.Path,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output, errors.Result);
-    }
+    private (int Code, string Output, string Errors) Run(params string[] command) =>
+        TestProcess.Run(new("dotnet", [PublishedTool.Assembly, .. command]) { WorkingDirectory = _folder.Path });
 
     [GeneratedRegex("^# ([a-z]+): ({.*})", RegexOptions.Multiline)]
     private static partial Regex Offer();

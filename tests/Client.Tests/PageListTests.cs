@@ -49,11 +49,15 @@ public sealed class PageListTests : IDisposable
         await using var browser = await Browser.OpenAsync(server.Url);
         await browser.WaitAsync("document.querySelectorAll('#charts canvas').length === 3");
 
+        await browser.EvaluateAsync(
+            "document.addEventListener = (...all) => { window.awaited = all[0]; EventTarget.prototype.addEventListener.apply(document, all); }");
         await HideAsync(browser, true);
-        await Task.Delay(4000); // what was under way, and the longest pause
+
+        // The page adds this listener when it has stopped polling.
+        await browser.WaitAsync("window.awaited === 'visibilitychange'");
         var before = browser.Requests.Count;
         await RunAsync();
-        await Task.Delay(4000);
+        await Wait.Pause(4000);
         Assert.Equal(before, browser.Requests.Count);
         await HideAsync(browser, false);
         await browser.WaitAsync("document.getElementById('status').innerText.startsWith('2 runs')");

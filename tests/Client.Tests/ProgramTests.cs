@@ -150,22 +150,15 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         WriteClients("own.npz", from: 2, to: 3, (_, name) => name);
         string[] experiment = ["mine.cs", "mine.yaml", "--set", "rounds=5", "--set", "participation={ kind: full }", "--set"];
         using var server = Start("serve", "mine.cs", "--data", In("server"), "--urls", "http://127.0.0.1:0,http://127.0.0.1:0");
-        try
-        {
-            var address = (await server.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2)))!["gRPC: ".Length..];
-            string[] data = ["data={ source: federated-npz, path: all.npz }", "data={ source: federated-npz, path: others.npz, external_clients: 1 }"];
+        var address = (await server.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2)))!["gRPC: ".Length..];
+        string[] data = ["data={ source: federated-npz, path: all.npz }", "data={ source: federated-npz, path: others.npz, external_clients: 1 }"];
 
-            var simulated = Run(["run", .. experiment, data[0]]);
-            Assert.Equal(0, Run(["submit", .. experiment, data[1], "--server", address]).Code);
-            var joined = Run("join", "mine.cs", "--server", address, "--client-id", "2", "--data", In("own.npz"), "--state", In("state"));
+        var simulated = Run(["run", .. experiment, data[0]]);
+        Assert.Equal(0, Run(["submit", .. experiment, data[1], "--server", address]).Code);
+        var joined = Run("join", "mine.cs", "--server", address, "--client-id", "2", "--data", In("own.npz"), "--state", In("state"));
 
-            Assert.Equal((0, 0), (simulated.Code, joined.Code));
-            Assert.Contains(HashIn(simulated.Output)["final hash:".Length..].Trim(), joined.Output + joined.Errors, StringComparison.Ordinal);
-        }
-        finally
-        {
-            server.Kill();
-        }
+        Assert.Equal((0, 0), (simulated.Code, joined.Code));
+        Assert.Contains(HashIn(simulated.Output)["final hash:".Length..].Trim(), joined.Output + joined.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -239,21 +232,15 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
     private string In(string name) => Path.Combine(_folder.Path, name);
 
     // In a process of its own: a program is loaded into the process of the tool.
-    private (int Code, string Output, string Errors) Run(params string[] command)
-    {
-        using var process = Start(command);
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output, errors.Result);
-    }
+    private (int Code, string Output, string Errors) Run(params string[] command) => TestProcess.Run(DescribeStart(command));
 
-    private Process Start(params string[] command) =>
-        Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command])
-        {
-            WorkingDirectory = _folder.Path,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["XDG_DATA_HOME"] = In("data") },
-        })!;
+    private TestProcess Start(params string[] command) => TestProcess.Launch(DescribeStart(command));
+
+    private ProcessStartInfo DescribeStart(string[] command) => new("dotnet", [PublishedTool.Assembly, .. command])
+    {
+        WorkingDirectory = _folder.Path,
+        RedirectStandardOutput = true,
+        RedirectStandardError = true,
+        Environment = { ["XDG_DATA_HOME"] = In("data") },
+    };
 }

@@ -23,13 +23,11 @@ public sealed class SameHashTests : IDisposable
             PublishedTool.Assembly, "run", Path.Combine(SourceTree.Root, "examples/quickstart.yaml"),
             "--set", $"parallelism={threads}", "--out", _folder.Path,
         ];
-        var start = new ProcessStartInfo("dotnet", command) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("dotnet", command);
         start.Environment[$"DOTNET_{setting}"] = value;
-        using var process = Process.Start(start)!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
+        var (code, output, _) = await TestProcess.RunAsync(start);
 
-        Assert.Equal(ExitCode.Done, process.ExitCode);
+        Assert.Equal(ExitCode.Done, code);
         Assert.Contains(ProgramTests.HashIn(output).Trim(), SourceTree.Read("README.md"), StringComparison.Ordinal);
     }
 

@@ -43,18 +43,18 @@ internal static class Digits
     /// <summary>Runs an experiment in this process.</summary>
     public static (string FinalHash, string[] StateHashes, RoundRecord[] Records) InProcess(string yaml)
     {
-        var folder = Directory.CreateTempSubdirectory("starling-test-");
+        var folder = new TempFolder();
         try
         {
-            var experiment = ExperimentFile.Parse(yaml, Path.Combine(folder.FullName, "test.yaml"));
+            var experiment = ExperimentFile.Parse(yaml, Path.Combine(folder.Path, "test.yaml"));
             var watch = new Watch();
             var result = new Simulator(TimeProvider.System).Run(
-                experiment with { Output = experiment.Output with { Directory = folder.FullName } }, watch, CancellationToken.None);
+                experiment with { Output = experiment.Output with { Directory = folder.Path } }, watch, CancellationToken.None);
             return (result.FinalHash, [.. watch.Records.Select(r => r.StateHash)], [.. watch.Records]);
         }
         finally
         {
-            folder.Delete(recursive: true);
+            folder.Dispose();
         }
     }
 

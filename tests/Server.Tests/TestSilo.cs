@@ -70,7 +70,7 @@ internal sealed class TestSilo : IAsyncDisposable
     /// <summary>Waits until this silo and another know of each other, and what grains they have.</summary>
     public async Task Meet(TestSilo other)
     {
-        await FederationHost.Until(() => KnowsTwo(this) && KnowsTwo(other), "the two silos know of each other");
+        await Wait.Until(() => KnowsTwo(this) && KnowsTwo(other), "the two silos know of each other");
 
         static bool KnowsTwo(TestSilo silo) =>
             silo.Resources.Cluster.Silos.Length == 2 && silo.Of<IClusterManifestProvider>().Current.Silos.Count == 2;
@@ -113,24 +113,14 @@ internal sealed class TestSilo : IAsyncDisposable
     /// <summary>Waits until an experiment has made so many rounds, and says how many it has made then.</summary>
     public async Task<int> Reach(string id, int rounds)
     {
-        await FederationHost.Until(() => Store.RoundsDone(id) >= rounds || !Store.Status(id).IsActive, $"{id} reaches round {rounds}");
+        await Wait.Until(() => Store.RoundsDone(id) >= rounds || !Store.Status(id).IsActive, $"{id} reaches round {rounds}");
         Assert.True(Store.RoundsDone(id) >= rounds, $"{id} ended before round {rounds}: {Store.Status(id)}");
         return Store.RoundsDone(id);
     }
 
     /// <summary>Waits until an experiment is over.</summary>
-    public async Task<ExperimentStatus> End(string id, int seconds = 60)
-    {
-        for (var tries = 0; tries < seconds * 20; tries++)
-        {
-            var status = Store.Status(id);
-            if (!status.IsActive)
-                return status;
-            await Task.Delay(50);
-        }
-
-        throw new TimeoutException($"{id} is at round {Store.RoundsDone(id)}: {Store.Status(id)}");
-    }
+    public Task<ExperimentStatus> End(string id, int seconds = 60) =>
+        Wait.Until(() => Task.FromResult(Store.Status(id)), status => !status.IsActive, $"{id} ends", seconds);
 
     public async ValueTask DisposeAsync()
     {

@@ -15,9 +15,9 @@ public static class AtExit
     /// <summary>Runs a shell script after this process has ended.</summary>
     /// <param name="script">The script; it finds the arguments in $1, $2 and so on.</param>
     /// <param name="arguments">Its arguments.</param>
-    public static void Run(string script, params string[] arguments) => _shells.Add(Process.Start(
+    public static void Run(string script, params string[] arguments) => _shells.Add(TestProcess.Launch(
         new ProcessStartInfo("/bin/sh", ["-c", $"exec >/dev/null 2>&1; trap '' INT TERM HUP; read -r _; {script}", "sh", .. arguments])
         {
             RedirectStandardInput = true,
-        })!);
+        }));
 }

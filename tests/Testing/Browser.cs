@@ -102,7 +102,7 @@ public sealed class Browser : IAsyncDisposable
     /// <param name="condition">A JavaScript expression.</param>
     public async Task WaitAsync(string condition)
     {
-        for (var begin = Stopwatch.GetTimestamp(); ; await Task.Delay(50))
+        for (var begin = Stopwatch.GetTimestamp(); ; await Wait.Pause(50))
         {
             // The empty page with which a tab begins is complete, too.
             var isThere = "document.readyState === 'complete'" + (_hasLeftEmptyPage ? " && location.protocol !== 'about:'" : "");

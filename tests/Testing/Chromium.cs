@@ -13,10 +13,10 @@ public sealed class Chromium : IAsyncDisposable
 
     private readonly TempFolder _profile = new();
     private readonly DevToolsConnection _devTools = new((_, _) => { });
-    private readonly Process _process;
+    private readonly TestProcess _process;
     private Uri? _address;
 
-    private Chromium() => _process = Process.Start(new ProcessStartInfo(Program,
+    private Chromium() => _process = TestProcess.Launch(new ProcessStartInfo(Program,
     [
         "--headless=new", "--no-sandbox", "--no-first-run", "--disable-gpu", "--hide-scrollbars", "--disable-background-networking", "--disable-sync",
         "--disable-component-update", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--no-proxy-server",
@@ -28,7 +28,7 @@ public sealed class Chromium : IAsyncDisposable
     {
         RedirectStandardError = true,
         RedirectStandardOutput = true,
-    })!;
+    });
 
     /// <summary>The one that all tests of this process share. It starts on first use.</summary>
     internal static Task<Chromium> Shared => _shared.Value;
@@ -51,8 +51,7 @@ public sealed class Chromium : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill(entireProcessTree: true);
-        await _process.WaitForExitAsync();
+        _process.KillTree();
         await _devTools.DisposeAsync();
         _process.Dispose();
         _profile.Dispose();

@@ -1,7 +1,3 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-
 namespace Starling.Testing;
 
 /// <summary>An nginx on a free port of this machine, with its default settings but for those that are given.</summary>
@@ -9,7 +5,7 @@ public sealed class Nginx : IDisposable
 {
     private const string Program = "/usr/sbin/nginx";
     private readonly TempFolder _folder = new();
-    private readonly Process _process;
+    private readonly TestProcess _process;
 
     private Nginx(int port, string server)
     {
@@ -24,7 +20,7 @@ public sealed class Nginx : IDisposable
               {{server}}
             }
             """);
-        _process = Process.Start(Program, ["-p", _folder.Path, "-c", _folder["nginx.conf"], "-e", _folder["error.log"]]);
+        _process = TestProcess.Launch(new(Program, ["-p", _folder.Path, "-c", _folder["nginx.conf"], "-e", _folder["error.log"]]));
     }
 
     /// <summary>Why there is none here, or null.</summary>
@@ -36,24 +32,13 @@ public sealed class Nginx : IDisposable
     /// <param name="server">The section <c>server</c> for a port.</param>
     public static async Task<Nginx> StartAsync(Func<int, string> server)
     {
-        using var free = new TcpListener(IPAddress.Loopback, 0);
-        free.Start();
-        var port = ((IPEndPoint)free.LocalEndpoint).Port;
-        free.Stop();
+        var port = FreePort.Next();
         var nginx = new Nginx(port, server(port));
-        for (var tries = 0; tries < 500 && !nginx._process.HasExited; tries++)
-        {
-            try
-            {
-                using var client = new TcpClient();
-                await client.ConnectAsync(IPAddress.Loopback, port);
-                return nginx;
-            }
-            catch (SocketException)
-            {
-                await Task.Delay(20);
-            }
-        }
+
+        // nginx writes this file after it has opened its sockets.
+        await Wait.Until(() => nginx._process.HasExited || File.Exists(nginx._folder["pid"]), "nginx listens");
+        if (!nginx._process.HasExited)
+            return nginx;
 
         var why = File.Exists(nginx._folder["error.log"]) ? await File.ReadAllTextAsync(nginx._folder["error.log"]) : "";
         nginx.Dispose();
@@ -62,12 +47,6 @@ public sealed class Nginx : IDisposable
 
     public void Dispose()
     {
-        if (!_process.HasExited)
-        {
-            _process.Kill(entireProcessTree: true);
-            _process.WaitForExit();
-        }
-
         _process.Dispose();
         _folder.Dispose();
     }

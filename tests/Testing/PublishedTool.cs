@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Starling.Testing;
 
 /// <summary>The precompiled tool that <c>./starling</c> runs. Tests start this one: users do, and it starts in half the time.</summary>
@@ -12,11 +10,8 @@ public static class PublishedTool
 
     private static string Build()
     {
-        var start = new ProcessStartInfo(SourceTree.Path("starling"), ["--version"]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0
+        var (code, _, errors) = TestProcess.Run(new(SourceTree.Path("starling"), ["--version"]));
+        return code == 0
             ? SourceTree.Path(".starling/tool/starling.dll")
             : throw new InvalidOperationException($"./starling cannot build the tool: {errors}");
     }

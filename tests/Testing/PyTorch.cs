@@ -31,8 +31,8 @@ public static class PyTorch
             print(os.wait()[1], flush=True)
         """;
 
-    private static readonly Lazy<Process> _server = new(() => Process.Start(
-        new ProcessStartInfo(TestPython.Interpreter, ["-c", Server]) { RedirectStandardInput = true, RedirectStandardOutput = true })!);
+    private static readonly Lazy<Process> _server = new(() => TestProcess.Launch(
+        new ProcessStartInfo(TestPython.Interpreter, ["-c", Server]) { RedirectStandardInput = true, RedirectStandardOutput = true }));
 
     /// <summary>Why scripts cannot run here, or null.</summary>
     public static string? Missing { get; } = NumPy.Missing ?? TestPython.Missing(("torch", "python3-torch"));

@@ -3,7 +3,9 @@ namespace Starling.Testing;
 /// <summary>A folder for one test, deleted with its content when disposed.</summary>
 public sealed class TempFolder : IDisposable
 {
+#pragma warning disable RS0030
     public string Path { get; } = Directory.CreateTempSubdirectory("starling-test-").FullName;
+#pragma warning restore RS0030
 
     /// <summary>The path of a file in it.</summary>
     public string this[string name] => System.IO.Path.Combine(Path, name);
@@ -36,5 +38,17 @@ public sealed class TempFolder : IDisposable
         return this[name];
     }
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    /// <exception cref="IOException">Something still writes to the folder. There is no second attempt, because that can be a fault.</exception>
+    public void Dispose()
+    {
+        try
+        {
+            Directory.Delete(Path, recursive: true);
+        }
+        catch (IOException e) when (Directory.Exists(Path))
+        {
+            var remaining = Directory.EnumerateFileSystemEntries(Path, "*", SearchOption.AllDirectories).Take(20);
+            throw new IOException($"{Path} cannot be deleted ({e.Message}). These entries remain:\n{string.Join('\n', remaining)}", e);
+        }
+    }
 }

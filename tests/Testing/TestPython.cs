@@ -31,11 +31,10 @@ public static class TestPython
 
     private static string[] ReadSearchPath()
     {
-        var start = new ProcessStartInfo(Interpreter, ["-c", "import sys; print(*sys.path[1:], sep='\\n')"]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(Interpreter, ["-c", "import sys; print(*sys.path[1:], sep='\\n')"]);
         try
         {
-            using var python = Process.Start(start)!;
-            return python.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            return TestProcess.Run(start).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         }
         catch (Win32Exception)
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Xunit;
 
 namespace Starling.Testing;
@@ -9,12 +8,8 @@ public static class Tool
     /// <summary>Runs a program in a folder, requires exit code 0, and returns what it printed.</summary>
     public static string Run(string folder, string program, params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = folder };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, errors.Result + output);
+        var (code, output, errors) = TestProcess.Run(new(program, arguments) { WorkingDirectory = folder });
+        Assert.True(code == 0, errors + output);
         return output.ReplaceLineEndings("\n").Trim();
     }
 }

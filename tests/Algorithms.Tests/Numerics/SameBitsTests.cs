@@ -45,10 +45,9 @@ public sealed class SameBitsTests
 
     private static async Task<string> OutputWith(string setting)
     {
-        var start = new ProcessStartInfo("dotnet", [typeof(SameBitsTests).Assembly.Location]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("dotnet", [typeof(SameBitsTests).Assembly.Location]);
         start.Environment["DOTNET_" + setting.Split('=')[0]] = setting.Split('=')[1];
-        using var process = Process.Start(start)!;
-        return (await process.StandardOutput.ReadToEndAsync()).Trim();
+        return (await TestProcess.RunAsync(start)).Output.Trim();
     }
 
     private static void Main()

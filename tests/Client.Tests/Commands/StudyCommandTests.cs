@@ -226,9 +226,8 @@ public sealed class StudyCommandTests : IDisposable
     // Kills a command once so many runs of the study have begun.
     private async Task KillAsync(int runs, params string[] command)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command, "--quiet"]))!;
-        while (!process.HasExited && Begun() < runs)
-            await Task.Delay(1);
+        using var process = TestProcess.Launch(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. command, "--quiet"]));
+        await Wait.Until(() => process.HasExited || Begun() >= runs, $"{runs} runs have begun");
         if (process.HasExited)
             Assert.Equal(ExitCode.Done, process.ExitCode);
         process.Kill();

@@ -13,7 +13,7 @@ namespace Starling.Client.Tests.Remote;
 [Slow]
 public sealed class HostileServerTests : IAsyncLifetime
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly WebApplication _server = Build();
 
     public Task InitializeAsync() => _server.StartAsync();
@@ -21,7 +21,7 @@ public sealed class HostileServerTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await _server.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]
@@ -39,13 +39,13 @@ public sealed class HostileServerTests : IAsyncLifetime
     [InlineData("name:..")]
     public async Task Fetch_OfNamesThatLeadElsewhere_WritesNothing(string what)
     {
-        var (code, _, error) = await Captured.RunAsync("fetch", what, "--out", Path.Combine(_folder.FullName, "runs"), "--server", _server.Urls.Single());
+        var (code, _, error) = await Captured.RunAsync("fetch", what, "--out", Path.Combine(_folder.Path, "runs"), "--server", _server.Urls.Single());
 
         Assert.NotEqual(ExitCode.Done, code);
         Assert.StartsWith("error: ", error);
         Assert.DoesNotContain("   at ", error);
-        Assert.Empty(Directory.GetFiles(_folder.FullName, "*", SearchOption.AllDirectories));
-        Assert.DoesNotContain(Directory.GetDirectories(_folder.FullName, "*", SearchOption.AllDirectories), path => path.EndsWith(".tmp", StringComparison.Ordinal));
+        Assert.Empty(Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories));
+        Assert.DoesNotContain(Directory.GetDirectories(_folder.Path, "*", SearchOption.AllDirectories), path => path.EndsWith(".tmp", StringComparison.Ordinal));
     }
 
     private static WebApplication Build()

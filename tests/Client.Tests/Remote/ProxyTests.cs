@@ -16,17 +16,10 @@ public sealed class ProxyTests : IDisposable
     {
         using var limit = new CancellationTokenSource(_limit);
         using var server = Tool([], "serve", "--data", _folder.Path, "--urls", "http://localhost:0,http://localhost:0");
-        try
-        {
-            var grpc = await server.StandardOutput.ReadLineAsync(limit.Token);
+        var grpc = await server.StandardOutput.ReadLineAsync(limit.Token);
 
-            foreach (var variable in (string[])["http_proxy", "HTTP_PROXY", "ALL_PROXY"])
-                Assert.Equal((ExitCode.Done, ""), await End(Tool([variable], "list", "--server", grpc!["gRPC: ".Length..]), limit.Token));
-        }
-        finally
-        {
-            server.Kill();
-        }
+        foreach (var variable in (string[])["http_proxy", "HTTP_PROXY", "ALL_PROXY"])
+            Assert.Equal((ExitCode.Done, ""), await End(Tool([variable], "list", "--server", grpc!["gRPC: ".Length..]), limit.Token));
     }
 
     [Fact]
@@ -42,7 +35,7 @@ public sealed class ProxyTests : IDisposable
         Assert.Single(error.TrimEnd().Split('\n'));
     }
 
-    private static Process Tool(string[] variables, params string[] args)
+    private static TestProcess Tool(string[] variables, params string[] args)
     {
         var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. args])
         {
@@ -53,7 +46,7 @@ public sealed class ProxyTests : IDisposable
             start.Environment.Remove(name);
         foreach (var variable in variables)
             start.Environment[variable] = "http://user:secret@127.0.0.1:9";
-        return Process.Start(start)!;
+        return TestProcess.Launch(start);
     }
 
     private static async Task<(int Code, string Error)> End(Process process, CancellationToken cancellation)

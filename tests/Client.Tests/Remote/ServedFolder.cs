@@ -5,7 +5,7 @@ namespace Starling.Client.Tests.Remote;
 /// <summary>A server in this process, and a folder for the files of its users.</summary>
 public sealed class ServedFolder : IAsyncLifetime
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private StarlingServer _server = null!;
 
     public string Url => _server.GrpcUrl.GetLeftPart(UriPartial.Authority);
@@ -26,10 +26,10 @@ public sealed class ServedFolder : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await _server.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
-    public string In(string name) => Path.Combine(_folder.FullName, name);
+    public string In(string name) => Path.Combine(_folder.Path, name);
 
     public string Write(string name, string text)
     {

@@ -112,7 +112,7 @@ public sealed class CommandsInTerminalTests : IDisposable
             var running = Task.Run(() => Run(one with { Arguments = one.Arguments.Replace("ID", id) }, $"STARLING_SERVER={address}"));
 
             // The server would block if its terminal filled up.
-            while (await Task.WhenAny(running, Task.Delay(200)) != running)
+            while (await Task.WhenAny(running, Wait.Pause(200)) != running)
                 server.ReadPending();
             var screen = await running;
             if (one.Arguments.StartsWith("submit", StringComparison.Ordinal))

@@ -14,7 +14,7 @@ internal sealed partial class PseudoTerminal : IDisposable
 
     private readonly int _master;
     private readonly int _slave;
-    private readonly Process _process;
+    private readonly TestProcess _process;
     private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();
     private readonly StringBuilder _output = new();
     private bool _isClosed;
@@ -35,7 +35,7 @@ internal sealed partial class PseudoTerminal : IDisposable
         start.Environment["starling"] = Path.ChangeExtension(PublishedTool.Assembly, null);
         start.Environment["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
         start.Environment.Remove("NO_COLOR");
-        _process = Process.Start(start)!;
+        _process = TestProcess.Launch(start);
     }
 
     /// <summary>Everything that was written so far, with its escape sequences.</summary>
@@ -99,8 +99,6 @@ internal sealed partial class PseudoTerminal : IDisposable
 
     public void Dispose()
     {
-        _process.Kill(entireProcessTree: true);
-        _process.WaitForExit();
         _process.Dispose();
         HangUp();
     }

@@ -18,7 +18,7 @@ public sealed class PythonInTerminalTests : IDisposable
         terminal.WaitFor(@"\(Pdb\) p len\(x\)\n650\n\(Pdb\)\z");
 
         // A display that is not paused is redrawn several times meanwhile. Typing then makes the test read what was drawn.
-        Thread.Sleep(1000);
+        Wait.PauseThread(1000);
         terminal.Type("c");
         terminal.WaitFor(@"\(Pdb\) c");
         Assert.EndsWith("(Pdb) c", terminal.Screen);

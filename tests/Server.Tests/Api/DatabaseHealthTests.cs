@@ -5,15 +5,15 @@ namespace Starling.Server.Tests.Api;
 
 public sealed class DatabaseHealthTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PostgresFact]
     public async Task Health_TellsWhetherTheDatabaseAnswers()
     {
         using var postgres = new PostgresServer();
-        await using var server = await RunningServer.Start(RunningServer.Options(_folder.FullName) with { Database = postgres.NewDatabase() });
+        await using var server = await RunningServer.Start(RunningServer.Options(_folder.Path) with { Database = postgres.NewDatabase() });
         using var http = server.Http();
 
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health")).StatusCode);

@@ -35,7 +35,7 @@ public sealed class StoredRunsTests(ServerFixture server) : IClassFixture<Server
         var id = (await server.Running.Submit(Yaml, ("data.npz", content))).Id;
         var first = await CreateJoiner().Run(CancellationToken.None);
 
-        await FederationHost.Until(() => !_records.Tables(id).Intersect([Table.Input, Table.Server, Table.Client]).Any(), "states are removed");
+        await Wait.Until(() => !_records.Tables(id).Intersect([Table.Input, Table.Server, Table.Client]).Any(), "states are removed");
 
         Assert.Equal(JoinEndReason.Complete, first.Reason);
         Assert.Equal(first, await CreateJoiner().Run(CancellationToken.None));

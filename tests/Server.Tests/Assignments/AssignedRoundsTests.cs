@@ -8,15 +8,15 @@ namespace Starling.Server.Tests.Assignments;
 [Slow]
 public sealed class AssignedRoundsTests : IAsyncLifetime
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly CallLog _log = new();
     private TestSilo _one = null!;
     private TestSilo _other = null!;
 
     public async Task InitializeAsync()
     {
-        _one = await TestSilo.Start(Path.Combine(_folder.FullName, "one"), WithLog);
-        _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), WithLog);
+        _one = await TestSilo.Start(Path.Combine(_folder.Path, "one"), WithLog);
+        _other = await _one.StartAnother(Path.Combine(_folder.Path, "other"), WithLog);
         await _one.Meet(_other);
     }
 
@@ -24,7 +24,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     {
         await _other.DisposeAsync();
         await _one.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     public async Task ASiloThatCannotStoreStates_GivesItsAssignmentBack()
     {
         await using var cut = await _one.StartAnother(
-            Path.Combine(_folder.FullName, "cut"), silo => silo.Services.AddSingleton<IRecordStore>(new NoStates(_one.Of<IRecordStore>())));
+            Path.Combine(_folder.Path, "cut"), silo => silo.Services.AddSingleton<IRecordStore>(new NoStates(_one.Of<IRecordStore>())));
         var (yaml, here) = (Digits.Of("scaffold"), cut.Resources.Cluster.Here);
         var run = await cut.LoadByHand("held", yaml);
         Participant[] first = [run.Participants()[0]];
@@ -116,26 +116,18 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
 
         var id = _one.Submit(Digits.Of("fedavg"));
 
-        Assert.True(await SilosThatHoldIt(2));
+        await WaitForHolders(2);
         held.SetResult();
         Assert.Equal(ExperimentPhase.Complete, (await _one.End(id)).Phase);
-        Assert.True(await SilosThatHoldIt(0));
+        await WaitForHolders(0);
 
         // As one that was over before this silo saw it among the active ones.
-        await Task.Delay(1500);
+        await Wait.Pause(1500);
         await _other.Resources.LoadAsync(id);
-        Assert.True(await SilosThatHoldIt(0));
+        await WaitForHolders(0);
 
-        async Task<bool> SilosThatHoldIt(int count)
-        {
-            for (var tries = 0; tries < 1000; tries++, await Task.Delay(20))
-            {
-                if (new[] { _one, _other }.Count(silo => silo.Resources.Experiments.Ids.Contains(id)) == count)
-                    return true;
-            }
-
-            return false;
-        }
+        Task WaitForHolders(int count) => Wait.Until(
+            () => new[] { _one, _other }.Count(silo => silo.Resources.Experiments.Ids.Contains(id)) == count, $"{count} silos hold {id}");
     }
 
     private IEnumerable<SiloRequest> Orders => _log.Calls.Where(call => call.Grain is IAssignmentGrain).Select(call => call.Argument).OfType<SiloRequest>();

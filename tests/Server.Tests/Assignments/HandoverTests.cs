@@ -9,7 +9,7 @@ namespace Starling.Server.Tests.Assignments;
 public sealed class HandoverTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan _long = TimeSpan.FromMilliseconds(500), _patience = TimeSpan.FromMinutes(1);
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly CallLog _log = new();
     private readonly RejectionLog _lines = new();
     private readonly TaskCompletionSource _helped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -22,7 +22,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
     {
         await _other.DisposeAsync();
         await _one.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     public void Dispose() => _lines.Dispose();
@@ -76,7 +76,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task WhileASiloOfAnEarlierVersionIsThere_NobodyIsAskedForBlocks()
     {
-        _ = Task.Delay(4 * _long).ContinueWith(_ => Helped(true), TaskScheduler.Default);
+        _ = Wait.Pause(4 * (int)_long.TotalMilliseconds).ContinueWith(_ => Helped(true), TaskScheduler.Default);
 
         await FirstRounds("fedavg", isAggregatorLate: false, silo => EarlierSilo.AddTo(silo, nameof(IHandoverGrain)));
 
@@ -107,8 +107,8 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
     // Compares two rounds with one process: the second starts from the states that the first has left. Returns the first's branches.
     private async Task<int> FirstRounds(string algorithm, bool isAggregatorLate, Action<ISiloBuilder>? more = null)
     {
-        _one = await TestSilo.Start(Path.Combine(_folder.FullName, "one"), silo => WithLog(silo, more));
-        _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), silo => WithLog(silo, more));
+        _one = await TestSilo.Start(Path.Combine(_folder.Path, "one"), silo => WithLog(silo, more));
+        _other = await _one.StartAnother(Path.Combine(_folder.Path, "other"), silo => WithLog(silo, more));
         await _one.Meet(_other);
         var yaml = Digits.Of(algorithm, rounds: 2).Replace("clients: 6", "clients: 45").Replace("count: 4", "count: 45");
         var run = await _one.LoadByHand("held", yaml);
@@ -117,7 +117,7 @@ public sealed class HandoverTests : IAsyncLifetime, IDisposable
         var ordered = new TaskCompletionSource();
         _log.Before = call => Task.FromResult(call.Argument is SiloRequest && ordered.TrySetResult());
         await Hold(late, _helped.Task);
-        await Hold(early, ordered.Task.ContinueWith(_ => Task.Delay(_long), TaskScheduler.Default).Unwrap());
+        await Hold(early, ordered.Task.ContinueWith(_ => Wait.Pause((int)_long.TotalMilliseconds), TaskScheduler.Default).Unwrap());
 
         var first = await Next();
         var second = await Next();

@@ -35,8 +35,7 @@ public sealed class StudyOnAServerTests : IDisposable
         var study = StarlingAsync(["run", .. files, "--seeds", "4", "--quiet", "--out", _folder["there"], "--server", server.GrpcUrl.ToString()]);
         foreach (var runs in (int[])[1, 4])
         {
-            while (!study.IsCompleted && Fetched() < runs)
-                await Task.Delay(20);
+            await Wait.Until(() => study.IsCompleted || Fetched() >= runs, $"{runs} runs are fetched", seconds: 240);
             Assert.False(study.IsCompleted, $"The study ended before the server could be killed: {study.Exception}");
             server.Kill();
             server.Start();
@@ -57,18 +56,7 @@ public sealed class StudyOnAServerTests : IDisposable
     private static async Task AnswersAsync(Uri server)
     {
         using var http = new HttpClient { BaseAddress = server };
-        while (true)
-        {
-            try
-            {
-                using var answer = await http.GetAsync("/");
-                return;
-            }
-            catch (HttpRequestException)
-            {
-                await Task.Delay(100);
-            }
-        }
+        await Wait.Until(() => Record.ExceptionAsync(() => http.GetAsync("/")), failure => failure is null, "the server answers");
     }
 
     private int Fetched() => !Directory.Exists(_folder["there"]) ? 0

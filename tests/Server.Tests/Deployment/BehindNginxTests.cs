@@ -44,7 +44,7 @@ public sealed class BehindNginxTests : IDisposable
         _folder.Write("data.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 200_000).Select(i => $"{i % 1000 / 1000.0:0.000},{i % 2}\n")));
 
         var (submit, output) = processes.Start("submit", _folder.Write("many.yaml", Experiment), "--watch", "--server", address);
-        await FederationHost.Until(() => $"{output}".Contains("waiting: ", StringComparison.Ordinal), "the experiment waits");
+        await Wait.Until(() => $"{output}".Contains("waiting: ", StringComparison.Ordinal), "the experiment waits");
         using var channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions { HttpHandler = Trusting(), DisposeHttpClient = true });
         List<FakeClient> clients = [];
         for (var client = 1; client <= Clients; client++)

@@ -4,7 +4,7 @@ namespace Starling.Server.Tests.Deployment;
 
 public sealed class CompositionTests : IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("starling-compose-").FullName;
+    private readonly TempFolder _folder = new();
 
     [ComposeTheory]
     [InlineData("docker-compose.yml")]
@@ -13,12 +13,12 @@ public sealed class CompositionTests : IDisposable
     [InlineData("deploy/compose.single.yml", "deploy/compose.single.gpu.yml")]
     public async Task Compositions_AreAccepted(params string[] files)
     {
-        var options = files.SelectMany(file => (string[])["-f", Copy(file, _folder)]);
+        var options = files.SelectMany(file => (string[])["-f", Copy(file, _folder.Path)]);
 
-        await Tool.Accepts("docker-compose", _folder, "", [.. options, "config", "--quiet"]);
+        await Tool.Accepts("docker-compose", _folder.Path, "", [.. options, "config", "--quiet"]);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     // Version 1 of docker-compose, which Debian 12 has, does not know the key `name`.
     internal static string Copy(string file, string folder)

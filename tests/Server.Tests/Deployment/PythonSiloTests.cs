@@ -9,7 +9,7 @@ public sealed class PythonSiloTests : IDisposable
     private const string Python = "deploy/compose.python.yml";
     private const string Gpu = "deploy/compose.python.gpu.yml";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("starling-compose-").FullName;
+    private readonly TempFolder _folder = new();
 
     [Fact]
     public void Context_HasThePackageThatWorkersRun()
@@ -102,11 +102,11 @@ public sealed class PythonSiloTests : IDisposable
     [InlineData(Cluster, Python, Gpu)]
     public async Task Compositions_AreAccepted(params string[] files)
     {
-        File.WriteAllText(Path.Combine(_folder, ".env"), "STARLING_PLUGIN_DIR=./project\nSTARLING_PLUGIN=net.py\n");
-        var options = files.SelectMany(file => (string[])["-f", CompositionTests.Copy(file, _folder)]);
+        File.WriteAllText(Path.Combine(_folder.Path, ".env"), "STARLING_PLUGIN_DIR=./project\nSTARLING_PLUGIN=net.py\n");
+        var options = files.SelectMany(file => (string[])["-f", CompositionTests.Copy(file, _folder.Path)]);
 
-        await Tool.Accepts("docker-compose", _folder, "", [.. options, "config", "--quiet"]);
+        await Tool.Accepts("docker-compose", _folder.Path, "", [.. options, "config", "--quiet"]);
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => _folder.Dispose();
 }

@@ -36,12 +36,9 @@ internal sealed class SecretsContainer : IDisposable
         var start = new ProcessStartInfo("bash", ["-ec", $"{Setup}\n{commands}"])
         {
             WorkingDirectory = _root.Path,
-            RedirectStandardOutput = true,
         };
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        Assert.True(process.ExitCode == exitCode, $"{commands}\nexited with {process.ExitCode}:\n{output}");
+        var (code, output, _) = TestProcess.Run(start);
+        Assert.True(code == exitCode, $"{commands}\nexited with {code}:\n{output}");
         return output;
     }
 }

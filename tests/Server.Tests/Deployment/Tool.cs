@@ -22,7 +22,7 @@ internal static class Tool
             RedirectStandardError = true,
         };
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        using var process = Process.Start(start)!;
+        using var process = TestProcess.Launch(start);
 
         var (output, errors) = (process.StandardOutput.ReadToEndAsync(limit.Token), process.StandardError.ReadToEndAsync(limit.Token));
         await process.StandardInput.WriteAsync(input.AsMemory(), limit.Token);

@@ -5,9 +5,9 @@ namespace Starling.Server.Tests.External;
 [Slow]
 public sealed class DroppedClientTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = 120_000)]
     public async Task NodesGoOn_WithoutOneThatNeverCame()
@@ -46,11 +46,9 @@ public sealed class DroppedClientTests : IDisposable
             algorithm: { name: fedavg }
             """);
         var first = host.Service<IGrainFactory>().Participant(id, 62, isNode: false);
-        while (await first.Awaited() is null)
-            await Task.Delay(50);
+        await Wait.Until(async () => await first.Awaited() is not null, "client 62 is asked");
         var joined = Join(host, 62, data[0]);
-        while (await first.Awaited() is not null)
-            await Task.Delay(50);
+        await Wait.Until(async () => await first.Awaited() is null, "client 62 has answered");
 
         host.Resources.ReplyFiles.Remove(new(id, 62, 1, RemoteWork.Local, 0));
         await Task.WhenAll(joined, Join(host, 63, data[1]));
@@ -79,12 +77,7 @@ public sealed class DroppedClientTests : IDisposable
         var data = ExternalDigits.Export(yaml, Folder("data"));
         var early = Enumerable.Range(0, 3).Select(client => Join(host, client, data[client])).ToArray();
         var aggregator = host.Service<IGrainFactory>().GetGrain<IAggregatorGrain>(id);
-        for (var tries = 0; !(await aggregator.Waiting()).Contains("will be retried", StringComparison.Ordinal); tries++)
-        {
-            Assert.True(tries < 2000, "The round was not retried.");
-            await Task.Delay(50);
-        }
-
+        await Wait.Until(aggregator.Waiting, text => text.Contains("will be retried", StringComparison.Ordinal), "the round is retried");
         Assert.Equal(0, host.Store.RoundsDone(id));
 
         var late = Enumerable.Range(3, 3).Select(client => Join(host, client, data[client]));
@@ -119,7 +112,7 @@ public sealed class DroppedClientTests : IDisposable
         using var stays = new CancellationTokenSource();
         var others = Enumerable.Range(1, 5).Select(client => Join(host, client, data[client], stays.Token)).ToArray();
         var first = Join(host, 0, data[0], leaves.Token);
-        await FederationHost.Until(() => host.Store.RoundsDone(id) >= 2, "two rounds are done");
+        await Wait.Until(() => host.Store.RoundsDone(id) >= 2, "two rounds are done");
         await leaves.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         Directory.Delete(Path.Combine(Folder("states"), $"{id}-0"), recursive: true);
@@ -128,7 +121,7 @@ public sealed class DroppedClientTests : IDisposable
 
         Assert.Equal(JoinEndReason.Refused, end.Reason);
         Assert.Contains("lost its state", end.Message, StringComparison.Ordinal);
-        await FederationHost.Until(
+        await Wait.Until(
             () => Enumerable.Range(1, host.Store.RoundsDone(id)).Any(round => host.Store.Commit(id, round)!.Dropped.Any(client => client.Client == 0)),
             "the client is dropped from a round");
         await stays.CancelAsync();
@@ -141,5 +134,5 @@ public sealed class DroppedClientTests : IDisposable
         return Task.Run(() => new Joiner(request).Run(cancellation));
     }
 
-    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.FullName, name)).FullName;
+    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.Path, name)).FullName;
 }

@@ -47,23 +47,10 @@ internal sealed class FederationHost : IAsyncDisposable
         return id;
     }
 
-    /// <summary>Waits until something is true of the server.</summary>
-    public static async Task Until(Func<bool> condition, string what, int seconds = 60)
-    {
-        for (var tries = 0; tries < seconds * 100; tries++)
-        {
-            if (condition())
-                return;
-            await Task.Delay(10);
-        }
-
-        throw new TimeoutException($"Not within {seconds} seconds: {what}");
-    }
-
     /// <summary>Waits until an experiment is over.</summary>
     public async Task<ExperimentStatus> End(string id)
     {
-        await Until(() => !Store.Status(id).IsActive, $"{id} is over; it is at round {Store.RoundsDone(id)}");
+        await Wait.Until(() => !Store.Status(id).IsActive, $"{id} is over; it is at round {Store.RoundsDone(id)}");
         return Store.Status(id);
     }
 

@@ -10,15 +10,15 @@ public sealed class HostileClientTests : IAsyncLifetime
 {
     private const int RandomStrings = 10_000;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private FederationHost _host = null!;
 
-    public async Task InitializeAsync() => _host = await FederationHost.Start(_folder.FullName);
+    public async Task InitializeAsync() => _host = await FederationHost.Start(_folder.Path);
 
     public async Task DisposeAsync()
     {
         await _host.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Theory(Timeout = 60_000)]
@@ -72,7 +72,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         await Violate(hostile, order, kind);
 
         Assert.Equal(StatusCode.InvalidArgument, (await hostile.Refusal()).StatusCode);
-        await FederationHost.Until(() => _host.Store.RoundsDone(id) >= 1, "a round is done");
+        await Wait.Until(() => _host.Store.RoundsDone(id) >= 1, "a round is done");
         Assert.Equal(1, Assert.Single(_host.Store.Commit(id, 1)!.Dropped).Client);
         using var again = await FakeClient.Join(_host, 1);
         Assert.Equal("complete", (await again.TakePart()).State);
@@ -133,7 +133,7 @@ public sealed class HostileClientTests : IAsyncLifetime
         for (var at = (int)want.Offset; !excluded.IsCompleted; at++)
         {
             await slow.SendChunk(update, at, at + 1);
-            await Task.WhenAny(excluded, Task.Delay(100));
+            await Task.WhenAny(excluded, Wait.Pause(100));
         }
 
         Assert.Contains("within 8 seconds", (await excluded).Reason, StringComparison.Ordinal);
@@ -162,7 +162,7 @@ public sealed class HostileClientTests : IAsyncLifetime
     public async Task ATokenOfAnotherClient_AndNone_AreRefused()
     {
         Submit();
-        var token = new Tokens(_folder.FullName, TimeProvider.System).Create(Role.Client, 0, null);
+        var token = new Tokens(_folder.Path, TimeProvider.System).Create(Role.Client, 0, null);
         using var another = new FakeClient(_host, token);
         using var nobody = new FakeClient(_host);
         using var own = new FakeClient(_host, token);

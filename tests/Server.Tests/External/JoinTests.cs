@@ -10,7 +10,7 @@ namespace Starling.Server.Tests.External;
 [Integration]
 public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
     // Problems with two levels, algorithms with several models, and those with their own collectives are for simulated clients.
     public static TheoryData<string> Algorithms =>
@@ -20,7 +20,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
             .Select(entry => entry.Name),
     ];
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory(Timeout = 120_000)]
     [MemberData(nameof(Algorithms))]
@@ -67,7 +67,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         var host = await FederationHost.Start(Folder("server"), port);
         var id = host.Submit(ExternalDigits.Of(yaml));
         var joined = Join(host, yaml);
-        await FederationHost.Until(() => host.Store.RoundsDone(id) >= 2, "two rounds are done");
+        await Wait.Until(() => host.Store.RoundsDone(id) >= 2, "two rounds are done");
         await host.DisposeAsync();
 
         await using var second = await FederationHost.Start(Folder("server"), port);
@@ -90,10 +90,10 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
 
         // The experiment waits for the last client, which comes when all is well again.
         List<Task<JoinEnd>> joined = [.. files[..^1].Select((path, client) => Join(host, path, client, _ => Interlocked.Increment(ref told)))];
-        await FederationHost.Until(() => Volatile.Read(ref told) >= joined.Count, "all but one have joined");
+        await Wait.Until(() => Volatile.Read(ref told) >= joined.Count, "all but one have joined");
         await host.DisposeAsync();
         await using (var ingress = await Ingress(port, () => Interlocked.Increment(ref asked)))
-            await FederationHost.Until(() => Volatile.Read(ref asked) >= 2 * joined.Count, "all clients have asked twice");
+            await Wait.Until(() => Volatile.Read(ref asked) >= 2 * joined.Count, "all clients have asked twice");
         await using var second = await FederationHost.Start(Folder("server"), port);
         joined.Add(Join(second, files[^1], files.Length - 1));
 
@@ -122,7 +122,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         var told = new System.Collections.Concurrent.ConcurrentQueue<string>();
         JoinRequest Request(int client) => new(host.Address, "", client, data[client], Folder("states")) { Report = told.Enqueue };
         var joined = data.Select((_, client) => new Joiner(Request(client)).Run(CancellationToken.None)).ToArray();
-        await FederationHost.Until(() => told.Count == data.Length, "all clients wait");
+        await Wait.Until(() => told.Count == data.Length, "all clients wait");
 
         host.Submit(ExternalDigits.Of(yaml));
 
@@ -188,5 +188,5 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         return Task.Run(() => new Joiner(report is null ? request : request with { Report = report }).Run(CancellationToken.None));
     }
 
-    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.FullName, name)).FullName;
+    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.Path, name)).FullName;
 }

@@ -8,17 +8,17 @@ namespace Starling.Server.Tests.External;
 /// <summary>How long a client waits before it joins again.</summary>
 public sealed class JoinerPauseTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = 60_000)]
     public async Task ThePause_GrowsWhileStreamsOnlyBegin_AndStartsAnewOnceAnAnswerCounted()
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        var experiment = new SmallExperiment(_folder.Path, "fedavg");
         await using var server = await ScriptedServer.Start();
         var time = new Hurried();
-        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.FullName, "state"));
+        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.Path, "state"));
         var joined = new Joiner(request, time).Run(CancellationToken.None);
 
         for (var breaks = 0; breaks < 3; breaks++)
@@ -45,11 +45,11 @@ public sealed class JoinerPauseTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task SeveralServers_AreTriedInTurn_WithAPauseOnlyAfterAllHaveFailed()
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        var experiment = new SmallExperiment(_folder.Path, "fedavg");
         await using var first = await ScriptedServer.Start();
         await using var second = await ScriptedServer.Start();
         var time = new Hurried();
-        var request = new JoinRequest(first.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.FullName, "state"));
+        var request = new JoinRequest(first.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.Path, "state"));
         var joined = new Joiner(request with { FallbackServers = [second.Address] }, time).Run(CancellationToken.None);
 
         foreach (var server in (ScriptedServer[])[first, second, first])
@@ -70,12 +70,12 @@ public sealed class JoinerPauseTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task AClientThatLoadsItsDataForMinutes_KeepsItsConnection()
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        var experiment = new SmallExperiment(_folder.Path, "fedavg");
         await using var server = await ScriptedServer.Start();
         var time = new FakeTimeProvider();
         var loading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var loaded = new ManualResetEventSlim();
-        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.FullName, "state"))
+        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.Path, "state"))
         {
             Progress = progress =>
             {
@@ -106,15 +106,15 @@ public sealed class JoinerPauseTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task AServerWithoutHeartbeats_IsJoinedAgain()
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        var experiment = new SmallExperiment(_folder.Path, "fedavg");
         await using var server = await ScriptedServer.Start();
         var time = new FakeTimeProvider();
-        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.FullName, "state"));
+        var request = new JoinRequest(server.Address, "", 0, ExternalDigits.Read(experiment.Export()), Path.Combine(_folder.Path, "state"));
         var joined = new Joiner(request with { Retry = TimeSpan.FromDays(30) }, time).Run(CancellationToken.None);
         await Welcome(await server.Next(), experiment);
 
         var next = server.Next();
-        await FederationHost.Until(HasJoinedAgain, "the client joins again");
+        await Wait.Until(HasJoinedAgain, "the client joins again");
 
         var stream = await next;
         await stream.Next();

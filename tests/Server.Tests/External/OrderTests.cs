@@ -10,14 +10,14 @@ public sealed class OrderTests : IDisposable
     // So long that the first is still being hashed when the last one comes.
     private const int MessageBytes = 1 << 26;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = 60_000)]
     public async Task AnOrderThatIsGivenAgainWhileItIsPrepared_ReachesTheClientOnce()
     {
-        await using var host = await FederationHost.Start(_folder.FullName);
+        await using var host = await FederationHost.Start(_folder.Path);
         var (session, id) = await Session(host);
         var order = Order(id, round: 1);
 
@@ -29,7 +29,7 @@ public sealed class OrderTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task TheNextOrder_IsGivenAfterwards()
     {
-        await using var host = await FederationHost.Start(_folder.FullName);
+        await using var host = await FederationHost.Start(_folder.Path);
         var (session, id) = await Session(host);
 
         await session.Orders.Deliver(Order(id, round: 1));

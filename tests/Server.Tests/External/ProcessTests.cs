@@ -12,13 +12,13 @@ public sealed class ProcessTests : IDisposable
     // Enough for the server to be killed before the last one, even where this process gets no processor time for a second.
     private const int Rounds = 200;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly StarlingProcesses _processes = new();
 
     public void Dispose()
     {
         _processes.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Integration]
@@ -60,14 +60,14 @@ public sealed class ProcessTests : IDisposable
             .ToArray();
 
         // An experiment waits for its last client, so none ends while the process of another is still starting.
-        await FederationHost.Until(() => started.All(client => HasJoined(client.Joined.Output)), "all processes have joined", seconds: 120);
+        await Wait.Until(() => started.All(client => HasJoined(client.Joined.Output)), "all processes have joined", seconds: 120);
         var others = runs.SelectMany(run => run.Data.Index().Skip(processes).Select(data => (run.Id, JoinHere(port, run.Id, data))))
             .ToArray();
 
         // A suspended client holds its experiment until the others have two rounds, too.
         await Task.WhenAll(started.Select(async client =>
         {
-            await FederationHost.Until(() => store.RoundsDone(client.Id) >= 2, "two rounds are done");
+            await Wait.Until(() => store.RoundsDone(client.Id) >= 2, "two rounds are done");
             if (runs.Length > 1)
                 Signal("STOP", client.Joined.Process);
         }));
@@ -110,5 +110,5 @@ public sealed class ProcessTests : IDisposable
         return Task.Run(() => new Joiner(request with { Retry = TimeSpan.FromSeconds(100) }).Run(CancellationToken.None));
     }
 
-    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.FullName, name)).FullName;
+    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.Path, name)).FullName;
 }

@@ -101,8 +101,7 @@ public sealed class RealSiteTests(SiteFixture sites) : IClassFixture<SiteFixture
     {
         var id = await sites.Submit(WriteExperiment($"{Shape}, {Normalise}, external_clients: 2"));
         var first = Join(sites.CreateRequest(id, 0));
-        while ((await sites.ListSites(id))[0].Connection != "connected")
-            await Task.Delay(20);
+        await sites.WaitForConnection(id, 0);
 
         var rejected = await Join(sites.CreateRequest(id, 1));
 

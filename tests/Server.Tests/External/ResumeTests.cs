@@ -10,16 +10,16 @@ public sealed class ResumeTests : IDisposable
     // Of a reply file: magic, SHA-256, length.
     private const int HeadBytes = 16 + 32 + 8;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory(Timeout = 90_000)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task AnUpload_GoesOnAtTheByteWhereItStopped(bool serverRestarts)
     {
-        var host = await FederationHost.Start(_folder.FullName);
+        var host = await FederationHost.Start(_folder.Path);
         var id = Submit(host);
         byte[] update;
         using (var client = await FakeClient.Join(host, 0))
@@ -29,13 +29,13 @@ public sealed class ResumeTests : IDisposable
             await client.Send(new() { Reply = new() { Order = order.Number, Message = FakeClient.Announce(update) } });
             Assert.Equal(0ul, (await client.NextWant()).Offset);
             await client.SendChunk(update, 0, 1001);
-            await FederationHost.Until(() => ReceivedBytes() >= 1001, "the chunk is in its file");
+            await Wait.Until(() => ReceivedBytes() >= 1001, "the chunk is in its file");
         }
 
         if (serverRestarts)
         {
             await host.DisposeAsync();
-            host = await FederationHost.Start(_folder.FullName);
+            host = await FederationHost.Start(_folder.Path);
         }
 
         using var again = await FakeClient.Join(host, 0);
@@ -52,7 +52,7 @@ public sealed class ResumeTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task AnotherReply_StartsAtItsBeginning()
     {
-        await using var host = await FederationHost.Start(_folder.FullName);
+        await using var host = await FederationHost.Start(_folder.Path);
         Submit(host);
         using (var client = await FakeClient.Join(host, 0))
         {
@@ -60,7 +60,7 @@ public sealed class ResumeTests : IDisposable
             await client.Send(new() { Reply = new() { Order = order.Number, Message = FakeClient.Announce(update) } });
             await client.NextWant();
             await client.SendChunk(update, 0, 1001);
-            await FederationHost.Until(() => ReceivedBytes() >= 1001, "the chunk is in its file");
+            await Wait.Until(() => ReceivedBytes() >= 1001, "the chunk is in its file");
         }
 
         using var again = await FakeClient.Join(host, 0);
@@ -72,7 +72,7 @@ public sealed class ResumeTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task AReplyThatIsHereAlready_IsNotWantedAgain_AndItsChunksAreIgnored()
     {
-        await using var host = await FederationHost.Start(_folder.FullName);
+        await using var host = await FederationHost.Start(_folder.Path);
         Submit(host, clients: 2);
         using (var client = await FakeClient.Join(host, 0))
         {
@@ -96,7 +96,7 @@ public sealed class ResumeTests : IDisposable
     [Fact(Timeout = 60_000)]
     public async Task ADownload_BeginsAtTheByteWanted()
     {
-        await using var host = await FederationHost.Start(_folder.FullName);
+        await using var host = await FederationHost.Start(_folder.Path);
         Submit(host);
         using var client = await FakeClient.Join(host, 0);
         var message = (await client.NextOrder()).Message;
@@ -124,7 +124,7 @@ public sealed class ResumeTests : IDisposable
 
     private long ReceivedBytes()
     {
-        var folder = Path.Combine(_folder.FullName, "spool");
+        var folder = Path.Combine(_folder.Path, "spool");
         return Directory.Exists(folder)
             ? Directory.EnumerateFiles(folder, "*.part", SearchOption.AllDirectories).Sum(path => new FileInfo(path).Length - HeadBytes)
             : 0;

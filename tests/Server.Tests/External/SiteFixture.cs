@@ -10,13 +10,13 @@ public sealed class SiteFixture : IAsyncLifetime
     internal const string Shape = "source: external, features: 3, classes: 2, class_names: [ill, well]";
     internal const string Data = $"{Shape}, columns: [dose, weight, time], {Normalise}";
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
     internal RunningServer Running { get; private set; } = null!;
 
     internal SiloResources Silo => Running.Server.Services.GetRequiredService<SiloResources>();
 
-    internal string this[string name] => Path.Combine(_folder.FullName, name);
+    internal string this[string name] => Path.Combine(_folder.Path, name);
 
     public async Task InitializeAsync()
     {
@@ -35,7 +35,7 @@ public sealed class SiteFixture : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Running.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     internal static string WriteExperiment(string data, string more = "algorithm: { name: fedavg }", string parts = "", int rounds = 3) => $$"""
@@ -60,6 +60,9 @@ public sealed class SiteFixture : IAsyncLifetime
     internal Task<JoinEnd[]> JoinAll(string id, int sites = 3) => Task.WhenAll(Enumerable.Range(0, sites).Select(site => Join(CreateRequest(id, site))));
 
     internal Task<SiteView[]> ListSites(string id) => Running.Server.Services.GetRequiredService<SiteDirectory>().List(id);
+
+    internal Task WaitForConnection(string id, int site) =>
+        Wait.Until(async () => (await ListSites(id))[site].Connection == "connected", $"site {site} is connected");
 
     internal byte[] ReadRunFile(string id, string name) =>
         [.. Silo.Files.Read(id, Table.RunFile, Silo.Store.RunFiles(id)!.Index().Single(file => file.Item.Name == name).Index).SelectMany(piece => piece)];

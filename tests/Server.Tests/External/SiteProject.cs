@@ -38,17 +38,8 @@ public abstract class SiteProject(SiteFixture sites) : IClassFixture<SiteFixture
 
     protected RoundRecord ReadRound(string id, int round = 3) => sites.Silo.Store.Commit(id, round)!.Record;
 
-    protected async Task WaitForStatus(string id, string expected)
-    {
-        var message = "";
-        for (var i = 0; i < 300 && !message.Contains(expected); i++)
-        {
-            await Task.Delay(100);
-            message = (await Control.Get(id)).Status.Message;
-        }
-
-        Assert.Contains(expected, message);
-    }
+    protected Task WaitForStatus(string id, string expected) =>
+        Wait.Until(async () => (await Control.Get(id)).Status.Message, message => message.Contains(expected), $"the status has '{expected}'");
 
     protected async Task<string> Compare(params string[] ids)
     {

@@ -23,10 +23,8 @@ public sealed class SiteReportTests : IDisposable
 
         await Evaluate(first, "loss");
 
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         var aggregator = host.Service<IGrainFactory>().GetGrain<IAggregatorGrain>(id);
-        while (await aggregator.Waiting() != "Round 1 is waiting for the evaluation of client 1 (working).")
-            await Task.Delay(20, timeout.Token);
+        await Wait.Until(aggregator.Waiting, text => text == "Round 1 is waiting for the evaluation of client 1 (working).", "client 1 is named");
         await Evaluate(second, "loss");
         Assert.Equal(ExperimentPhase.Complete, (await host.End(id)).Phase);
     }
@@ -41,7 +39,7 @@ public sealed class SiteReportTests : IDisposable
             using var site = await Connect(host, id, 0);
             await Train(site);
             await Evaluate(site, "recall");
-            await FederationHost.Until(() => host.Store.RoundsDone(id) == 1, "round 1 is committed");
+            await Wait.Until(() => host.Store.RoundsDone(id) == 1, "round 1 is committed");
         }
 
         await using var restarted = await FederationHost.Start(_folder.Path);

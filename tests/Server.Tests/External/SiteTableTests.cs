@@ -4,10 +4,10 @@ namespace Starling.Server.Tests.External;
 
 public sealed class SiteTableTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly List<string> _notes = [];
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("outcome,body_weight,dose\nwell,70,1.5\n", "^$")]
@@ -38,7 +38,7 @@ public sealed class SiteTableTests : IDisposable
 
     private Dataset Read(string text)
     {
-        var path = Path.Combine(_folder.FullName, "site.csv");
+        var path = Path.Combine(_folder.Path, "site.csv");
         File.WriteAllText(path, text);
         return new SiteReader(new(["dose", "body_weight"], ["ill", "well"], "outcome", []), null, _notes.Add).Read(path, new("label"), null);
     }

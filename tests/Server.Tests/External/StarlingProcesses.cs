@@ -14,33 +14,22 @@ internal sealed class StarlingProcesses : IDisposable
     /// <returns>The process, and what it has written so far.</returns>
     public (Process Process, ProcessOutput Output) Start(params string[] arguments)
     {
-        var process = new Process
+        var start = new ProcessStartInfo("dotnet", [PublishedTool.Assembly, .. arguments])
         {
-            StartInfo = new("dotnet", [PublishedTool.Assembly, .. arguments])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            },
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         foreach (var (name, value) in Environment)
-            process.StartInfo.Environment[name] = value;
+            start.Environment[name] = value;
+        var process = TestProcess.Launch(start);
         var output = new ProcessOutput();
         process.OutputDataReceived += (_, line) => output.AppendLine(line.Data);
         process.ErrorDataReceived += (_, line) => output.AppendLine(line.Data);
-        process.Start();
         _processes.Add(process);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         return (process, output);
     }
 
-    public void Dispose()
-    {
-        foreach (var process in _processes)
-        {
-            if (!process.HasExited)
-                process.Kill();
-            process.Dispose();
-        }
-    }
+    public void Dispose() => _processes.ForEach(process => process.Dispose());
 }

@@ -8,9 +8,9 @@ namespace Starling.Server.Tests.External;
 [Slow]
 public sealed class WaitingClientTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = 120_000)]
     public async Task AClientThatHasNotJoined_IsNamed_UntilItHas()
@@ -74,16 +74,10 @@ public sealed class WaitingClientTests : IDisposable
         throw new EndOfStreamException("The watch has ended.");
     }
 
-    private static async Task<string> Message(RunningServer server, string id, string part)
-    {
-        while (true)
-        {
-            var experiment = await server.Experiments.GetAsync(new GetRequest { Id = id }, RunningServer.Call());
-            if (experiment.Message.Contains(part, StringComparison.Ordinal))
-                return experiment.Message;
-            await Task.Delay(50);
-        }
-    }
+    private static Task<string> Message(RunningServer server, string id, string part) => Wait.Until(
+        async () => (await server.Experiments.GetAsync(new GetRequest { Id = id }, RunningServer.Call())).Message,
+        message => message.Contains(part, StringComparison.Ordinal),
+        $"the status has '{part}'");
 
-    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.FullName, name)).FullName;
+    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.Path, name)).FullName;
 }

@@ -11,10 +11,10 @@ namespace Starling.Server.Tests.Grains;
 [Slow]
 public sealed class GrainCallTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly CallLog _log = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("fedavg")]
@@ -64,10 +64,10 @@ public sealed class GrainCallTests : IDisposable
             if (call.Argument is not SiloDispatch dispatch)
                 return;
             for (var tries = 0; tries < 200 && !Array.TrueForAll(dispatch.Clients, HasResult); tries++)
-                await Task.Delay(10);
+                await Wait.Pause(10);
             if (Array.TrueForAll(dispatch.Clients, HasResult))
                 Interlocked.Increment(ref overtaken);
-            await Task.Delay(50);
+            await Wait.Pause(50);
         };
         await using var silo = await Start();
 
@@ -239,7 +239,7 @@ public sealed class GrainCallTests : IDisposable
 
     private IEnumerable<ClientResult> ResultsOf(int round) => _log.Calls.Select(call => call.Result).Where(result => result?.At.Round == round)!;
 
-    private Task<TestSilo> Start() => TestSilo.Start(_folder.FullName, silo =>
+    private Task<TestSilo> Start() => TestSilo.Start(_folder.Path, silo =>
     {
         EarlierSilo.AddTo(silo);
         silo.Services.AddSingleton(_log);

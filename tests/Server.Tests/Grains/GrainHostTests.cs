@@ -5,11 +5,11 @@ namespace Starling.Server.Tests.Grains;
 [Integration]
 public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo>, IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [MemberData(nameof(Algorithms))]
@@ -120,13 +120,13 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
         var expected = Digits.InProcess(yaml);
         string id;
         int before;
-        await using (var silo = await TestSilo.Start(_folder.FullName, new CommitHold(20).AddToSilo))
+        await using (var silo = await TestSilo.Start(_folder.Path, new CommitHold(20).AddToSilo))
         {
             id = silo.Submit(yaml);
             before = await silo.Reach(id, 20);
         }
 
-        await using var again = await TestSilo.Start(_folder.FullName);
+        await using var again = await TestSilo.Start(_folder.Path);
         var status = await again.End(id);
 
         Assert.Equal(20, before);

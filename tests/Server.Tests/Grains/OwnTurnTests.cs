@@ -8,12 +8,12 @@ public sealed class OwnTurnTests : IDisposable
 {
     private const int Pairs = 3000;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
     [Fact(Timeout = 120_000)]
     public async Task NewActivations_ThatCallEachOther_DoNotWaitForEachOther()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
 
         for (var pair = 0; pair < Pairs; pair++)
         {
@@ -22,7 +22,7 @@ public sealed class OwnTurnTests : IDisposable
         }
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 }
 
 public interface INeighbourGrain : IGrainWithIntegerKey

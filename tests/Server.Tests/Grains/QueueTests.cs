@@ -6,16 +6,16 @@ namespace Starling.Server.Tests.Grains;
 public sealed class QueueTests : IDisposable
 {
     private static readonly int _places = Math.Max(4, Environment.ProcessorCount);
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact(Timeout = 120_000)]
     public async Task ExperimentsBeyondThePlaces_BeginInTheirOrder_AndSaySo()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
         string[] ids = [.. Enumerable.Range(0, _places + 2).Select(number => Submit(silo, number))];
-        await FederationHost.Until(() => Running().Length == _places, "all places are taken");
+        await Wait.Until(() => Running().Length == _places, "all places are taken");
 
         var (next, last) = (ids[^2], ids[^1]);
         Assert.Equal(ids[..^2], Running());
@@ -23,7 +23,7 @@ public sealed class QueueTests : IDisposable
         Assert.EndsWith("at a time; 1 ahead of this one in the queue.", await Waiting(last));
 
         await silo.Grains.GetGrain<IExperimentGrain>(ids[1]).Cancel();
-        await FederationHost.Until(() => Running().Contains(next), "the next one has begun");
+        await Wait.Until(() => Running().Contains(next), "the next one has begun");
 
         Assert.Equal(ExperimentPhase.Queued, silo.Store.Status(last).Phase);
         Assert.Equal("", await Waiting(next));
@@ -36,7 +36,7 @@ public sealed class QueueTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task ShortExperiments_ThatFollowEachOther_DoNotWait()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
         for (var number = 0; number < 3 * _places; number++)
         {
             var id = silo.Submit(Digits.Of("fedavg", rounds: 1));
@@ -50,7 +50,7 @@ public sealed class QueueTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task ExperimentsThatWaitForOthers_TakeNoPlace()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
         for (var number = 0; number < 2 * _places; number++)
             Submit(silo, number, submission => submission with { Program = "abc", ExternalClients = number % 2 });
 

@@ -7,9 +7,9 @@ namespace Starling.Server.Tests.Grains;
 [Slow]
 public sealed class RestartTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     // Versions before the list of active experiments have left none.
     [Theory]
@@ -21,15 +21,15 @@ public sealed class RestartTests : IDisposable
         var expected = Digits.InProcess(yaml);
         string id;
         int before;
-        await using (var silo = await TestSilo.Start(_folder.FullName, new CommitHold(3).AddToSilo))
+        await using (var silo = await TestSilo.Start(_folder.Path, new CommitHold(3).AddToSilo))
         {
             id = silo.Submit(yaml);
             before = await silo.Reach(id, 3);
         }
 
         if (!isListed)
-            Directory.Delete(Path.Combine(_folder.FullName, "experiments", ".active"), recursive: true);
-        await using var again = await TestSilo.Start(_folder.FullName);
+            Directory.Delete(Path.Combine(_folder.Path, "experiments", ".active"), recursive: true);
+        await using var again = await TestSilo.Start(_folder.Path);
         var status = await again.End(id);
 
         Assert.Equal(3, before);
@@ -39,17 +39,17 @@ public sealed class RestartTests : IDisposable
     [Fact]
     public async Task OnlyExperimentsThatAreNotOver_AreLookedAtAgainAndAgain()
     {
-        var reads = new StatusReads(new FileRecordStore(Path.Combine(_folder.FullName, "experiments")));
-        await using var silo = await TestSilo.Start(_folder.FullName, silo => silo.Services.AddSingleton<IRecordStore>(reads));
+        var reads = new StatusReads(new FileRecordStore(Path.Combine(_folder.Path, "experiments")));
+        await using var silo = await TestSilo.Start(_folder.Path, silo => silo.Services.AddSingleton<IRecordStore>(reads));
         var over = silo.Submit(Digits.Of("fedavg", rounds: 1));
         await silo.End(over);
-        await FederationHost.Until(() => silo.Store.Active().Count == 0, "no experiment is active");
+        await Wait.Until(() => silo.Store.Active().Count == 0, "no experiment is active");
         var running = silo.Submit(Digits.Of("fedavg", rounds: 100_000));
         await silo.Reach(running, 1);
         var (ofOver, ofRunning) = (reads.Of(over), reads.Of(running));
 
         // The supervisor looks once a second.
-        await FederationHost.Until(() => reads.Of(running) >= ofRunning + 2, "the running one is looked at twice");
+        await Wait.Until(() => reads.Of(running) >= ofRunning + 2, "the running one is looked at twice");
 
         Assert.Equal(ofOver, reads.Of(over));
         Assert.True(await silo.Grains.GetGrain<IExperimentGrain>(running).Cancel());
@@ -62,19 +62,14 @@ public sealed class RestartTests : IDisposable
     [Fact]
     public async Task AnExperimentOfAnotherProgram_WaitsForIt_UnlessItUsesNothingFromIt()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
         var builtIn = new Submission(Digits.Of("fedavg", rounds: 1), "other", 1, DateTimeOffset.UnixEpoch, []) { Program = "abc" };
         silo.Store.Add("built-in-0", builtIn);
         silo.Store.Add("other-0", builtIn with { Text = builtIn.Text.Replace("{ kind: mlp, hidden: [16] }", "{ kind: Net }") });
 
-        var waiting = "";
-        for (var tries = 0; tries < 6000 && !waiting.Contains("the plug-in with SHA-256 abc", StringComparison.Ordinal); tries++)
-        {
-            await Task.Delay(10);
-            waiting = await silo.Grains.GetGrain<IAggregatorGrain>("other-0").Waiting();
-        }
+        var aggregator = silo.Grains.GetGrain<IAggregatorGrain>("other-0");
+        await Wait.Until(aggregator.Waiting, text => text.Contains("the plug-in with SHA-256 abc"), "the status names the plug-in");
 
-        Assert.Contains("the plug-in with SHA-256 abc", waiting, StringComparison.Ordinal);
         Assert.True(silo.Store.Status("other-0").IsActive);
         Assert.Equal(ExperimentPhase.Complete, (await silo.End("built-in-0")).Phase);
     }
@@ -103,17 +98,17 @@ public sealed class RestartTests : IDisposable
         var yaml = Digits.Of(algorithm, rounds: 40);
         var expected = Digits.InProcess(yaml);
         string id;
-        await using (var silo = await TestSilo.Start(_folder.FullName, new CommitHold(5).AddToSilo))
+        await using (var silo = await TestSilo.Start(_folder.Path, new CommitHold(5).AddToSilo))
         {
             id = silo.Submit(yaml);
             await silo.Reach(id, 5);
         }
 
-        var newest = new DirectoryInfo(Path.Combine(_folder.FullName, "experiments", id, table)).GetFiles($"{5:D9}.row", SearchOption.AllDirectories);
+        var newest = new DirectoryInfo(Path.Combine(_folder.Path, "experiments", id, table)).GetFiles($"{5:D9}.row", SearchOption.AllDirectories);
         Assert.NotEmpty(newest);
         foreach (var file in newest)
             Damage(file);
-        await using var again = await TestSilo.Start(_folder.FullName);
+        await using var again = await TestSilo.Start(_folder.Path);
         var status = await again.End(id);
 
         Assert.Contains("Rolled back from round 5 to round 4.", status.Message);
@@ -127,15 +122,15 @@ public sealed class RestartTests : IDisposable
     {
         var yaml = Digits.Of("fedavg", rounds: 40);
         string damaged, other;
-        await using (var silo = await TestSilo.Start(_folder.FullName, new CommitHold(1).AddToSilo))
+        await using (var silo = await TestSilo.Start(_folder.Path, new CommitHold(1).AddToSilo))
         {
             (damaged, other) = (silo.Submit(yaml), silo.Submit(yaml));
             await silo.Reach(damaged, 1);
         }
 
-        Damage(new(Path.Combine(_folder.FullName, "experiments", damaged, table, "0", $"{0:D9}.row")));
-        Directory.CreateDirectory(Path.Combine(_folder.FullName, "experiments", "no experiment"));
-        await using var again = await TestSilo.Start(_folder.FullName);
+        Damage(new(Path.Combine(_folder.Path, "experiments", damaged, table, "0", $"{0:D9}.row")));
+        Directory.CreateDirectory(Path.Combine(_folder.Path, "experiments", "no experiment"));
+        await using var again = await TestSilo.Start(_folder.Path);
         var (status, end) = (await again.End(damaged), await again.End(other));
 
         Assert.Equal(ExperimentPhase.Failed, status.Phase);

@@ -9,22 +9,22 @@ namespace Starling.Server.Tests.Grains;
 public sealed class TransferTests : IAsyncLifetime
 {
     private const int Piece = 700;
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly CallLog _log = new();
     private TestSilo _one = null!;
     private TestSilo _other = null!;
 
     public async Task InitializeAsync()
     {
-        _one = await TestSilo.Start(Path.Combine(_folder.FullName, "one"), WithSmallMessages);
-        _other = await _one.StartAnother(Path.Combine(_folder.FullName, "other"), WithSmallMessages);
+        _one = await TestSilo.Start(Path.Combine(_folder.Path, "one"), WithSmallMessages);
+        _other = await _one.StartAnother(Path.Combine(_folder.Path, "other"), WithSmallMessages);
     }
 
     public async Task DisposeAsync()
     {
         await _other.DisposeAsync();
         await _one.DisposeAsync();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]

@@ -12,7 +12,7 @@ namespace Starling.Server.Tests.Hostile;
 public sealed class Fortress : IAsyncLifetime, IAsyncDisposable
 {
     internal const int Attacker = 3;
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly RejectionLog _log = new();
     private readonly Dictionary<bool, string> _undisturbed = [];
 
@@ -23,11 +23,11 @@ public sealed class Fortress : IAsyncLifetime, IAsyncDisposable
     /// <summary>With which the metrics are read; null while the server asks for none.</summary>
     internal string? Token { get; set; }
 
-    internal string Folder => _folder.FullName;
+    internal string Folder => _folder.Path;
 
     public async Task InitializeAsync()
     {
-        Running = await RunningServer.Start(RunningServer.Options(_folder.FullName) with { LogLevel = LogLevel.Warning });
+        Running = await RunningServer.Start(RunningServer.Options(_folder.Path) with { LogLevel = LogLevel.Warning });
         Running.Server.Services.GetRequiredService<ILoggerFactory>().AddProvider(_log);
     }
 
@@ -37,7 +37,7 @@ public sealed class Fortress : IAsyncLifetime, IAsyncDisposable
     {
         await Running.DisposeAsync();
         _log.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     /// <summary>Runs an experiment under attack; the attacker's seat is taken politely when the attack is over.</summary>
@@ -66,9 +66,7 @@ public sealed class Fortress : IAsyncLifetime, IAsyncDisposable
     {
         var (before, lines) = (await Count(reason), _log.Lines.Count);
         await attack();
-        for (var tries = 0; tries < 400 && await Count(reason) == before; tries++)
-            await Task.Delay(50);
-        Assert.True(await Count(reason) > before, $"nothing was counted as {reason}");
+        await Wait.Until(async () => await Count(reason) > before, $"a rejection is counted as {reason}");
         Assert.Contains(_log.Lines.Skip(lines), line => IsRejection(line, reason) && line.Contains(detail, StringComparison.Ordinal));
     }
 

@@ -82,7 +82,7 @@ public sealed class ReplyAttackTests(Fortress fortress) : IClassFixture<Fortress
         for (var at = 0; !excluded.IsCompleted; at++)
         {
             await seat.SendChunk(blob.Sha256, at, seat.Update(1).AsSpan(at, 1));
-            await Task.WhenAny(excluded, Task.Delay(200));
+            await Task.WhenAny(excluded, Wait.Pause(200));
         }
 
         await excluded;
@@ -116,7 +116,7 @@ public sealed class ReplyAttackTests(Fortress fortress) : IClassFixture<Fortress
             "wanted beyond the end" => seat.Send(new() { Want = new() { Sha256 = order.Message.Sha256, Offset = ulong.MaxValue } }),
             _ => throw new ArgumentOutOfRangeException(nameof(attack)),
         });
-        await Task.WhenAny(seat.End(), Task.Delay(TimeSpan.FromMilliseconds(200)));
+        await Task.WhenAny(seat.End(), Wait.Pause(200));
     }
 
     private static async Task<ByteString> Wanted(Seat seat, Order order, byte[] good)

@@ -7,19 +7,19 @@ namespace Starling.Server.Tests.Rounds;
 public sealed class CommittedRunTests : IDisposable
 {
     private const int All = 40;
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly RejectionLog _damaged = new();
 
     public void Dispose()
     {
         _damaged.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
     public async Task RoundsOfAnother_AreNotTakenBack()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
         var id = silo.Submit(Digits.Of("fedspeed", rounds: All));
         await silo.End(id);
         var experiment = await silo.Resources.LoadAsync(id);
@@ -37,11 +37,11 @@ public sealed class CommittedRunTests : IDisposable
     [Fact]
     public async Task StatesThatAnotherHasRemoved_AreNotDamaged()
     {
-        await using var silo = await TestSilo.Start(_folder.FullName);
+        await using var silo = await TestSilo.Start(_folder.Path);
         var id = silo.Submit(Digits.Of("fedspeed", rounds: All));
         await silo.End(id);
 
-        var run = await Load(silo, id, new(new LateRows(new FileRecordStore(Path.Combine(_folder.FullName, "experiments")), 20)));
+        var run = await Load(silo, id, new(new LateRows(new FileRecordStore(Path.Combine(_folder.Path, "experiments")), 20)));
 
         Assert.Equal(All + 1, run.NextRound);
         Assert.Empty(_damaged.Lines);

@@ -66,7 +66,7 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
 
         Assert.True(await cancelling);
         Assert.Equal(HeldRound, _one.Store.RoundsDone(id));
-        await FederationHost.Until(() => _one.Resources.Experiments.Ids.Length + _other.Resources.Experiments.Ids.Length == 0, "it is unloaded");
+        await Wait.Until(() => _one.Resources.Experiments.Ids.Length + _other.Resources.Experiments.Ids.Length == 0, "it is unloaded");
         Assert.True(await experiment.Resume());
         await AssertSameAsInProcess(id, yaml);
         Assert.Single(_rows.RoundsWritten(Table.Progress), HeldRound);
@@ -100,7 +100,7 @@ public sealed class DeferredCommitsTests : IAsyncLifetime, IDisposable
     private async Task<string> BeginAndHold(string yaml)
     {
         var id = await _one.Begin(yaml);
-        await FederationHost.Until(() => _one.Store.RoundsFinished(id) == HeldRound, "the round has ended");
+        await Wait.Until(() => _one.Store.RoundsFinished(id) == HeldRound, "the round has ended");
         Assert.Null(_one.Store.Commit(id, HeldRound));
         Assert.Equal(HeldRound, _one.Store.FinishedRound(id, HeldRound)!.Record.Round);
         return id;

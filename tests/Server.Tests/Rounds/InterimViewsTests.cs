@@ -22,7 +22,7 @@ public sealed class InterimViewsTests
         for (var round = 1; round <= 4; round++)
             await early.Answer(await early.NextOrder(), early.Update(0.01f));
 
-        await FederationHost.Until(() => host.Store.Details(id)?.Views!.Participation.Taken.Columns == 4, "round 4 is shown");
+        await Wait.Until(() => host.Store.Details(id)?.Views!.Participation.Taken.Columns == 4, "round 4 is shown");
 
         using var late = await FakeClient.Join(host, 0);
         Assert.Equal("complete", (await late.TakePart()).State);

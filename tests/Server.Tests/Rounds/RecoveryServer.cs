@@ -42,7 +42,7 @@ internal sealed class RecoveryServer : IAsyncDisposable
             },
         });
         var cluster = server.Running.Server.Services.GetRequiredService<ClusterView>();
-        await FederationHost.Until(() => cluster.AllConfirm(typeof(IHolderGrain)), "the silo knows its own version");
+        await Wait.Until(() => cluster.AllConfirm(typeof(IHolderGrain)), "the silo knows its own version");
         return server;
     }
 
@@ -107,7 +107,7 @@ internal sealed class RecoveryServer : IAsyncDisposable
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var joining = _hasExternalClient ? Join(id, timeout.Token) : Task.CompletedTask;
         await Grains.GetGrain<IExperimentGrain>(id).Touch();
-        await FederationHost.Until(() => !Store.Status(id).IsActive || Records.GetHistory(id).Count > MaxChanges, $"{id} ends");
+        await Wait.Until(() => !Store.Status(id).IsActive || Records.GetHistory(id).Count > MaxChanges, $"{id} ends");
         await timeout.CancelAsync();
         await Task.WhenAny(joining);
         Assert.True(Records.GetHistory(id).Count <= MaxChanges, $"{id} does not end within {MaxChanges} changes.");

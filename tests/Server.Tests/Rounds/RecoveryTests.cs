@@ -107,7 +107,7 @@ public sealed class RecoveryTests
 
         // Rounds are gathered only if storage is slow compared to them.
         if (mode == "gathered")
-            server.Records.BeforeWrite += key => Thread.Sleep(key is { Table: Table.Commit, Round: 3 } ? 10 : 0);
+            server.Records.BeforeWrite += key => Wait.PauseThread(key is { Table: Table.Commit, Round: 3 } ? 10 : 0);
         var yaml = RecoveryServer.Describe(name);
         var original = await server.Run(yaml);
 

@@ -147,13 +147,16 @@ public sealed class RollbackTests
 
     private static async Task WaitForPause(RecoveryServer server, string id, string reason)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var aggregator = server.Grains.GetGrain<IAggregatorGrain>(id);
-        while (!(await aggregator.Waiting()).Contains(reason, StringComparison.Ordinal))
+        await Wait.Until(IsPaused, $"the status has '{reason}'");
+
+        async Task<bool> IsPaused()
         {
+            if ((await aggregator.Waiting()).Contains(reason, StringComparison.Ordinal))
+                return true;
             Assert.True(server.Store.Status(id).IsActive, $"{server.Store.Status(id)}");
             await aggregator.Resume();
-            await Task.Delay(10, timeout.Token);
+            return false;
         }
     }
 }

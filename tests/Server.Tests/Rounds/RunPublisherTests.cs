@@ -38,7 +38,7 @@ public sealed class RunPublisherTests : IDisposable
 
         await silo.Grains.GetGrain<IExperimentGrain>(id).Cancel();
 
-        await FederationHost.Until(
+        await Wait.Until(
             () => silo.Store.Details(id)?.Views!.Participation.Taken.Columns == silo.Store.RoundsDone(id), "the last round is shown");
     }
 

@@ -31,7 +31,7 @@ public sealed class AuditTests
             // The server deletes reply files and the stored sum when the experiment is over.
             if (message.Client == 1 && message.IsReply(1, Kind.Unmask))
             {
-                await FederationHost.Until(() => run.Tap.Seen.Count(seen => seen.Down?.Accepted is not null) == Clients - 2, "the others have given shares");
+                await Wait.Until(() => run.Tap.Seen.Count(seen => seen.Down?.Accepted is not null) == Clients - 2, "the others have given shares");
                 during.AddRange(Files(run.Folder["server"]));
             }
 
@@ -41,8 +41,7 @@ public sealed class AuditTests
         await run.Run();
 
         // An idle server soon collects its garbage, which the search of its memory must still see.
-        using (var stop = System.Diagnostics.Process.Start("kill", ["-STOP", $"{run.Server.Process.Id}"]))
-            await stop.WaitForExitAsync();
+        Testing.Tool.Run("/", "kill", "-STOP", $"{run.Server.Process.Id}");
 
         var secrets = _drawn.Values.SelectMany(drawn => drawn).ToArray();
         var shares = run.Tap.Seen.Where(seen => seen.Is(1, Kind.Unmask) && seen.Up?.Chunk is not null).SelectMany(seen => seen.Up!.Chunk.Data.Chunk(32)).ToArray();

@@ -100,7 +100,7 @@ public sealed class CrashTests
                 var text = "";
                 for (var tries = 0; tries < 100 && !text.Contains("MASK"); tries++)
                 {
-                    await Task.Delay(50);
+                    await Wait.Pause(50);
                     text = await aggregator.Waiting();
                 }
 

@@ -101,7 +101,7 @@ public sealed class SameHashTests : IDisposable
         var (data, told) = (ExternalDigits.Export(yaml, Directory.CreateDirectory(_folder[id]).FullName), new ConcurrentQueue<string>());
         var joined = Task.WhenAll(data.Index().Skip(first).Select(client => Task.Run(() =>
             new Joiner(new(host.Address, id, client.Index, ExternalDigits.Read(client.Item), _folder["states"]) { Report = told.Enqueue }).Run(default))));
-        await Task.WhenAny(joined, Task.Delay(TimeSpan.FromSeconds(110)));
+        await Task.WhenAny(joined.WaitAsync(TimeSpan.FromSeconds(110)));
         Assert.True(joined.IsCompleted, $"{id} is stuck.\n{string.Join('\n', host.Store.All().Select(Progress).Concat(told))}");
         var ends = await joined;
         Assert.True(Array.TrueForAll(ends, end => end.Reason == JoinEndReason.Complete), $"{id}: {ends[0]} {string.Join('\n', told)}");

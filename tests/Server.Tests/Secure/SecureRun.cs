@@ -65,7 +65,7 @@ internal sealed class SecureRun : IAsyncDisposable
             Join(client);
         try
         {
-            await FederationHost.Until(() => !Store.Status(Id).IsActive, "the experiment is over", seconds: 150);
+            await Wait.Until(() => !Store.Status(Id).IsActive, "the experiment is over", seconds: 150);
         }
         catch (TimeoutException e)
         {

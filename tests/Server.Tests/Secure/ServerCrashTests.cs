@@ -42,10 +42,10 @@ public sealed class ServerCrashTests
                 return Task.FromResult(true);
             _ = Task.Run(async () =>
             {
-                await FederationHost.Until(() => run.Tap.Seen.Count(seen => seen.IsReply(1, Kind.Mask)) == 4, "all have masked");
+                await Wait.Until(() => run.Tap.Seen.Count(seen => seen.IsReply(1, Kind.Mask)) == 4, "all have masked");
                 run.Store.SecureSums(SecureRun.Id).Delete(1);
                 await run.Restart(0);
-                await Task.Delay(1000);     // attempts are numbered by seconds
+                await Wait.Pause(1000);     // attempts are numbered by seconds
                 await run.RestartServer();
             });
             return Task.FromResult(false);

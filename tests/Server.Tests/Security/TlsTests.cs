@@ -12,9 +12,9 @@ namespace Starling.Server.Tests.Security;
 public sealed class TlsTests : IDisposable
 {
     private const string Password = "correct horse";
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("cert.pem", "key.pem", null)]
@@ -156,5 +156,5 @@ public sealed class TlsTests : IDisposable
         return certificate.GetCertHashString();
     }
 
-    private string In(string name) => Path.Combine(_folder.FullName, name);
+    private string In(string name) => Path.Combine(_folder.Path, name);
 }

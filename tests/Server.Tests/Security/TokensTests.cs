@@ -6,7 +6,7 @@ namespace Starling.Server.Tests.Security;
 
 public sealed class TokensTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly FakeTimeProvider _clock = new(new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     public static TheoryData<string> Kinds => ["files", "postgres"];
@@ -14,9 +14,9 @@ public sealed class TokensTests : IDisposable
     private string? Database { get; set; }
 
     // As another process sees them.
-    private Tokens Tokens => new ServerOptions { Data = _folder.FullName, Database = Database }.Tokens(_clock);
+    private Tokens Tokens => new ServerOptions { Data = _folder.Path, Database = Database }.Tokens(_clock);
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PostgresTheory]
     [MemberData(nameof(Kinds))]
@@ -39,7 +39,7 @@ public sealed class TokensTests : IDisposable
         var secret = token.Split('.')[1];
 
         Assert.Equal(43, secret.Length);
-        Assert.DoesNotContain(secret, File.ReadAllText(Path.Combine(_folder.FullName, "tokens.json")));
+        Assert.DoesNotContain(secret, File.ReadAllText(Path.Combine(_folder.Path, "tokens.json")));
         Assert.NotEqual(token, Tokens.Create(Role.Admin, null, null));
     }
 
@@ -146,7 +146,7 @@ public sealed class TokensTests : IDisposable
         Assert.Null(Tokens.Check(other).Caller);
         Assert.Equal(admin.Split('.')[0], Assert.Single(Tokens.All()).Id);
         if (Database is null)
-            Assert.Contains("\"role\": \"observer\",\n    \"until_round\": 5", File.ReadAllText(Path.Combine(_folder.FullName, "tokens.json")));
+            Assert.Contains("\"role\": \"observer\",\n    \"until_round\": 5", File.ReadAllText(Path.Combine(_folder.Path, "tokens.json")));
         Tokens.Revoke(other.Split('.')[0]);
     }
 
@@ -158,7 +158,7 @@ public sealed class TokensTests : IDisposable
     [Fact]
     public void ADamagedFile_IsNamed()
     {
-        File.WriteAllText(Path.Combine(_folder.FullName, "tokens.json"), "{");
+        File.WriteAllText(Path.Combine(_folder.Path, "tokens.json"), "{");
 
         Assert.Contains("tokens.json: this is not a list of tokens", Assert.Throws<StarlingException>(() => Tokens.Check("a.b")).Message);
     }
@@ -167,7 +167,7 @@ public sealed class TokensTests : IDisposable
     {
         if (Database is null)
         {
-            var path = Path.Combine(_folder.FullName, "tokens.json");
+            var path = Path.Combine(_folder.Path, "tokens.json");
             File.WriteAllText(path, File.ReadAllText(path).Replace("\"metrics\",", "\"observer\",\n \"until_round\": 5,", StringComparison.Ordinal));
             return;
         }

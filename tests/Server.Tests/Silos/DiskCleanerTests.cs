@@ -32,7 +32,7 @@ public sealed class DiskCleanerTests : IDisposable
         Directory.CreateDirectory(_folder["inputs/my-data"]);
         await using var server = await RunningServer.Start(_folder.Path);
 
-        await FederationHost.Until(() => !Directory.Exists(_folder[$"experiments/{id}/client"]), "the client states are removed");
+        await Wait.Until(() => !Directory.Exists(_folder[$"experiments/{id}/client"]), "the client states are removed");
         Assert.Equal(["my-data"], Directory.GetDirectories(_folder["inputs"]).Select(Path.GetFileName));
         Assert.Empty(Directory.GetDirectories(_folder["incoming"]));
     }
@@ -47,7 +47,7 @@ public sealed class DiskCleanerTests : IDisposable
         var resources = silo.Resources with { Store = new(new CancelledDeletions(silo.Store.Records)) };
         using var cleaner = new DiskCleaner(resources, _folder["inputs"], logs.CreateLogger<DiskCleaner>());
 
-        await FederationHost.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep ends");
+        await Wait.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep ends");
         await silo.Resources.WriteGate.Close();
         Assert.True(cleaner.Sweep(CancellationToken.None));
 
@@ -60,7 +60,7 @@ public sealed class DiskCleanerTests : IDisposable
         await using var silo = await TestSilo.Start(_folder.Path);
         var id = await silo.Begin(Digits.Of("fedspeed"));
         var status = await silo.End(id);
-        await FederationHost.Until(() => silo.Of<DiskCleaner>().Sweep(CancellationToken.None), "a sweep succeeds");
+        await Wait.Until(() => silo.Of<DiskCleaner>().Sweep(CancellationToken.None), "a sweep succeeds");
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => silo.Load(id, NullLogger.Instance));
         await File.WriteAllTextAsync(_folder[$"experiments/{id}/status/0/000000000.row"], "damaged");
@@ -82,7 +82,7 @@ public sealed class DiskCleanerTests : IDisposable
         var time = new FakeTimeProvider();
         using var cleaner = new DiskCleaner(silo.Resources with { Time = time }, _folder["inputs"], NullLogger<DiskCleaner>.Instance);
 
-        await FederationHost.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep succeeds");
+        await Wait.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep succeeds");
         Assert.Equal([Table.Deletion], records.Tables("deleted"));
         await silo.Grains.GetGrain<IExperimentGrain>("deleted").Touch();
         await silo.Grains.GetGrain<IExperimentGrain>("deleted").Published("hash", "");

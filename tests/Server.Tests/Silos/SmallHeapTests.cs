@@ -69,6 +69,6 @@ public sealed class SmallHeapTests : IDisposable
     private async Task StartServer()
     {
         var (_, output) = _limited.Start("serve", "--data", _folder["data"], "--urls", $"{_url},http://127.0.0.1:0");
-        await FederationHost.Until(() => output.Contains("gRPC: "), "the server listens");
+        await Wait.Until(() => output.Contains("gRPC: "), "the server listens");
     }
 }

@@ -14,15 +14,15 @@ public sealed class StandardServiceTests : IDisposable
         health of 'nobody': NOT_FOUND
         """;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PythonGrpcFact]
     public async Task Health_AnswersEverybody_AndReflectionOnesWithAToken()
     {
-        var token = new Tokens(_folder.FullName, TimeProvider.System).Create(Role.Client, 0, null);
-        await using var server = await RunningServer.Start(RunningServer.Options(_folder.FullName) with { HasReflection = true });
+        var token = new Tokens(_folder.Path, TimeProvider.System).Create(Role.Client, 0, null);
+        await using var server = await RunningServer.Start(RunningServer.Options(_folder.Path) with { HasReflection = true });
 
         Assert.Equal($"{Healthy}\nservices: UNAUTHENTICATED\nfile: UNAUTHENTICATED\n", await Ask(server));
         Assert.Equal(
@@ -34,7 +34,7 @@ public sealed class StandardServiceTests : IDisposable
     [PythonGrpcFact]
     public async Task WithoutTheOption_ThereIsNoReflection()
     {
-        await using var server = await RunningServer.Start(_folder.FullName);
+        await using var server = await RunningServer.Start(_folder.Path);
 
         Assert.Equal($"{Healthy}\nservices: UNIMPLEMENTED\nfile: UNIMPLEMENTED\n", await Ask(server));
     }
@@ -42,13 +42,13 @@ public sealed class StandardServiceTests : IDisposable
     private static async Task<string> Ask(RunningServer server, params string[] token)
     {
         var folder = Path.Combine(AppContext.BaseDirectory, "StandardServices");
-        using var python = Process.Start(new ProcessStartInfo(
+        using var python = TestProcess.Launch(new ProcessStartInfo(
             TestPython.Interpreter, [Path.Combine(folder, "ask.py"), server.Server.GrpcUrl.Authority, folder, .. token])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["no_grpc_proxy"] = "127.0.0.1" },
-        })!;
+        });
         var (output, errors) = (python.StandardOutput.ReadToEndAsync(), python.StandardError.ReadToEndAsync());
         await python.WaitForExitAsync();
         Assert.True(python.ExitCode == 0, await errors);

@@ -5,11 +5,11 @@ namespace Starling.Server.Tests.Startup;
 [Slow]
 public sealed class ClusterTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    private ServerOptions Options => new() { Data = _folder.FullName, GrpcUrl = new("http://127.0.0.1:0"), HttpUrl = new("http://127.0.0.1:0"), Devices = "cpu" };
+    private ServerOptions Options => new() { Data = _folder.Path, GrpcUrl = new("http://127.0.0.1:0"), HttpUrl = new("http://127.0.0.1:0"), Devices = "cpu" };
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task AClusterWithoutADatabase_IsRefused()

@@ -12,16 +12,16 @@ namespace Starling.Server.Tests.Startup;
 public sealed class ClusterTlsTests : IDisposable
 {
     private static readonly TimeSpan _limit = TimeSpan.FromSeconds(30);
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PostgresFact]
     public async Task TwoSilos_TalkTls13_ToTheHashOfTheSimulator()
     {
         using var handshakes = new Handshakes();
-        using var root = new TestAuthority(Path.Combine(_folder.FullName, "root"));
-        using var intermediate = new TestAuthority(Path.Combine(_folder.FullName, "intermediate"), root);
+        using var root = new TestAuthority(Path.Combine(_folder.Path, "root"));
+        using var intermediate = new TestAuthority(Path.Combine(_folder.Path, "intermediate"), root);
         var database = SharedPostgres.NewDatabase();
         var yaml = Digits.Of("fedau", rounds: 10);
         await using var first = await RunningServer.Start(Options("first", database, intermediate.Issue(), root.Path));
@@ -38,8 +38,8 @@ public sealed class ClusterTlsTests : IDisposable
     [PostgresFact]
     public async Task SilosAndGateways_AnswerThemAloneWhoShowACertificateOfTheCluster()
     {
-        using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
-        using var other = new TestAuthority(Path.Combine(_folder.FullName, "other"));
+        using var authority = new TestAuthority(Path.Combine(_folder.Path, "authority"));
+        using var other = new TestAuthority(Path.Combine(_folder.Path, "other"));
         var options = Options("first", SharedPostgres.NewDatabase(), authority.Issue(), authority.Path);
         await using var server = await RunningServer.Start(options);
 
@@ -77,7 +77,7 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     private ServerOptions Options(string name, string database, CertificateFiles certificate, string authority) =>
-        RunningServer.Options(Path.Combine(_folder.FullName, name)) with
+        RunningServer.Options(Path.Combine(_folder.Path, name)) with
         {
             Database = database,
             Certificate = certificate,

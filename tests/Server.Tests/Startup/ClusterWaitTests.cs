@@ -8,9 +8,9 @@ namespace Starling.Server.Tests.Startup;
 public sealed class ClusterWaitTests : IDisposable
 {
     private const string Waits = "Waiting for other silos of the cluster";
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PostgresFact]
     public async Task AServerWhoseDatabaseIsAway_WaitsForIt_AndSaysSoOnce()
@@ -39,58 +39,58 @@ public sealed class ClusterWaitTests : IDisposable
     [PostgresFact]
     public async Task ASiloThatTheOthersDoNotAnswer_WaitsForThem_AndSaysSoOnce()
     {
-        using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
+        using var authority = new TestAuthority(Path.Combine(_folder.Path, "authority"));
         var database = SharedPostgres.NewDatabase();
         using var first = Silo(0, database, authority);
         using var second = Silo(1, database, authority);
         first.Start();
-        await FederationHost.Until(() => Log(0).Contains("gRPC: "), "the first silo is ready");
+        await Wait.Until(() => Log(0).Contains("gRPC: "), "the first silo is ready");
         first.Signal("STOP");
         second.Start();
-        await FederationHost.Until(() => Log(1).Contains(Waits), "the second silo says that it waits");
+        await Wait.Until(() => Log(1).Contains(Waits), "the second silo says that it waits");
         Assert.DoesNotContain("gRPC: ", Log(1));
 
         first.Signal("CONT");
 
-        await FederationHost.Until(() => Log(1).Contains("gRPC: "), "the second silo is ready");
-        await FederationHost.Until(() => Log(1).Contains("has joined the cluster"), "the second silo says that it has joined");
+        await Wait.Until(() => Log(1).Contains("gRPC: "), "the second silo is ready");
+        await Wait.Until(() => Log(1).Contains("has joined the cluster"), "the second silo says that it has joined");
         Assert.Equal(2, Log(1).Split(Waits).Length);
     }
 
     [PostgresFact]
     public async Task ASiloThatWaitsForOthers_IsInterruptedInAWord()
     {
-        using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
+        using var authority = new TestAuthority(Path.Combine(_folder.Path, "authority"));
         var database = SharedPostgres.NewDatabase();
         using var first = Silo(0, database, authority);
         using var second = Silo(1, database, authority);
         first.Start();
-        await FederationHost.Until(() => Log(0).Contains("gRPC: "), "the first silo is ready");
+        await Wait.Until(() => Log(0).Contains("gRPC: "), "the first silo is ready");
         first.Signal("STOP");
         second.Start();
-        await FederationHost.Until(() => Log(1).Contains(Waits), "the second silo says that it waits");
+        await Wait.Until(() => Log(1).Contains(Waits), "the second silo says that it waits");
 
         second.Signal("TERM");
 
-        await FederationHost.Until(() => !second.IsAlive, "the second silo has ended", seconds: 20);
+        await Wait.Until(() => !second.IsAlive, "the second silo has ended", seconds: 20);
         Assert.EndsWith("error: Interrupted.", Log(1).TrimEnd());
     }
 
     [PostgresFact]
     public async Task ASiloWithACertificateOfAnotherAuthority_IsKeptOut()
     {
-        using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
-        using var other = new TestAuthority(Path.Combine(_folder.FullName, "other"));
+        using var authority = new TestAuthority(Path.Combine(_folder.Path, "authority"));
+        using var other = new TestAuthority(Path.Combine(_folder.Path, "other"));
         var database = SharedPostgres.NewDatabase();
         using var first = Silo(0, database, authority);
         using var second = Silo(1, database, other);
         first.Start();
-        await FederationHost.Until(() => Log(0).Contains("gRPC: "), "the first silo is ready");
+        await Wait.Until(() => Log(0).Contains("gRPC: "), "the first silo is ready");
 
         second.Start();
 
         // The first silo declares the second dead, which may happen before or after that says that it waits.
-        await FederationHost.Until(() => !second.IsAlive, "the second silo has ended", seconds: 120);
+        await Wait.Until(() => !second.IsAlive, "the second silo has ended", seconds: 120);
         var lines = Log(1).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.InRange(lines.Length, 1, 2);
         Assert.All(lines, line => Assert.Contains("all use the same certificate or --cluster-authority", line));
@@ -103,24 +103,24 @@ public sealed class ClusterWaitTests : IDisposable
     [InlineData(false)]
     public async Task ASiloWhoseDatabaseIsAway_StopsWithinSeconds(bool isInCluster)
     {
-        using var authority = new TestAuthority(Path.Combine(_folder.FullName, "authority"));
+        using var authority = new TestAuthority(Path.Combine(_folder.Path, "authority"));
         using var own = new PostgresServer();
         var database = own.NewDatabase();
         using var silo = Silo(0, database, isInCluster ? authority : null);
         silo.Start();
-        await FederationHost.Until(() => Log(0).Contains("gRPC: "), "the silo is ready");
+        await Wait.Until(() => Log(0).Contains("gRPC: "), "the silo is ready");
 
         own.Stop();
         silo.Signal("TERM");
 
-        await FederationHost.Until(() => !silo.IsAlive, "the silo has ended", seconds: 20);
+        await Wait.Until(() => !silo.IsAlive, "the silo has ended", seconds: 20);
         own.Start();
     }
 
     private SiloProcess Silo(int number, string database, TestAuthority? authority) =>
-        new(number, Path.Combine(_folder.FullName, $"silo{number}"), LogOf(number), database, authority, SiloPlace.Here);
+        new(number, Path.Combine(_folder.Path, $"silo{number}"), LogOf(number), database, authority, SiloPlace.Here);
 
-    private string LogOf(int number) => Path.Combine(_folder.FullName, $"silo{number}.log");
+    private string LogOf(int number) => Path.Combine(_folder.Path, $"silo{number}.log");
 
     private string Log(int number) => File.Exists(LogOf(number)) ? File.ReadAllText(LogOf(number)) : "";
 

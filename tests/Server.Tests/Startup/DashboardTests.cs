@@ -7,16 +7,16 @@ namespace Starling.Server.Tests.Startup;
 [Slow]
 public sealed class DashboardTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task TheDashboard_IsForAdministratorsAlone()
     {
-        var tokens = new Tokens(_folder.FullName, TimeProvider.System);
+        var tokens = new Tokens(_folder.Path, TimeProvider.System);
         var (admin, client) = (tokens.Create(Role.Admin, null, null), tokens.Create(Role.Client, 0, null));
-        await using var server = await RunningServer.Start(RunningServer.Options(_folder.FullName) with { HasDashboard = true });
+        await using var server = await RunningServer.Start(RunningServer.Options(_folder.Path) with { HasDashboard = true });
         using var http = server.Http();
 
         foreach (var path in (string[])["/dashboard", "/dashboard/", "/dashboard/index.min.js", "/dashboard/DashboardCounters", "/dashboard/Trace"])
@@ -38,8 +38,8 @@ public sealed class DashboardTests : IDisposable
     [Fact]
     public async Task OtherPaths_TakeNoPasswordOfABrowser()
     {
-        var admin = new Tokens(_folder.FullName, TimeProvider.System).Create(Role.Admin, null, null);
-        await using var server = await RunningServer.Start(RunningServer.Options(_folder.FullName) with { HasDashboard = true });
+        var admin = new Tokens(_folder.Path, TimeProvider.System).Create(Role.Admin, null, null);
+        await using var server = await RunningServer.Start(RunningServer.Options(_folder.Path) with { HasDashboard = true });
         using var http = server.Http();
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await Get(http, "/v1/experiments", Basic(admin))).StatusCode);
@@ -49,7 +49,7 @@ public sealed class DashboardTests : IDisposable
     [Fact]
     public async Task WithoutTheOption_ThereIsNoDashboard()
     {
-        await using var server = await RunningServer.Start(_folder.FullName);
+        await using var server = await RunningServer.Start(_folder.Path);
         using var http = server.Http();
 
         Assert.Equal(HttpStatusCode.NotFound, (await Get(http, "/dashboard/", null)).StatusCode);

@@ -4,9 +4,9 @@ namespace Starling.Server.Tests.Startup;
 
 public sealed class ListenRulesTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("http://127.0.0.1:5080", false, null)]
@@ -19,10 +19,10 @@ public sealed class ListenRulesTests : IDisposable
     [InlineData("ftp://127.0.0.1:5080", false, "not a valid URL to listen on")]
     public void ListeningBeyondThisMachine_NeedsTlsAndTokens(string url, bool hasTokens, string? fault)
     {
-        var tokens = new Tokens(_folder.FullName, TimeProvider.System);
+        var tokens = new Tokens(_folder.Path, TimeProvider.System);
         if (hasTokens)
             tokens.Create(Role.Admin, null, null);
-        var options = new ServerOptions { Data = _folder.FullName, GrpcUrl = new(url), Certificate = new("cert.pem", "key.pem", null) };
+        var options = new ServerOptions { Data = _folder.Path, GrpcUrl = new(url), Certificate = new("cert.pem", "key.pem", null) };
 
         var refused = Record.Exception(() => ListenRules.Check(options, tokens));
 
@@ -34,7 +34,7 @@ public sealed class ListenRulesTests : IDisposable
     [Fact]
     public void Insecure_PermitsWhatIsMissing() => Assert.Equal(
         "TLS and tokens",
-        ListenRules.Check(new() { Data = _folder.FullName, HttpUrl = new("http://0.0.0.0:5081"), IsInsecure = true }, new Tokens(_folder.FullName, TimeProvider.System)));
+        ListenRules.Check(new() { Data = _folder.Path, HttpUrl = new("http://0.0.0.0:5081"), IsInsecure = true }, new Tokens(_folder.Path, TimeProvider.System)));
 
     [Theory]
     [InlineData("127.0.0.1", false, false, null)]
@@ -44,19 +44,19 @@ public sealed class ListenRulesTests : IDisposable
     {
         var options = Cluster(address) with { Certificate = hasCertificate ? new("cert.pem", "key.pem", null) : null, IsInsecure = isInsecure };
 
-        Assert.Equal(missing, ListenRules.Check(options, new Tokens(_folder.FullName, TimeProvider.System)));
+        Assert.Equal(missing, ListenRules.Check(options, new Tokens(_folder.Path, TimeProvider.System)));
     }
 
     [Fact]
     public void ASiloThatOtherMachinesReach_IsRefusedWithoutACertificate() => Assert.StartsWith(
         "--advertise: 192.0.2.7 is reachable from other machines, but TLS between silos is missing",
-        Assert.Throws<InputException>(() => ListenRules.Check(Cluster("192.0.2.7"), new Tokens(_folder.FullName, TimeProvider.System))).Message);
+        Assert.Throws<InputException>(() => ListenRules.Check(Cluster("192.0.2.7"), new Tokens(_folder.Path, TimeProvider.System))).Message);
 
     [Fact]
     public void HttpsWithoutACertificate_IsRefused() => Assert.Contains(
         "needs a certificate",
         Assert.Throws<InputException>(() => ListenRules.Check(
-            new() { Data = _folder.FullName, GrpcUrl = new("https://127.0.0.1:5080") }, new Tokens(_folder.FullName, TimeProvider.System))).Message);
+            new() { Data = _folder.Path, GrpcUrl = new("https://127.0.0.1:5080") }, new Tokens(_folder.Path, TimeProvider.System))).Message);
 
-    private ServerOptions Cluster(string address) => new() { Data = _folder.FullName, Cluster = new("a", System.Net.IPAddress.Parse(address), 11111, 30000) };
+    private ServerOptions Cluster(string address) => new() { Data = _folder.Path, Cluster = new("a", System.Net.IPAddress.Parse(address), 11111, 30000) };
 }

@@ -95,17 +95,11 @@ internal sealed class RunningServer : IAsyncDisposable
     public async Task<Proto.Experiment> End(string id) => (await Watch(id, int.MaxValue))[^1].Experiment;
 
     /// <summary>Waits until an experiment has made so many rounds.</summary>
-    public async Task<Proto.Experiment> Reach(string id, uint rounds)
-    {
-        var experiment = await Experiments.GetAsync(new GetRequest { Id = id }, Call());
-        while (experiment.RoundsDone < rounds && experiment.State is State.Queued or State.Running)
-        {
-            await Task.Delay(10);
-            experiment = await Experiments.GetAsync(new GetRequest { Id = id }, Call());
-        }
-
-        return experiment;
-    }
+    public Task<Proto.Experiment> Reach(string id, uint rounds) => Wait.Until(
+        () => Experiments.GetAsync(new GetRequest { Id = id }, Call()).ResponseAsync,
+        experiment => experiment.RoundsDone >= rounds || experiment.State is not (State.Queued or State.Running),
+        $"{id} reaches round {rounds}",
+        seconds: 120);
 
     public async ValueTask DisposeAsync()
     {

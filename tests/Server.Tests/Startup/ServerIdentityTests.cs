@@ -7,7 +7,7 @@ namespace Starling.Server.Tests.Startup;
 public sealed class ServerIdentityTests : IDisposable
 {
     private static readonly string[] _both = [TestAuthority.ForServers, TestAuthority.ForClients];
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly TestAuthority _authority;
     private readonly TestAuthority _other;
 
@@ -28,7 +28,7 @@ public sealed class ServerIdentityTests : IDisposable
     {
         _authority.Dispose();
         _other.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Theory]
@@ -108,11 +108,11 @@ public sealed class ServerIdentityTests : IDisposable
     private ServerIdentity Load(CertificateFiles? certificate, bool isClustered, string? authority) => ServerIdentity.Load(
         new()
         {
-            Data = _folder.FullName,
+            Data = _folder.Path,
             Certificate = certificate,
             Cluster = isClustered ? new("a", IPAddress.Loopback, 11111, 30000, authority) : null,
         },
         DateTimeOffset.UtcNow);
 
-    private string In(string name) => Path.Combine(_folder.FullName, name);
+    private string In(string name) => Path.Combine(_folder.Path, name);
 }

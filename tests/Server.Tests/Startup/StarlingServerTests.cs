@@ -7,31 +7,31 @@ namespace Starling.Server.Tests.Startup;
 [Slow]
 public sealed class StarlingServerTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task ASecondServerOnADataDirectory_IsRefused()
     {
-        await using (await RunningServer.Start(_folder.FullName))
+        await using (await RunningServer.Start(_folder.Path))
         {
-            var refused = await Assert.ThrowsAsync<InputException>(() => RunningServer.Start(_folder.FullName));
-            Assert.StartsWith($"{_folder.FullName}: this data directory is in use by another server", refused.Message);
+            var refused = await Assert.ThrowsAsync<InputException>(() => RunningServer.Start(_folder.Path));
+            Assert.StartsWith($"{_folder.Path}: this data directory is in use by another server", refused.Message);
         }
 
-        await using var after = await RunningServer.Start(_folder.FullName);
+        await using var after = await RunningServer.Start(_folder.Path);
         Assert.Empty((await after.Experiments.ListAsync(new ListRequest(), RunningServer.Call())).Experiments);
     }
 
     [Fact]
     public async Task Servers_MayShareAListOfTokens()
     {
-        var shared = Path.Combine(_folder.FullName, "tokens");
+        var shared = Path.Combine(_folder.Path, "tokens");
         var token = new Tokens(shared, TimeProvider.System).Create(Role.Admin, null, null);
         foreach (var name in (string[])["first", "second"])
         {
-            await using var server = await RunningServer.Start(RunningServer.Options(Path.Combine(_folder.FullName, name)) with { TokenFolder = shared });
+            await using var server = await RunningServer.Start(RunningServer.Options(Path.Combine(_folder.Path, name)) with { TokenFolder = shared });
             Assert.Empty((await server.Experiments.ListAsync(new ListRequest(), RunningServer.Call(token))).Experiments);
             var refused = await Assert.ThrowsAsync<RpcException>(() => server.Experiments.ListAsync(new ListRequest(), RunningServer.Call()).ResponseAsync);
             Assert.Equal(StatusCode.Unauthenticated, refused.StatusCode);
@@ -43,7 +43,7 @@ public sealed class StarlingServerTests : IDisposable
     {
         var database = SharedPostgres.NewDatabase();
         ServerOptions[] options =
-            [.. ((string[])["first", "second"]).Select(name => RunningServer.Options(Path.Combine(_folder.FullName, name)) with { Database = database })];
+            [.. ((string[])["first", "second"]).Select(name => RunningServer.Options(Path.Combine(_folder.Path, name)) with { Database = database })];
         var token = options[0].Tokens(TimeProvider.System).Create(Role.Admin, null, null);
         await using var first = await RunningServer.Start(options[0]);
         await using var second = await RunningServer.Start(options[1]);
@@ -51,15 +51,15 @@ public sealed class StarlingServerTests : IDisposable
         Assert.Equal([StatusCode.OK, StatusCode.OK], [await List(first, token), await List(second, token)]);
         Assert.Equal([StatusCode.Unauthenticated, StatusCode.Unauthenticated], [await List(first, null), await List(second, null)]);
         options[0].Tokens(TimeProvider.System).Revoke(token.Split('.')[0]);
-        await Task.Delay(TimeSpan.FromSeconds(1.1));
+        await Wait.Pause(1100);
         Assert.Equal([StatusCode.Unauthenticated, StatusCode.Unauthenticated], [await List(first, token), await List(second, token)]);
     }
 
     [Fact]
     public async Task APortThatIsTaken_IsNamed()
     {
-        await using var first = await RunningServer.Start(Path.Combine(_folder.FullName, "first"));
-        var options = RunningServer.Options(Path.Combine(_folder.FullName, "second")) with { GrpcUrl = first.Server.GrpcUrl };
+        await using var first = await RunningServer.Start(Path.Combine(_folder.Path, "first"));
+        var options = RunningServer.Options(Path.Combine(_folder.Path, "second")) with { GrpcUrl = first.Server.GrpcUrl };
 
         var refused = await Assert.ThrowsAsync<StarlingException>(() => RunningServer.Start(options));
 
@@ -70,7 +70,7 @@ public sealed class StarlingServerTests : IDisposable
     [Fact]
     public async Task AnAddressOfAnotherMachine_IsNamed()
     {
-        var options = RunningServer.Options(Path.Combine(_folder.FullName, "data")) with { GrpcUrl = new("http://192.0.2.1:5080"), IsInsecure = true };
+        var options = RunningServer.Options(Path.Combine(_folder.Path, "data")) with { GrpcUrl = new("http://192.0.2.1:5080"), IsInsecure = true };
 
         var refused = await Assert.ThrowsAsync<StarlingException>(() => RunningServer.Start(options));
 
@@ -91,13 +91,13 @@ public sealed class StarlingServerTests : IDisposable
         var yaml = Digits.Of("fedau", rounds: 40);
         string id;
         uint before;
-        await using (var server = await RunningServer.Start(_folder.FullName, new CommitHold(3)))
+        await using (var server = await RunningServer.Start(_folder.Path, new CommitHold(3)))
         {
             id = (await server.Submit(yaml)).Id;
             before = (await server.Reach(id, 3)).RoundsDone;
         }
 
-        await using var again = await RunningServer.Start(_folder.FullName);
+        await using var again = await RunningServer.Start(_folder.Path);
         var end = await again.End(id);
 
         Assert.Equal(3u, before);
@@ -107,7 +107,7 @@ public sealed class StarlingServerTests : IDisposable
     [Fact]
     public async Task WhoeverWatches_IsToldThatTheServerStops()
     {
-        var server = await RunningServer.Start(_folder.FullName);
+        var server = await RunningServer.Start(_folder.Path);
         var id = (await server.Submit(Digits.Of("fedavg", rounds: 100_000))).Id;
         using var call = server.Experiments.Watch(new WatchRequest { Id = id }, RunningServer.Call());
         await call.ResponseStream.MoveNext(CancellationToken.None);

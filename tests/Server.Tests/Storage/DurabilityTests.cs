@@ -14,7 +14,7 @@ public sealed class DurabilityTests
     {
         await using var server = await RecoveryServer.Start("trailing");
         var run = await server.Run(RecoveryServer.Describe("sampled"));
-        await FederationHost.Until(() => !server.Records.Tables(run.Id).Contains(Table.Server), "the states are removed");
+        await Wait.Until(() => !server.Records.Tables(run.Id).Contains(Table.Server), "the states are removed");
 
         var flushes = server.Records.Flushes;
         var status = new RecordKey(run.Id, Table.Status);
@@ -44,7 +44,7 @@ public sealed class DurabilityTests
         await using var server = await RunningServer.Start(disk.Path);
         var id = (await server.Submit(Digits.Of("scaffold", rounds: 100_000))).Id;
         await server.Reach(id, 2);
-        await FederationHost.Until(
+        await Wait.Until(
             () =>
             {
                 disk.Fill();

@@ -23,7 +23,7 @@ public sealed class NewerVersionTests : IDisposable
         {
             foreach (var _ in _tables)
                 ids.Add((await server.Submit(yaml)).Id);
-            await Until(() => Task.FromResult(ids.TrueForAll(id => Store.RoundsDone(id) >= 3)));
+            await Wait.Until(() => ids.TrueForAll(id => Store.RoundsDone(id) >= 3), "each has three rounds");
         }
 
         Assert.All(ids, id => Assert.Equal(3, Store.RoundsDone(id)));
@@ -37,8 +37,8 @@ public sealed class NewerVersionTests : IDisposable
             Assert.Equal(ExperimentPhase.Complete, Store.Status(other).Phase);
 
             // Each says what it waits for, in a list that has them all.
-            await Until(async () => (await server.Experiments.ListAsync(new ListRequest(), RunningServer.Call())).Experiments
-                .Count(experiment => experiment.Message.Contains("newer version of Starling", StringComparison.Ordinal)) == ids.Count);
+            await Wait.Until(async () => (await server.Experiments.ListAsync(new ListRequest(), RunningServer.Call())).Experiments
+                .Count(experiment => experiment.Message.Contains("newer version of Starling", StringComparison.Ordinal)) == ids.Count, "each names the cause");
             Assert.Equal(before, Rows().Where(row => !row.Key.Contains(other, StringComparison.Ordinal)));
         }
 
@@ -73,18 +73,6 @@ public sealed class NewerVersionTests : IDisposable
         };
 
         Assert.EndsWith("stored by a newer version of Starling; update this server.", Assert.Throws<NewerVersionException>(read).Message);
-    }
-
-    private static async Task Until(Func<Task<bool>> isSo)
-    {
-        for (var tries = 0; tries < 600; tries++)
-        {
-            if (await isSo())
-                return;
-            await Task.Delay(50);
-        }
-
-        Assert.Fail("It did not come about within 30 seconds.");
     }
 
     private string NewestRow(string id, Table table) =>

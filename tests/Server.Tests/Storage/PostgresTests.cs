@@ -57,7 +57,7 @@ public sealed class PostgresTests
         var id = silo.Submit(yaml);
         var before = await silo.Reach(id, 2);
         server.Stop();
-        await Task.Delay(1500);
+        await Wait.Pause(1500);
         server.Start();
         var status = await silo.End(id);
 

@@ -167,12 +167,12 @@ public sealed class RowStoreTests
     [Fact]
     public void TheBytesOfAFile_DoNotChangeBetweenVersions()
     {
-        var folder = Directory.CreateTempSubdirectory("starling-test-");
-        new FileRecordStore(folder.FullName).Write(_key, [1, 2, 3]);
+        var folder = new TempFolder();
+        new FileRecordStore(folder.Path).Write(_key, [1, 2, 3]);
 
-        var file = Path.Combine(folder.FullName, "an-experiment", "client", "7", "000000003.row");
+        var file = Path.Combine(folder.Path, "an-experiment", "client", "7", "000000003.row");
         Assert.Equal([.. "starling-row-01\n"u8, 3, 0, 0, 0, 0, 0, 0, 0, .. SHA256.HashData([1, 2, 3]), 1, 2, 3], File.ReadAllBytes(file));
-        folder.Delete(recursive: true);
+        folder.Dispose();
     }
 
     [PostgresTheory]

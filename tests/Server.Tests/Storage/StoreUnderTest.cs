@@ -5,15 +5,15 @@ namespace Starling.Server.Tests.Storage;
 /// <summary>An empty store: of files, in PostgreSQL, or there with every value in pieces.</summary>
 internal sealed class StoreUnderTest : IDisposable
 {
-    private readonly DirectoryInfo? _folder;
+    private readonly TempFolder? _folder;
     private readonly NpgsqlDataSource? _source;
 
     public StoreUnderTest(string kind)
     {
         if (kind == "files")
         {
-            _folder = Directory.CreateTempSubdirectory("starling-test-");
-            Rows = new FileRecordStore(_folder.FullName);
+            _folder = new();
+            Rows = new FileRecordStore(_folder.Path);
             return;
         }
 
@@ -29,7 +29,7 @@ internal sealed class StoreUnderTest : IDisposable
     {
         if (_folder is not null)
         {
-            var file = _folder.EnumerateFiles($"{key.Round:D9}.row", SearchOption.AllDirectories).Single();
+            var file = new DirectoryInfo(_folder.Path).EnumerateFiles($"{key.Round:D9}.row", SearchOption.AllDirectories).Single();
             var bytes = File.ReadAllBytes(file.FullName);
             bytes[^1] ^= 1;
             File.WriteAllBytes(file.FullName, bytes);
@@ -44,6 +44,6 @@ internal sealed class StoreUnderTest : IDisposable
     public void Dispose()
     {
         _source?.Dispose();
-        _folder?.Delete(recursive: true);
+        _folder?.Dispose();
     }
 }

@@ -78,7 +78,7 @@ public abstract class StoredSiteServer(string version) : IDisposable
     {
         var store = server.Server.Services.GetRequiredService<SiloResources>().Store;
         var id = FindId(name);
-        await FederationHost.Until(() => !store.Status(id).IsActive, $"{name} ends");
+        await Wait.Until(() => !store.Status(id).IsActive, $"{name} ends");
         var status = store.Status(id);
         Assert.True(status.Phase == ExperimentPhase.Complete, $"{name}: {status}");
         return status;

@@ -22,7 +22,7 @@ public sealed class WriteGateTests : IDisposable
 
         var closing = gate.Close();
         first.Dispose();
-        await Task.Delay(50);
+        await Wait.Pause(50);
         Assert.False(closing.IsCompleted);
         second.Dispose();
 
@@ -97,8 +97,8 @@ public sealed class WriteGateTests : IDisposable
         await hold.Reached.WaitAsync(_timeout);
 
         var stopping = server.DisposeAsync().AsTask();
-        await FederationHost.Until(() => IsClosed(gate), "the server closes its gate");
-        await Task.WhenAny(stopping, Task.Delay(500));
+        await Wait.Until(() => IsClosed(gate), "the server closes its gate");
+        await Task.WhenAny(stopping, Wait.Pause(500));
         Assert.False(stopping.IsCompleted);
         hold.Release();
         await stopping.WaitAsync(_timeout);

@@ -7,13 +7,13 @@ namespace Starling.Server.Tests.Telemetry;
 [Slow]
 public sealed class CollectorTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly StarlingProcesses _processes = new();
 
     public void Dispose()
     {
         _processes.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [Fact]
@@ -29,13 +29,13 @@ public sealed class CollectorTests : IDisposable
         _processes.Environment["OTEL_METRIC_EXPORT_INTERVAL"] = "500";
         _processes.Environment["OTEL_BSP_SCHEDULE_DELAY"] = "200";
         var output = _processes.Start(
-            "serve", "--data", _folder.FullName, "--urls", $"http://127.0.0.1:0,http://127.0.0.1:{port}", "--device", "cpu").Output;
-        await FederationHost.Until(() => $"{output}".Contains("HTTP: "), "the server is ready");
+            "serve", "--data", _folder.Path, "--urls", $"http://127.0.0.1:0,http://127.0.0.1:{port}", "--device", "cpu").Output;
+        await Wait.Until(() => $"{output}".Contains("HTTP: "), "the server is ready");
 
         using var http = new HttpClient();
         await http.GetAsync($"http://127.0.0.1:{port}/v1/experiments");
 
-        await FederationHost.Until(() => got.ContainsKey("/v1/metrics") && got.ContainsKey("/v1/traces"), "metrics and traces have come");
+        await Wait.Until(() => got.ContainsKey("/v1/metrics") && got.ContainsKey("/v1/traces"), "metrics and traces have come");
         listener.Stop();
         await collecting;
     }

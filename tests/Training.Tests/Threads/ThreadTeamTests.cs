@@ -34,7 +34,7 @@ public sealed class ThreadTeamTests
         var failure = Assert.Throws<InvalidOperationException>(() => ThreadTeam.Share(4, 4, (_, piece) =>
         {
             Assert.True(barrier.SignalAndWait(_patience));
-            Thread.Sleep(piece == 1 ? 30 : 0);
+            Wait.PauseThread(piece == 1 ? 30 : 0);
             Interlocked.Increment(ref ended);
             if (piece > 0)
                 throw new InvalidOperationException($"{piece}");
@@ -54,7 +54,7 @@ public sealed class ThreadTeamTests
             ThreadTeam.Share(8, 5, (_, _) => ThreadTeam.Share(8, 20, (_, _) =>
             {
                 Assert.InRange(Interlocked.Increment(ref working), 1, 3);
-                Thread.Sleep(1);
+                Wait.PauseThread(1);
                 Interlocked.Decrement(ref working);
                 Interlocked.Increment(ref done);
             }));

@@ -20,8 +20,7 @@ public sealed class ManageExperimentsTests(ServedFolder served) : IClassFixture<
         var file = served.Write("endless.yaml", Endless);
         var (_, submitted, _) = await served.RunAsync("submit", file, file);
         var ids = submitted.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        while ((await ListAsync("rounds_done")).Contains("0"))
-            await Task.Delay(20);
+        await Wait.Until(async () => !(await ListAsync("rounds_done")).Contains("0"), "each experiment has a round");
 
         var cancelled = await served.RunAsync("cancel", ids[0], "unknown", ids[1]);
         Assert.Equal(ExitCode.BadInput, cancelled.Code);

@@ -17,27 +17,18 @@ public sealed class ServeCommandTests : IDisposable
     {
         using var limit = new CancellationTokenSource(_limit);
         using var process = Start("http://127.0.0.1:0,http://127.0.0.1:0");
-        try
-        {
-            var grpc = await process.StandardOutput.ReadLineAsync(limit.Token);
-            var http = await process.StandardOutput.ReadLineAsync(limit.Token);
-            using var client = new HttpClient { BaseAddress = new(http!["HTTP: ".Length..]) };
-            var alive = await client.GetStringAsync("/alive", limit.Token);
-            var (listed, _, _) = await Captured.RunAsync("list", "--server", grpc!["gRPC: ".Length..]);
-            var (second, _, error) = await Captured.RunAsync("serve", "--data", _folder.Path, "--urls", "http://127.0.0.1:0,http://127.0.0.1:0");
-            using (var signal = Process.Start("kill", ["-TERM", $"{process.Id}"]))
-                await signal.WaitForExitAsync(limit.Token);
-            await process.WaitForExitAsync(limit.Token);
+        var grpc = await process.StandardOutput.ReadLineAsync(limit.Token);
+        var http = await process.StandardOutput.ReadLineAsync(limit.Token);
+        using var client = new HttpClient { BaseAddress = new(http!["HTTP: ".Length..]) };
+        var alive = await client.GetStringAsync("/alive", limit.Token);
+        var (listed, _, _) = await Captured.RunAsync("list", "--server", grpc!["gRPC: ".Length..]);
+        var (second, _, error) = await Captured.RunAsync("serve", "--data", _folder.Path, "--urls", "http://127.0.0.1:0,http://127.0.0.1:0");
+        Tool.Run("/", "kill", "-TERM", $"{process.Id}");
+        await process.WaitForExitAsync(limit.Token);
 
-            Assert.Equal(("Healthy", ExitCode.Done, ExitCode.Done), (alive, listed, process.ExitCode));
-            Assert.Equal(ExitCode.BadInput, second);
-            Assert.Contains("this data directory is in use by another server", error);
-        }
-        finally
-        {
-            if (!process.HasExited)
-                process.Kill();
-        }
+        Assert.Equal(("Healthy", ExitCode.Done, ExitCode.Done), (alive, listed, process.ExitCode));
+        Assert.Equal(ExitCode.BadInput, second);
+        Assert.Contains("this data directory is in use by another server", error);
     }
 
     [Theory]
@@ -68,8 +59,8 @@ public sealed class ServeCommandTests : IDisposable
         Assert.Contains("tokens are missing", error);
     }
 
-    private Process Start(string urls)
+    private TestProcess Start(string urls)
     {
-        return Process.Start(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, "serve", "--data", _folder.Path, "--urls", urls]) { RedirectStandardOutput = true })!;
+        return TestProcess.Launch(new ProcessStartInfo("dotnet", [PublishedTool.Assembly, "serve", "--data", _folder.Path, "--urls", urls]) { RedirectStandardOutput = true });
     }
 }

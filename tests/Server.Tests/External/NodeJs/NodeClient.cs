@@ -13,18 +13,12 @@ internal static class NodeClient
     public static async Task<(int Code, string Output)> Join(Uri server, string id, int client, string data, params string[] options)
     {
         string[] arguments = ["join.js", "--server", $"{server}", "--experiment", id, "--client-id", $"{client}", "--data", data];
-        using var process = Process.Start(new ProcessStartInfo("node", [.. arguments, .. options])
+        var (code, output, errors) = await TestProcess.RunAsync(new ProcessStartInfo("node", [.. arguments, .. options])
         {
             WorkingDirectory = SourceTree.Path("examples/clients/node"),
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment = { ["NODE_PATH"] = SourceTree.Path(".starling/node/node_modules"), ["no_grpc_proxy"] = "127.0.0.1,localhost" },
-        })!;
-        var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        await using var killing = timeout.Token.Register(process.Kill);
-        await process.WaitForExitAsync();
-        return (process.ExitCode, string.Concat(await output));
+        });
+        return (code, output + errors);
     }
 }
 

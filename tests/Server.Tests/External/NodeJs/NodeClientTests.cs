@@ -72,7 +72,7 @@ public sealed class NodeClientTests(NodeSites sites) : IClassFixture<NodeSites>
         {
             clients = Task.WhenAll(
                 files.Select((token, site) => TakePart(first, id, site, "--token-file", token, "--ca", certificate.Path)));
-            await FederationHost.Until(() => clients.IsCompleted || ReadRecords(first, id).Length >= 2, "two rounds are committed");
+            await Wait.Until(() => clients.IsCompleted || ReadRecords(first, id).Length >= 2, "two rounds are committed");
         }
 
         await using var second = await RunningServer.Start(options);

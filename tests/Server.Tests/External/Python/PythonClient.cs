@@ -7,7 +7,7 @@ internal sealed class PythonClient : IDisposable
 {
     private const string Today = "examples/clients/python";
 
-    private readonly Process _process;
+    private readonly TestProcess _process;
     private readonly Task<string> _output;
     private readonly Task<string> _errors;
 
@@ -20,7 +20,7 @@ internal sealed class PythonClient : IDisposable
             RedirectStandardError = true,
             Environment = { ["PYTHONDONTWRITEBYTECODE"] = "1", ["OMP_NUM_THREADS"] = "1", ["no_grpc_proxy"] = "127.0.0.1" },
         };
-        _process = Process.Start(start)!;
+        _process = TestProcess.Launch(start);
         (_output, _errors) = (_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
     }
 
@@ -59,10 +59,5 @@ internal sealed class PythonClient : IDisposable
         await _process.WaitForExitAsync();
     }
 
-    public void Dispose()
-    {
-        if (!_process.HasExited)
-            _process.Kill();
-        _process.Dispose();
-    }
+    public void Dispose() => _process.Dispose();
 }

@@ -9,9 +9,9 @@ namespace Starling.Server.Tests.External.Python;
 /// <summary>The client in Python computes what Starling computes, and takes part in its experiments.</summary>
 public sealed class PythonClientTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PythonTheory(Timeout = 300_000)]
     [InlineData("fedavg")]
@@ -20,9 +20,9 @@ public sealed class PythonClientTests : IDisposable
     {
         var simulated = HybridDigits.Of(algorithm, HybridDigits.Simulated);
         var expected = Digits.InProcess(simulated).Records[^1].TestAccuracy!.Value;
-        var outsider = HybridDigits.Export(simulated, _folder.FullName);
+        var outsider = HybridDigits.Export(simulated, _folder.Path);
         await using var host = await FederationHost.Start(Folder("server"));
-        HybridDigits.Submit(host, algorithm, _folder.FullName);
+        HybridDigits.Submit(host, algorithm, _folder.Path);
 
         using var client = PythonClient.Join(host.Address, HybridDigits.Clients - 1, outsider, Folder("state"));
         var status = await host.End(HybridDigits.Id);
@@ -44,9 +44,9 @@ public sealed class PythonClientTests : IDisposable
     [InlineData("6918131")]
     public async Task AClientOfAnEarlierVersion_TakesPart(string version)
     {
-        var outsider = HybridDigits.Export(HybridDigits.Of("fedau", HybridDigits.Simulated), _folder.FullName);
+        var outsider = HybridDigits.Export(HybridDigits.Of("fedau", HybridDigits.Simulated), _folder.Path);
         await using var host = await FederationHost.Start(Folder("server"));
-        HybridDigits.Submit(host, "fedau", _folder.FullName);
+        HybridDigits.Submit(host, "fedau", _folder.Path);
 
         using var client = PythonClient.JoinFrom(
             $"tests/stored/{version}/python", host.Address, HybridDigits.Clients - 1, outsider, Folder("state"));
@@ -66,7 +66,7 @@ public sealed class PythonClientTests : IDisposable
     public async Task InSecureSums_ItTakesPartBesideStarlingsOwnClients(string algorithm, string grid, double tolerance)
     {
         var yaml = Digits.Of(algorithm, more: $"secure_aggregation: {{ max_samples: 1000, {grid} }}").Replace("batch_size: 16", "batch_size: full");
-        var data = ExternalDigits.Export(yaml, _folder.FullName);
+        var data = ExternalDigits.Export(yaml, _folder.Path);
         await using var host = await FederationHost.Start(Folder("server"));
         var id = host.Submit(ExternalDigits.Of(yaml));
 
@@ -107,7 +107,7 @@ public sealed class PythonClientTests : IDisposable
     [InlineData("linear", 2, ", normalise: { mean: [0.2], deviation: [0.3] }")]
     public async Task AnUpdate_IsThatOfStarlingsOwnClient(string model, int side, string data = "")
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedavg", model, side, data);
+        var experiment = new SmallExperiment(_folder.Path, "fedavg", model, side, data);
         var samples = experiment.Export();
         await using var server = await ScriptedServer.Start();
         using var client = PythonClient.Join(server.Address, 0, samples, Folder("state"));
@@ -156,5 +156,5 @@ public sealed class PythonClientTests : IDisposable
         return MemoryMarshal.Cast<byte, float>(reply.Message.Bytes).ToArray();
     }
 
-    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.FullName, name)).FullName;
+    private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.Path, name)).FullName;
 }

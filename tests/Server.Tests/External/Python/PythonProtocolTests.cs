@@ -8,16 +8,16 @@ namespace Starling.Server.Tests.External.Python;
 /// <summary>The client in Python against a server that does what servers do on bad days.</summary>
 public sealed class PythonProtocolTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
 
-    private string State => Path.Combine(_folder.FullName, "state");
+    private string State => Path.Combine(_folder.Path, "state");
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [PythonFact(Timeout = 120_000)]
     public async Task AClientWithSeveralServers_MovesToTheNextOne()
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedavg");
+        var experiment = new SmallExperiment(_folder.Path, "fedavg");
         await using var first = await ScriptedServer.Start();
         await using var second = await ScriptedServer.Start();
         using var client = PythonClient.Join(first.Address, 0, experiment.Export(), State, "--server", $"{first.Address},{second.Address}");
@@ -164,7 +164,7 @@ public sealed class PythonProtocolTests : IDisposable
     [PythonFact(Timeout = 120_000)]
     public async Task AnExperimentThatIsNotForIt_IsLeftWithTheReason()
     {
-        var experiment = new SmallExperiment(_folder.FullName, "fedprox");
+        var experiment = new SmallExperiment(_folder.Path, "fedprox");
         await using var server = await ScriptedServer.Start();
         using var client = PythonClient.Join(server.Address, 0, experiment.Export(), State);
         var stream = await server.Next();
@@ -192,7 +192,7 @@ public sealed class PythonProtocolTests : IDisposable
 
     private async Task<(SmallExperiment Experiment, ScriptedServer Server, PythonClient Client)> Begin(string algorithm)
     {
-        var experiment = new SmallExperiment(_folder.FullName, algorithm);
+        var experiment = new SmallExperiment(_folder.Path, algorithm);
         var server = await ScriptedServer.Start();
         return (experiment, server, PythonClient.Join(server.Address, 0, experiment.Export(), State));
     }

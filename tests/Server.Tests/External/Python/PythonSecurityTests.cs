@@ -17,13 +17,13 @@ public sealed class PythonSecurityTests : IDisposable
         algorithm: { name: fedavg }
         """;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("starling-test-");
+    private readonly TempFolder _folder = new();
     private readonly StarlingProcesses _processes = new();
 
     public void Dispose()
     {
         _processes.Dispose();
-        _folder.Delete(recursive: true);
+        _folder.Dispose();
     }
 
     [PythonFact(Timeout = 120_000)]
@@ -36,7 +36,7 @@ public sealed class PythonSecurityTests : IDisposable
         File.WriteAllText(In("own"), tokens.Create(Role.Client, 0, null));
         File.WriteAllText(In("other"), tokens.Create(Role.Client, 1, null));
         WriteCertificate();
-        var samples = new SmallExperiment(_folder.FullName, "fedavg").Export();
+        var samples = new SmallExperiment(_folder.Path, "fedavg").Export();
         var port = FreePort.Next();
         var (_, log) = _processes.Start(
             "serve", "--data", In("server"), "--urls", $"https://localhost:{port},https://localhost:{FreePort.Next()}",
@@ -69,5 +69,5 @@ public sealed class PythonSecurityTests : IDisposable
         File.WriteAllText(In("key.pem"), key.ExportPkcs8PrivateKeyPem());
     }
 
-    private string In(string name) => Path.Combine(_folder.FullName, name);
+    private string In(string name) => Path.Combine(_folder.Path, name);
 }

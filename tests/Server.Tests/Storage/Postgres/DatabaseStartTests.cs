@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Npgsql;
 using Starling.Server.Tests.Hostile;
 using Xunit;
@@ -55,7 +54,7 @@ public sealed class DatabaseStartTests
         var (certificate, key, _) = files;
 
         // PostgreSQL accepts only a private key file of its own user.
-        using var owner = Process.Start("/bin/sh", ["-c", "chmod 600 \"$0\" && chown --reference \"$1\" \"$0\"", key!, postgres.Folder]);
+        using var owner = TestProcess.Launch(new("/bin/sh", ["-c", "chmod 600 \"$0\" && chown --reference \"$1\" \"$0\"", key!, postgres.Folder]));
         await owner.WaitForExitAsync();
         await File.AppendAllTextAsync(
             Path.Combine(postgres.Folder, "data", "postgresql.conf"), $"ssl=on\nssl_cert_file='{certificate}'\nssl_key_file='{key}'\n");
@@ -68,7 +67,7 @@ public sealed class DatabaseStartTests
         var log = new RejectionLog();
         using var stop = new CancellationTokenSource();
         var preparing = DatabaseStart.PrepareAsync(DatabaseUrl.ToConnectionString(database), TimeProvider.System, log, stop.Token);
-        await FederationHost.Until(() => preparing.IsCompleted || log.Lines.Any(line => line != ""), "the server waits");
+        await Wait.Until(() => preparing.IsCompleted || log.Lines.Any(line => line != ""), "the server waits");
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => preparing);
         return Assert.Single(log.Lines);
