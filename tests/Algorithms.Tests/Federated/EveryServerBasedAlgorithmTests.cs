@@ -1,6 +1,7 @@
 namespace Starling.Algorithms.Tests.Federated;
 
 /// <summary>What must hold for every algorithm of the catalogue that has a server.</summary>
+[Collection(nameof(FloatPool.Poison))]
 public sealed class EveryServerBasedAlgorithmTests
 {
     private const int Rounds = 25;

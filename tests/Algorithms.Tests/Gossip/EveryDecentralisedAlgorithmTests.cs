@@ -1,6 +1,7 @@
 namespace Starling.Algorithms.Tests.Gossip;
 
 /// <summary>What must hold for every algorithm of the catalogue that has no server.</summary>
+[Collection(nameof(FloatPool.Poison))]
 public sealed class EveryDecentralisedAlgorithmTests
 {
     private const int Rounds = 20;

@@ -8,7 +8,7 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
 {
     private const string Yaml =
         """
-        rounds: 1000
+        rounds: 4
         data: { source: digits, clients: 2, train_samples: 40 }
         model: { kind: linear }
         local: { steps: 2, batch_size: 16, learning_rate: 0.1 }
@@ -25,11 +25,13 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         var folder = served.In(name);
         var file = served.Write($"{name}.yaml", Yaml);
         using var server = new ServerConnection(new Uri(served.Url), null);
+        served.Hold.HoldAfter(1);
         var record = await InterruptStudy(file, folder);
         if (name == "cancelled")
             await served.RunAsync("cancel", File.ReadAllText(record).Trim());
         if (name == "unknown")
             File.WriteAllText(record, "of-another-server");
+        served.Hold.Release();
 
         var (code, _, error) = await served.RunAsync("run", file, "--seeds", "1", "--out", folder);
 
@@ -41,7 +43,8 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
     [Fact]
     public async Task AStudyThatLosesItsServer_SaysSo()
     {
-        var file = served.Write("lost.yaml", Yaml.Replace("1000", "1000000"));
+        var file = served.Write("lost.yaml", Yaml);
+        served.Hold.HoldAfter(1);
         var folder = Directory.CreateDirectory(served.In("lost")).FullName;
         using var stop = new CancellationTokenSource();
         using var text = new StringWriter();
@@ -52,20 +55,18 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         {
             var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", $"{relay.Address}"]);
             study = Task.Run(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }, stop.Token));
-            Assert.True(SpinWait.SpinUntil(() => FindRecords(folder).Any(), TimeSpan.FromMinutes(1)));
+            await Wait.Until(() => FindRecords(folder).Any(), "the run is submitted");
         }
 
         await served.RunAsync("cancel", File.ReadAllText(FindRecords(folder).Single()).Trim());
-        var hasReported = SpinWait.SpinUntil(HasReported, TimeSpan.FromMinutes(2));
+        await Wait.Until(ReadErrors, printed => printed.Contains("Lost the connection"), "the study reports the loss", seconds: 120);
         await stop.CancelAsync();
         await study;
 
-        Assert.True(hasReported, text.ToString());
-
-        bool HasReported()
+        Task<string> ReadErrors()
         {
             lock (errors)
-                return text.ToString().Contains("Lost the connection", StringComparison.Ordinal);
+                return Task.FromResult(text.ToString());
         }
     }
 
@@ -80,7 +81,7 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         var command = new RunCommand(new(TextWriter.Null, TextWriter.Null, IsInteractive: false), Catalogue.BuiltIn).Create();
         var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", served.Url]);
         var study = Task.Run(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }, stop.Token));
-        Assert.True(SpinWait.SpinUntil(() => study.IsCompleted || FindRecords(folder).Any(), TimeSpan.FromMinutes(1)));
+        await Wait.Until(() => study.IsCompleted || FindRecords(folder).Any(), "the run is submitted");
         await stop.CancelAsync();
         Assert.Equal(ExitCode.Interrupted, await study);
         return Assert.Single(FindRecords(folder));

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Starling.Server.Tests.Storage;
 
 namespace Starling.Client.Tests.Remote;
 
@@ -14,6 +15,8 @@ public sealed class ServedFolder : IAsyncLifetime
 
     public string Data => In("data");
 
+    internal CommitHold Hold { get; } = new(int.MaxValue);
+
     public async Task InitializeAsync() => _server = await StarlingServer.StartAsync(new()
     {
         Data = Data,
@@ -21,6 +24,7 @@ public sealed class ServedFolder : IAsyncLifetime
         HttpUrl = new("http://127.0.0.1:0"),
         Devices = "cpu",
         LogLevel = LogLevel.None,
+        ReplaceServices = Hold.AddToServices,
     });
 
     public async Task DisposeAsync()

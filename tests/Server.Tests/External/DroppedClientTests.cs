@@ -14,10 +14,14 @@ public sealed class DroppedClientTests : IDisposable
     {
         var yaml = Digits.Of("dfedsam", rounds: 3);
         await using var host = await FederationHost.Start(Folder("server"));
-        var id = host.Submit(ExternalDigits.Of(yaml, deadline: 10));
+        using var stopped = host.Clock.Stop();
+        var id = host.Submit(ExternalDigits.Of(yaml, deadline: 3));
         var data = ExternalDigits.Export(yaml, Folder("data"));
+        var joined = Task.WhenAll(Enumerable.Range(0, ExternalDigits.Clients - 1).Select(client => Join(host, client, data[client])));
+        await host.Clock.WaitUntilOnlyAwaited(id, client: 5, isNode: true);
 
-        var ends = await Task.WhenAll(Enumerable.Range(0, ExternalDigits.Clients - 1).Select(client => Join(host, client, data[client])));
+        host.Clock.Advance(seconds: 1);
+        var ends = await joined;
 
         Assert.All(ends, end => Assert.Equal(JoinEndReason.Complete, end.Reason));
         for (var round = 1; round <= 3; round++)
@@ -67,6 +71,7 @@ public sealed class DroppedClientTests : IDisposable
         return npz.Read<byte>("trace").Data;
     }
 
+    // This deadline is real. A round needs all four of its clients, so one that is late only causes another attempt.
     [Fact(Timeout = 120_000)]
     public async Task ARoundWithTooFewReplies_IsBegunAgain()
     {
@@ -104,9 +109,11 @@ public sealed class DroppedClientTests : IDisposable
     [Fact(Timeout = 120_000)]
     public async Task AClientThatHasLostItsState_IsRefusedWithThatReason()
     {
-        var yaml = Digits.Of("fedau", rounds: 500).Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal);
-        await using var host = await FederationHost.Start(Folder("server"));
-        var id = host.Submit(ExternalDigits.Of(yaml, deadline: 5));
+        var yaml = Digits.Of("fedau", rounds: 8).Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal);
+        var hold = new CommitHold(lastRound: 2);
+        await using var host = await FederationHost.Start(Folder("server"), hold: hold);
+        using var stopped = host.Clock.Stop();
+        var id = host.Submit(ExternalDigits.Of(yaml));
         var data = ExternalDigits.Export(yaml, Folder("data"));
         using var leaves = new CancellationTokenSource();
         using var stays = new CancellationTokenSource();
@@ -116,6 +123,7 @@ public sealed class DroppedClientTests : IDisposable
         await leaves.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         Directory.Delete(Path.Combine(Folder("states"), $"{id}-0"), recursive: true);
+        hold.Release();
 
         var end = await Join(host, 0, data[0]);
 

@@ -1,6 +1,5 @@
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Starling.Server.Tests.External;
 
@@ -17,18 +16,22 @@ internal sealed class FederationHost : IAsyncDisposable
 
     public SiloResources Resources => Service<SiloResources>();
 
+    public ServerClock Clock => (ServerClock)Resources.Time;
+
     public ExperimentStore Store => Resources.Store;
 
     /// <summary>Starts a server; after a restart on the same port clients find it again.</summary>
-    public static async Task<FederationHost> Start(string folder, int port = 0, Catalogue? catalogue = null) => new(await StarlingServer.StartAsync(new()
-    {
-        Data = folder,
-        Catalogue = catalogue ?? Catalogue.BuiltIn,
-        GrpcUrl = new($"http://127.0.0.1:{port}"),
-        HttpUrl = new("http://127.0.0.1:0"),
-        Devices = "cpu",
-        LogLevel = LogLevel.None,
-    }));
+    public static async Task<FederationHost> Start(string folder, int port = 0, Catalogue? catalogue = null, CommitHold? hold = null) =>
+        new(await StarlingServer.StartAsync(RunningServer.Options(folder) with
+        {
+            Catalogue = catalogue ?? Catalogue.BuiltIn,
+            GrpcUrl = new($"http://127.0.0.1:{port}"),
+            ReplaceServices = services =>
+            {
+                new ServerClock().AddToServices(services);
+                hold?.AddToServices(services);
+            },
+        }));
 
     /// <summary>Stores an experiment; the supervisor finds it.</summary>
     public string Submit(string yaml)

@@ -120,7 +120,8 @@ public sealed class HostileClientTests : IAsyncLifetime
     [Fact(Timeout = 60_000)]
     public async Task AStreamThatDrips_IsDroppedAtTheDeadline()
     {
-        var id = Submit(deadline: 8);
+        using var stopped = _host.Clock.Stop();
+        var id = Submit(deadline: 3);
         using var honest = await FakeClient.Join(_host, 0);
         using var slow = await FakeClient.Join(_host, 1);
         var finished = honest.TakePart();
@@ -130,13 +131,15 @@ public sealed class HostileClientTests : IAsyncLifetime
         var want = await slow.NextWant();
         var excluded = slow.NextExcluded();
 
-        for (var at = (int)want.Offset; !excluded.IsCompleted; at++)
+        await _host.Clock.WaitUntilOnlyAwaited(id, client: 1);
+        for (var at = (int)want.Offset; at < (int)want.Offset + 4; at++)
         {
             await slow.SendChunk(update, at, at + 1);
-            await Task.WhenAny(excluded, Wait.Pause(100));
+            await Wait.Pause(100);
+            _host.Clock.Advance(seconds: 0.25);
         }
 
-        Assert.Contains("within 8 seconds", (await excluded).Reason, StringComparison.Ordinal);
+        Assert.Contains("within 3 seconds", (await excluded).Reason, StringComparison.Ordinal);
         Assert.Equal("complete", (await slow.TakePart()).State);
         Assert.Equal("complete", (await finished).State);
         Assert.Equal(1, Assert.Single(_host.Store.Commit(id, 1)!.Dropped).Client);

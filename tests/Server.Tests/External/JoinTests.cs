@@ -64,7 +64,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
         var yaml = Digits.Of(algorithm, rounds: 8).Replace("[16]", "[16]" + parts, StringComparison.Ordinal);
         var expected = Digits.InProcess(yaml);
         var port = FreePort.Next();
-        var host = await FederationHost.Start(Folder("server"), port);
+        var host = await FederationHost.Start(Folder("server"), port, hold: new(lastRound: 2));
         var id = host.Submit(ExternalDigits.Of(yaml));
         var joined = Join(host, yaml);
         await Wait.Until(() => host.Store.RoundsDone(id) >= 2, "two rounds are done");

@@ -8,22 +8,22 @@ namespace Starling.Server.Tests.External;
 public sealed class ProcessTests : IDisposable
 {
     private const int Clients = 3;
-
-    // Enough for the server to be killed before the last one, even where this process gets no processor time for a second.
-    private const int Rounds = 200;
+    private const int Rounds = 16;
 
     private readonly TempFolder _folder = new();
     private readonly StarlingProcesses _processes = new();
+    private readonly TaskCompletionSource _killed = new();
 
     public void Dispose()
     {
+        _killed.TrySetResult();
         _processes.Dispose();
         _folder.Dispose();
     }
 
     [Integration]
     [Fact(Timeout = 180_000)]
-    public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart(["fedavg"], processes: Clients);
+    public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart(["fedavg"], processes: Clients - 1);
 
     // Starting a server costs more than an experiment, so experiments share one. It runs at most four at a time.
     [Slow]
@@ -38,7 +38,7 @@ public sealed class ProcessTests : IDisposable
         var yaml = Digits.Of(algorithm, Rounds)
             .Replace("clients: 6", $"clients: {Clients}", StringComparison.Ordinal)
             .Replace("count: 4", "count: 2", StringComparison.Ordinal)
-            .Replace("warmup_rounds: 2", "warmup_rounds: 40", StringComparison.Ordinal);
+            .Replace("warmup_rounds: 2", "warmup_rounds: 8", StringComparison.Ordinal);
 
         // At the others' rate, the frozen second moment makes 1-bit Adam diverge in so many rounds.
         return algorithm == "onebit_adam" ? yaml.Replace("learning_rate: 0.05", "learning_rate: 0.0003", StringComparison.Ordinal) : yaml;
@@ -58,24 +58,15 @@ public sealed class ProcessTests : IDisposable
         var started = runs
             .SelectMany(run => run.Data[..processes].Select((path, client) => (run.Id, Joined: Join(port, run.Id, client, path))))
             .ToArray();
-
-        // An experiment waits for its last client, so none ends while the process of another is still starting.
         await Wait.Until(() => started.All(client => HasJoined(client.Joined.Output)), "all processes have joined", seconds: 120);
         var others = runs.SelectMany(run => run.Data.Index().Skip(processes).Select(data => (run.Id, JoinHere(port, run.Id, data))))
             .ToArray();
 
-        // A suspended client holds its experiment until the others have two rounds, too.
-        await Task.WhenAll(started.Select(async client =>
-        {
-            await Wait.Until(() => store.RoundsDone(client.Id) >= 2, "two rounds are done");
-            if (runs.Length > 1)
-                Signal("STOP", client.Joined.Process);
-        }));
+        await Wait.Until(() => runs.All(run => store.RoundsDone(run.Id) >= 2), "two rounds are done");
         server.Kill();
         await server.WaitForExitAsync();
         int[] before = [.. runs.Select(run => store.RoundsDone(run.Id))];
-        foreach (var client in runs.Length > 1 ? started : [])
-            Signal("CONT", client.Joined.Process);
+        _killed.SetResult();
         Serve(port);
 
         Assert.All(before, rounds => Assert.InRange(rounds, 2, Rounds - 1));
@@ -92,8 +83,6 @@ public sealed class ProcessTests : IDisposable
             Assert.Equal(run.StateHashes, Enumerable.Range(1, Rounds).Select(round => store.Commit(id, round)!.Record.StateHash));
     }
 
-    private static void Signal(string name, Process process) => Testing.Tool.Run("/", "kill", $"-{name}", $"{process.Id}");
-
     private static bool HasJoined(ProcessOutput output) => output.Contains("joined ");
 
     private Process Serve(int port) => _processes.Start(
@@ -107,7 +96,14 @@ public sealed class ProcessTests : IDisposable
     {
         var samples = ExternalDigits.Read(data.Path);
         var request = new JoinRequest(new($"http://127.0.0.1:{port}"), id, data.Client, samples, Folder($"states/{id}"));
-        return Task.Run(() => new Joiner(request with { Retry = TimeSpan.FromSeconds(100) }).Run(CancellationToken.None));
+        return Task.Run(() => new Joiner(request with { Retry = TimeSpan.FromSeconds(100), Progress = HoldRound }).Run(CancellationToken.None));
+    }
+
+    // The clients in this process withhold their answers after round 2, so no experiment can end before its server is killed.
+    private void HoldRound(JoinProgress? progress)
+    {
+        if (progress is { Round: > 2, Activity: "training" })
+            _killed.Task.Wait();
     }
 
     private string Folder(string name) => Directory.CreateDirectory(Path.Combine(_folder.Path, name)).FullName;

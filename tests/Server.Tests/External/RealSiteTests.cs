@@ -72,10 +72,15 @@ public sealed class RealSiteTests(SiteFixture sites) : IClassFixture<SiteFixture
     [InlineData("algorithm: { name: dfedsam }\ntopology: { kind: ring }")]
     public async Task RoundsOfAbsentClients_AreSkipped_AndTheyGetNoModel(string algorithm)
     {
-        const string sampling = "\nparticipation: { kind: uniform, count: 2 }\nfederation: { min_clients: 2, round_deadline_seconds: 2, share_model: true }";
+        const string sampling = "\nparticipation: { kind: uniform, count: 2 }\nfederation: { min_clients: 2, round_deadline_seconds: 3, share_model: true }";
+        using var stopped = sites.Clock.Stop();
         var id = await sites.Submit(WriteExperiment($"{Data}, external_clients: 3", algorithm + sampling, rounds: 12));
+        var joined = sites.JoinAll(id, 2);
+        await Task.WhenAll(sites.WaitForConnection(id, 0), sites.WaitForConnection(id, 1));
+        await sites.Clock.WaitUntilOnlyAwaited(id, client: 2, isNode: algorithm.Contains("topology"));
 
-        var ends = await sites.JoinAll(id, 2);
+        sites.Clock.Advance(seconds: 1);
+        var ends = await joined;
 
         Assert.All(ends, end => Assert.NotNull(end.FinalModelFile));
         var skipped = Enumerable.Range(1, 12).Count(round => sites.Silo.Store.Commit(id, round)!.Participants is []);

@@ -14,13 +14,15 @@ public sealed class SiteFixture : IAsyncLifetime
 
     internal RunningServer Running { get; private set; } = null!;
 
+    internal ServerClock Clock { get; } = new();
+
     internal SiloResources Silo => Running.Server.Services.GetRequiredService<SiloResources>();
 
     internal string this[string name] => Path.Combine(_folder.Path, name);
 
     public async Task InitializeAsync()
     {
-        Running = await RunningServer.Start(this["server"]);
+        Running = await RunningServer.Start(RunningServer.Options(this["server"]) with { ReplaceServices = Clock.AddToServices });
         Directory.CreateDirectory(this["simulated"]);
         for (var site = 0; site < 3; site++)
         {

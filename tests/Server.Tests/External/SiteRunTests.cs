@@ -11,8 +11,8 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
     [Fact(Timeout = 120_000)]
     public async Task AnAbsentNode_IsLeftOutOfTheMeanModel()
     {
-        var more = $"{Gossip}\nevaluation: {{ metrics: [rmse] }}\nfederation: {{ min_clients: 2, round_deadline_seconds: 8 }}";
-        var id = await RunRegression(3, 0.3, more);
+        var more = $"{Gossip}\nevaluation: {{ metrics: [rmse] }}\nfederation: {{ min_clients: 2, round_deadline_seconds: 3 }}";
+        var id = await RunRegression(3, 0.3, more, dropsThirdNode: true);
 
         // With the absent node's zeros, the intercept would be 10 instead of 15.
         Assert.Equal(0, ReadRound(id).Extra!["rmse"], 0.1);
@@ -29,7 +29,7 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
     [Fact(Timeout = 120_000)]
     public async Task Divergence_AlsoEndsTheRunWhileANodeIsAway()
     {
-        var id = await RunRegression(3, 1e9, $"{Gossip}\nfederation: {{ min_clients: 2, round_deadline_seconds: 2 }}");
+        var id = await RunRegression(3, 1e9, $"{Gossip}\nfederation: {{ min_clients: 2, round_deadline_seconds: 3 }}");
 
         Assert.Equal("diverged", Sites.Silo.Store.Status(id).State);
     }
@@ -140,8 +140,9 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
         Assert.Contains(ExperimentSetup.Load(experiment).Notes, note => note.StartsWith("federation.min_clients: has no effect"));
     }
 
-    private async Task<string> RunRegression(int clients, double learningRate, string more)
+    private async Task<string> RunRegression(int clients, double learningRate, string more, bool dropsThirdNode = false)
     {
+        using var stopped = Sites.Clock.Stop();
         var id = await Sites.Submit($$"""
             rounds: 3
             data: { source: external, external_clients: {{clients}}, columns: [x], classes: 0 }
@@ -151,7 +152,14 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
             """);
         var file = WriteFile("x,label\n" + string.Concat(Enumerable.Repeat("-1,13.5\n1,16.5\n", 6)));
         var test = WriteFile(await File.ReadAllTextAsync(file));
-        await Task.WhenAll(Enumerable.Range(0, 2).Select(site => SiteFixture.Join(CreateRequest(id, site) with { DataFile = file, TestDataFile = test })));
+        var joined = Task.WhenAll(Enumerable.Range(0, 2).Select(site => SiteFixture.Join(CreateRequest(id, site) with { DataFile = file, TestDataFile = test })));
+        if (dropsThirdNode)
+        {
+            await Sites.Clock.WaitUntilOnlyAwaited(id, client: 2, isNode: true);
+            Sites.Clock.Advance(seconds: 1);
+        }
+
+        await joined;
         return id;
     }
 }

@@ -16,12 +16,16 @@ public sealed class WaitingClientTests : IDisposable
     public async Task AClientThatHasNotJoined_IsNamed_UntilItHas()
     {
         var yaml = Digits.Of("fedau", rounds: 2).Replace("participation: { kind: uniform, count: 4 }\n", "", StringComparison.Ordinal);
-        await using var server = await RunningServer.Start(Folder("server"));
+        var clock = new ServerClock();
+        await using var server = await RunningServer.Start(RunningServer.Options(Folder("server")) with { ReplaceServices = clock.AddToServices });
+        using var stopped = clock.Stop();
         var id = (await server.Submit(yaml.Replace("clients: 6", "clients: 5, external_clients: 1", StringComparison.Ordinal)
-            + "\nfederation: { min_clients: 6, round_deadline_seconds: 12 }\n")).Id;
+            + "\nfederation: { min_clients: 6, round_deadline_seconds: 3 }\n")).Id;
         using var call = server.Experiments.Watch(new WatchRequest { Id = id }, RunningServer.Call());
+        await clock.WaitUntilOnlyAwaited(id, client: 5);
 
         Assert.Matches("^Round 1 is waiting for client 5 \\(not joined\\) until .* UTC at the latest; it needs 6 replies\\. Check that `starling join` runs at client 5\\.$", await Message(server, id, "is waiting for"));
+        clock.Advance(seconds: 1);
         var tooFew = await Message(server, id, "will be retried");
         Assert.StartsWith("Round 1 received 5 replies and will be retried until it has 6. Client 5: It is not connected", tooFew);
         Assert.Equal(tooFew, (await server.Experiments.ListAsync(new ListRequest(), RunningServer.Call())).Experiments.Single().Message);

@@ -18,6 +18,8 @@ public sealed class Fortress : IAsyncLifetime, IAsyncDisposable
 
     internal RunningServer Running { get; private set; } = null!;
 
+    internal ServerClock Clock { get; } = new();
+
     internal Uri Grpc => Running.Server.GrpcUrl;
 
     /// <summary>With which the metrics are read; null while the server asks for none.</summary>
@@ -27,7 +29,7 @@ public sealed class Fortress : IAsyncLifetime, IAsyncDisposable
 
     public async Task InitializeAsync()
     {
-        Running = await RunningServer.Start(RunningServer.Options(_folder.Path) with { LogLevel = LogLevel.Warning });
+        Running = await RunningServer.Start(RunningServer.Options(_folder.Path) with { LogLevel = LogLevel.Warning, ReplaceServices = Clock.AddToServices });
         Running.Server.Services.GetRequiredService<ILoggerFactory>().AddProvider(_log);
     }
 

@@ -44,8 +44,11 @@ public sealed class ReplyAttackTests(Fortress fortress) : IClassFixture<Fortress
         }));
 
     [Fact(Timeout = 120_000)]
-    public async Task AStreamThatDrips_IsDroppedAtTheDeadline() =>
-        await fortress.Withstand(id => fortress.IsRejected("late", "within 8 seconds", () => Drip(id)), deadline: 8);
+    public async Task AStreamThatDrips_IsDroppedAtTheDeadline()
+    {
+        using var stopped = fortress.Clock.Stop();
+        await fortress.Withstand(id => fortress.IsRejected("late", "within 3 seconds", () => Drip(id)), deadline: 3);
+    }
 
     [Fact(Timeout = 120_000)]
     public async Task TwoStreamsOfOneSeat_TakeOverFromEachOther_AndTheOthersGoOn() => await fortress.Withstand(async id =>
@@ -79,10 +82,12 @@ public sealed class ReplyAttackTests(Fortress fortress) : IClassFixture<Fortress
         await seat.Announce(order, blob);
         await seat.Next(message => message.Want);
         var excluded = seat.Next(message => message.Excluded);
-        for (var at = 0; !excluded.IsCompleted; at++)
+        await fortress.Clock.WaitUntilOnlyAwaited(id, Fortress.Attacker);
+        for (var at = 0; at < 4; at++)
         {
             await seat.SendChunk(blob.Sha256, at, seat.Update(1).AsSpan(at, 1));
-            await Task.WhenAny(excluded, Wait.Pause(200));
+            await Wait.Pause(100);
+            fortress.Clock.Advance(seconds: 0.25);
         }
 
         await excluded;

@@ -88,31 +88,25 @@ public sealed class CrashTests
     [Fact(Timeout = 120_000)]
     public async Task ClientThatSaysNothing_IsNamedWithThePhase_AndSilentAfterPhaseSeconds()
     {
-        await using var run = new SecureRun(4, rounds: 1, secure: ", phase_seconds: 5");
-        var told = Task.CompletedTask;
+        await using var run = new SecureRun(4, rounds: 1, secure: ", phase_seconds: 2") { StopsClock = true };
+        var masked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         run.Tap.Passes = message =>
         {
             if (message.Client != 1 || !message.IsReply(1, Kind.Mask))
                 return Task.FromResult(true);
-            var aggregator = run.Host.Service<IGrainFactory>().GetGrain<IAggregatorGrain>(SecureRun.Id);
-            told = Task.Run(async () =>
-            {
-                var text = "";
-                for (var tries = 0; tries < 100 && !text.Contains("MASK"); tries++)
-                {
-                    await Wait.Pause(50);
-                    text = await aggregator.Waiting();
-                }
-
-                Assert.Matches(@"^Round 1 is waiting in phase MASK of secure aggregation for client 1 \(working\) until .*; it needs 3 replies\.$", text);
-            });
+            masked.TrySetResult();
             return Task.FromResult(false);
         };
+        var running = run.Run();
+        await masked.Task;
+        var aggregator = run.Host.Service<IGrainFactory>().GetGrain<IAggregatorGrain>(SecureRun.Id);
+        var told = await Wait.Until(aggregator.Waiting, text => text.Contains("MASK") && text.Contains("for client 1 ("), "only client 1 is awaited");
 
-        await run.Run();
+        run.Host.Clock.Advance(seconds: 2);
+        await running;
 
-        await told;
-        Assert.Equal(new(1, "Dropped out in MASK. It did not answer within 5 seconds."), Assert.Single(run.Commits[0].Dropped));
+        Assert.Matches(@"^Round 1 is waiting in phase MASK of secure aggregation for client 1 \(working\) until .*; it needs 3 replies\.$", told);
+        Assert.Equal(new(1, "Dropped out in MASK. It did not answer within 2 seconds."), Assert.Single(run.Commits[0].Dropped));
     }
 
     [Fact(Timeout = 120_000)]

@@ -44,6 +44,9 @@ internal sealed class SecureRun : IAsyncDisposable
 
     public bool IsServerAProcess { get; init; }
 
+    /// <summary>Whether the server's clock stands still from before the first client joins.</summary>
+    public bool StopsClock { get; init; }
+
     /// <summary>The server, where it is a process, and its log.</summary>
     public (Process Process, ProcessOutput Output) Server { get; private set; }
 
@@ -61,6 +64,7 @@ internal sealed class SecureRun : IAsyncDisposable
     public async Task Run()
     {
         await Serve();
+        using var stopped = StopsClock ? Host.Clock.Stop() : null;
         for (var client = 0; client < _data.Length; client++)
             Join(client);
         try

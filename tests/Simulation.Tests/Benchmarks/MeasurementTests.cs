@@ -50,8 +50,9 @@ public sealed class MeasurementTests
 
         Assert.All(pins.Index(), pin => Assert.Equal(pins[pin.Index % cores], pin.Item));
         Assert.Equal(Cores.CanPin, pins[0].Length > 0);
-        // Where processor time is limited and cores are not, fewer processors are counted than there are cores to take turns.
-        Assert.InRange(cores, Cores.CanPin ? Environment.ProcessorCount : 1, Cores.CanPin ? int.MaxValue : 1);
+        // Unlike the runtime's processor count, the affinity mask depends on no quota and no variable.
+        var allowed = Cores.CanPin ? File.ReadLines("/proc/self/status").Single(line => line.StartsWith("Cpus_allowed:", StringComparison.Ordinal)) : ":1";
+        Assert.Equal(allowed.Split(':')[1].Split(',').Sum(word => int.PopCount(Convert.ToInt32(word.Trim(), 16))), cores);
     }
 
     [Fact]

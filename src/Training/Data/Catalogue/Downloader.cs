@@ -11,8 +11,11 @@ internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? p
     /// <summary>How often a download that stalls or breaks is tried in all.</summary>
     public const int Attempts = 4;
 
-    /// <summary>How long to wait for the response, and for each read of its content. The default is 20 seconds.</summary>
-    public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(20);
+    /// <summary>How long to wait for the response, and for each read of its content.</summary>
+    public static TimeSpan Deadline { get; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>The clock that measures <see cref="Deadline"/>.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public void Dispose() => http.Dispose();
 
@@ -81,8 +84,8 @@ internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? p
     private void Request(RemoteFile file, FileStream target, CancellationToken cancellation)
     {
         var resumeAt = target.Length < file.Bytes ? target.Length : 0;
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        deadline.CancelAfter(Deadline);
+        using var deadline = new CancellationTokenSource(Deadline, Time);
+        using var forwarding = cancellation.Register(deadline.Cancel);
         using var request = new HttpRequestMessage(HttpMethod.Get, file.Url);
         request.Headers.Range = resumeAt > 0 ? new RangeHeaderValue(resumeAt, null) : null;
         using var response = http.Send(request, HttpCompletionOption.ResponseHeadersRead, deadline.Token);
@@ -100,7 +103,7 @@ internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? p
     }
 
     // Only an asynchronous read can be cancelled. A broken connection and a full disk are both IOExceptions, so the former is wrapped.
-    private int Read(Stream source, byte[] buffer, CancellationTokenSource deadline)
+    private static int Read(Stream source, byte[] buffer, CancellationTokenSource deadline)
     {
         try
         {
