@@ -10,9 +10,10 @@ import signal
 import sys
 import threading
 import time
-from importlib.machinery import FileFinder, SourceFileLoader
+from importlib import machinery
+from pathlib import Path
 from types import CodeType
-from typing import Optional
+from typing import Any, Optional
 
 _NAMES_CLIENT = re.compile(rb"starling\.Client\b|from starling import [^\n]*\bClient\b")
 
@@ -20,16 +21,36 @@ _NAMES_CLIENT = re.compile(rb"starling\.Client\b|from starling import [^\n]*\bCl
 _STOP_SECONDS = 60
 
 
-class _CachingLoader(SourceFileLoader):
-    """Caches the bytecode of Starling's own modules. A worker writes no other bytecode, so that the user's directories stay clean."""
+class _CachingLoader(machinery.SourceFileLoader):
+    """Writes bytecode, which a worker otherwise does not."""
 
     def get_code(self, fullname: str) -> Optional[CodeType]:
-        setting = sys.dont_write_bytecode
         sys.dont_write_bytecode = False
         try:
             return super().get_code(fullname)
         finally:
-            sys.dont_write_bytecode = setting
+            sys.dont_write_bytecode = True
+
+
+def _cache_library_bytecode(package: str) -> None:
+    """Some installers, such as uv, compile nothing. The user's own directories stay clean."""
+    libraries = {Path(package), Path(os.__file__).parent}
+    create_finder = machinery.FileFinder.path_hook(
+        (machinery.ExtensionFileLoader, machinery.EXTENSION_SUFFIXES),
+        (_CachingLoader, machinery.SOURCE_SUFFIXES),
+        (machinery.SourcelessFileLoader, machinery.BYTECODE_SUFFIXES))
+
+    # This repeats the rule of `is_user_file`, because importing the package would import NumPy first.
+    def find_in_library(folder: str) -> Any:
+        path = Path(folder)
+        if libraries.isdisjoint([path, *path.parents]) and {"site-packages", "dist-packages"}.isdisjoint(path.parts):
+            raise ImportError
+        return create_finder(folder)
+
+    # Hooks that libraries have put before Python's own one keep their precedence.
+    position = next((i for i, hook in enumerate(sys.path_hooks) if "FileFinder" in repr(hook)), 0)
+    sys.path_hooks.insert(position, find_in_library)
+    sys.path_importer_cache.clear()
 
 
 def _fault(name: str, package: str) -> str:
@@ -105,8 +126,8 @@ def _main() -> None:
     here = os.path.dirname(os.path.realpath(__file__))
     working = [] if preamble["is_submitted"] else [""]
     sys.path[:] = [os.path.dirname(here), *working, *(folder for folder in sys.path if os.path.realpath(folder) != here)]
-    for folder in [here, *(entry.path for entry in os.scandir(here) if entry.is_dir())]:
-        sys.path_importer_cache[folder] = FileFinder(folder, (_CachingLoader, [".py"]))
+    if preamble["caches_bytecode"]:
+        _cache_library_bytecode(here)
 
     # PyTorch's import creates many objects that never die. Garbage collections that scan them take a third of a worker's start.
     gc.disable()

@@ -28,7 +28,13 @@ internal static class WorkerStart
         var files = (code?.Files ?? []).ToDictionary(file => file.Name, file => file.Content);
         foreach (var (path, file) in imported.ByPath)
             files[path] = file.Content;
-        var json = JsonSerializer.Serialize(new { files, is_submitted = origin == PlugInOrigin.Submission, has_gpu = hasGpu });
+        var json = JsonSerializer.Serialize(new
+        {
+            files,
+            is_submitted = origin == PlugInOrigin.Submission,
+            has_gpu = hasGpu,
+            caches_bytecode = string.IsNullOrEmpty(Environment.GetEnvironmentVariable("PYTHONDONTWRITEBYTECODE")),
+        });
         return $"{json.Length:D10}{json}";
     }
 
