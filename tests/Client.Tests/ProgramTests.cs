@@ -56,6 +56,34 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
         Assert.Equal(0, Run("verify", "mine.cs", "sent/study.zip").Code);
     }
 
+    [Theory]
+    [InlineData("direct", "#:property PublishAot=false", false)]
+    [InlineData("packaged", "#:package System.IO.Hashing@10.0.15", true)]
+    public void APlugIn_HasTheSameLanguageAndGenerators_WithAndWithoutMSBuild(string name, string directive, bool usesMSBuild)
+    {
+        _folder.Write($"{name} plug-in.cs", $$"""
+            {{directive}}
+            using System.Text.RegularExpressions;
+
+            #if NET8_0_OR_GREATER && RELEASE && !DEBUG
+            Console.Error.WriteLine($"found {Digits.Pattern().Matches("a1b22").Last()}");
+            #endif
+            return await Starling.StarlingTool.RunAsync(args);
+
+            internal static partial class Digits
+            {
+                [GeneratedRegex("[0-9]+")]
+                public static partial Regex Pattern();
+            }
+            """);
+
+        var (code, _, errors) = Run("algorithms", $"{name} plug-in.cs");
+
+        Assert.True(code == 0, errors);
+        Assert.Contains("found 22", errors, StringComparison.Ordinal);
+        Assert.Equal(usesMSBuild, Directory.GetFiles(In("data"), $"program.{name} plug-in.deps.json", SearchOption.AllDirectories).Length > 0);
+    }
+
     [Fact]
     public void ASecondPlugIn_IsRejected() =>
         Refused(Run("run", "mine.cs", "other.py", "mine.yaml"), "other.py: a command takes only one plug-in; put its definitions into mine.cs.");

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Security;
 using System.Security.Cryptography;
 using System.Text;
@@ -24,7 +22,8 @@ internal sealed class ProgramBuild(string source)
         // With a word before it, since starling.cs would else make another assembly of that name.
         var name = $"program.{Path.GetFileNameWithoutExtension(source)}";
         var (project, assembly) = (Path.Combine(_folder, "program.csproj"), Path.Combine(_folder, "out", name + ".dll"));
-        var text = Project(name);
+        var packages = ReadPackages();
+        var text = Project(name, packages);
         if (!File.Exists(project) || File.ReadAllText(project) != text)
         {
             Directory.CreateDirectory(_folder);
@@ -35,7 +34,7 @@ internal sealed class ProgramBuild(string source)
         if (inputs.All(file => File.GetLastWriteTimeUtc(file) < WrittenAt(assembly)))
             return assembly;
         log.WriteLine($"starling: building {Path.GetFileName(source)}");
-        Build(project);
+        Build(project, assembly, hasPackages: packages.Length > 0);
         File.SetLastWriteTimeUtc(assembly, TimeProvider.System.GetUtcNow().UtcDateTime);
         return assembly;
     }
@@ -48,50 +47,21 @@ internal sealed class ProgramBuild(string source)
         return Path.Combine(user.Length > 0 ? user : Path.GetTempPath(), "starling", "programs");
     }
 
-    // The engine in a wheel has its own runtime, so no dotnet started it. It looks for one where ./starling does.
-    private static IEnumerable<string> Hosts()
-    {
-        if (Environment.ProcessPath is { } own && Path.GetFileNameWithoutExtension(own) == "dotnet")
-            yield return own;
-        yield return "dotnet";
-        var home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        yield return Path.Combine(SharedOptions.Variable("DOTNET_ROOT") ?? Path.Combine(home, ".dotnet"), "dotnet");
-    }
+    private static IEnumerable<string> ListLibraries() => Directory.GetFiles(_tool, "Starling.*.dll")
+        .Union([Path.Combine(_tool, "starling.dll"), Path.Combine(_tool, "TorchSharp.dll")])
+        .Where(File.Exists).Order(StringComparer.Ordinal);
 
-    private static bool HasSdk(string host)
+    private void Build(string project, string assembly, bool hasPackages)
     {
-        try
-        {
-            using var process = Process.Start(new ProcessStartInfo(host, ["--list-sdks"]) { RedirectStandardOutput = true })!;
-            var versions = process.StandardOutput.ReadToEnd().Split('\n');
-            process.WaitForExit();
-            return versions.Any(line => int.TryParse(line.Split('.')[0], CultureInfo.InvariantCulture, out var major) && major >= 10);
-        }
-        catch (Win32Exception)
-        {
-            return false;
-        }
-    }
-
-    private void Build(string project)
-    {
-        var host = Hosts().FirstOrDefault(HasSdk) ?? throw new InputException(
+        var sdk = DotnetSdk.Find() ?? throw new InputException(
             $"{source}: a C# plug-in needs the .NET 10 SDK, which was not found. Install it from "
             + "https://dotnet.microsoft.com/download/dotnet/10.0 and put 'dotnet' on your PATH, or pass a compiled plug-in (.dll).");
-        string[] command = ["build", project, "-c", "Release", "-v", "quiet", "-nologo", "-o", Path.Combine(_folder, "out")];
-        var start = new ProcessStartInfo(host, command)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["DOTNET_CLI_UI_LANGUAGE"] = "en", ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1", ["MSBUILDDISABLENODEREUSE"] = "1" },
-        };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode == 0)
+        var (code, output) = !hasPackages && DirectCompiler.Find(sdk) is { } compiler
+            ? compiler.Compile(source, ListLibraries(), assembly)
+            : sdk.Run(["build", project, "-c", "Release", "-v", "quiet", "-nologo", "-o", Path.GetDirectoryName(assembly)!]);
+        if (code == 0)
             return;
-        var lines = (output + errors.Result).Split('\n').Where(line => line.Contains("error", StringComparison.Ordinal));
+        var lines = output.Split('\n').Where(line => line.Contains("error", StringComparison.Ordinal));
         string[] faults = [.. lines.Select(Short).Distinct()];
         throw new InputException(faults.Length > 0 ? faults : [$"{source}: the plug-in failed to build: {output}"]);
     }
@@ -99,11 +69,11 @@ internal sealed class ProgramBuild(string source)
     // my.cs(12,5): error CS0103: … [/…/program.csproj] becomes my.cs:12: ….
     private static string Short(string line)
     {
-        var end = line.LastIndexOf(" [", StringComparison.Ordinal);
+        var end = line.Contains("program.csproj]", StringComparison.Ordinal) ? line.LastIndexOf(" [", StringComparison.Ordinal) : -1;
         return Regex.Replace((end < 0 ? line : line[..end]).Trim(), @"\((\d+),\d+\): error \w+:", ":$1:");
     }
 
-    private string Project(string name)
+    private string ReadPackages()
     {
         var packages = new StringBuilder();
         var head = File.ReadLines(source).Index().TakeWhile(line => line.Item.Length == 0 || line.Item[0] is '#' or '/');
@@ -113,7 +83,11 @@ internal sealed class ProgramBuild(string source)
                 packages.Append(Directive(line, number + 1));
         }
 
-        var tool = SecurityElement.Escape(_tool);
+        return packages.ToString();
+    }
+
+    private string Project(string name, string packages)
+    {
         return $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
@@ -130,8 +104,7 @@ internal sealed class ProgramBuild(string source)
               </PropertyGroup>
               <ItemGroup>
                 <Compile Include="{SecurityElement.Escape(source)}" />
-                <Reference Include="{tool}Starling.*.dll;{tool}starling.dll" Private="false" />
-                <Reference Include="{tool}TorchSharp.dll" Private="false" />
+                <Reference Include="{SecurityElement.Escape(string.Join(';', ListLibraries()))}" Private="false" />
             {packages}  </ItemGroup>
             </Project>
 
