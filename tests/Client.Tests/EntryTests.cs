@@ -97,6 +97,30 @@ public sealed class EntryTests : IDisposable
         Assert.Equal(Enumerable.Repeat(Building, builds), Run(dotnet).Errors);
     }
 
+    [Slow]
+    [Theory]
+    [InlineData("-dirty", "python/starling/a.py", 0)]
+    [InlineData("", "python/starling/a.py", 1)]
+    [InlineData("-dirty", "src/A.cs", 1)]
+    public void AnEditedPythonFile_IsCopiedWithoutABuild_IfTheVersionStaysTheSame(string suffix, string edited, int builds)
+    {
+        var dotnet = Sdk + $"""
+            cd "{_folder.Path}"
+            if [ "$1" = publish ]; then mkdir -p .starling/tool && cp -r python src .starling/tool && touch .starling/tool/starling.dll; fi
+            echo "0.1.0+$(git rev-parse HEAD){suffix}"
+            """;
+        Tool.Run(_folder.Path, "bash", "-ec", """
+            git init -q && git -c user.name=a -c user.email=a commit -q --allow-empty -m first
+            mkdir -p src python/starling && touch src/A.cs python/starling/a.py
+            """);
+        Run(dotnet);
+
+        _folder.Write(edited, "edited");
+
+        Assert.Equal(Enumerable.Repeat(Building, builds), Run(dotnet).Errors);
+        Assert.Equal("edited", File.ReadAllText(_folder[$".starling/tool/{edited}"]));
+    }
+
     public void Dispose() => _folder.Dispose();
 
     // Runs a copy of the script, in a folder of its own, beside a program that stands for the SDK.
