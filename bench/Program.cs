@@ -19,9 +19,10 @@ if (args is ["kernels", .. var options])
     return 0;
 }
 
+var updatesPages = true;
 var benchmarks = new Dictionary<string, Func<int, CancellationToken, Task<string>>>();
 foreach (var workload in Workload.All)
-    benchmarks.Add(workload.Name, new WorkloadBenchmark(workload).RunAsync);
+    benchmarks.Add(workload.Name, (count, token) => new WorkloadBenchmark(workload, updatesPages).RunAsync(count, token));
 benchmarks.Add(ScaleBenchmark.Name, ScaleBenchmark.RunAsync);
 benchmarks.Add(AlgorithmBenchmark.Name, AlgorithmBenchmark.RunAsync);
 benchmarks.Add(ProductBenchmark.Name, ProductBenchmark.RunAsync);
@@ -58,11 +59,13 @@ var runs = new Option<int?>("--runs")
     Description = "Number of runs of each program, an integer >= 1. The programs run alternately. The default is 7, or 9 for modules.",
     HelpName = "N",
 };
+var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
-    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules };
+    + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
 command.SetAction(async (parsed, cancellation) =>
 {
+    updatesPages = !parsed.GetValue(printOnly);
     benchmarks.Add(CoreBenchmark.Name, (_, token) => CoreBenchmark.RunAsync(parsed.GetValue(only)!, token));
     benchmarks.Add(ModuleBenchmark.Name, (count, token) => ModuleBenchmark.RunAsync(parsed.GetValue(modules)!, count, token));
     foreach (var name in parsed.GetValue(names)!)
@@ -79,7 +82,7 @@ command.SetAction(async (parsed, cancellation) =>
         if (name == ModuleBenchmark.Name && ModuleBenchmark.Modules.Except(parsed.GetValue(modules)!).Any())
             continue;
         // A workload has already written its rows of the shared tables.
-        if (Workload.All.Any(other => other.Name == name))
+        if (!updatesPages || Workload.All.Any(other => other.Name == name))
             continue;
         var path = Checkout.FindPage(name);
         var page = await File.ReadAllTextAsync(path, cancellation);

@@ -22,7 +22,7 @@ internal sealed record Workload(string Name, string Title)
 }
 
 /// <summary>A workload beside its bare loops: one core each, then two where there are two.</summary>
-internal sealed class WorkloadBenchmark(Workload workload)
+internal sealed class WorkloadBenchmark(Workload workload, bool updatesPage)
 {
     private string Experiment => Checkout.Source($"{workload.Name}/experiment.yaml");
 
@@ -40,7 +40,8 @@ internal sealed class WorkloadBenchmark(Workload workload)
         if (two)
             contenders.AddRange(await TwoCoresAsync(cancellation));
         var scores = await Contest.RunAsync(contenders, runs, cancellation, two ? WaitAsync : null);
-        await WorkloadTables.UpdateAsync(workload, scores, cancellation);
+        if (updatesPage)
+            await WorkloadTables.UpdateAsync(workload, scores, cancellation);
         return $"""
             ## {workload.Name}: {workload.Title}
 

@@ -35,8 +35,11 @@ def build(root: Path, scratch: Path, *options: str) -> List[Tuple[str, Path]]:
         # That can fail if another build is using them.
         with suppress(OSError, BuildError):
             compiled, copy = root / ".starling" / "build", scratch / "incremental" / "build"
-            shutil.copytree(compiled / "obj", copy / "obj")
-            shutil.copytree(compiled / "bin", copy / "bin", ignore=shutil.ignore_patterns("Starling.Client"))
+            # The tests are built in the same directory, each with its own libtorch.
+            for project in (path.stem for path in root.glob("src/*/*.csproj")):
+                shutil.copytree(compiled / "obj" / project, copy / "obj" / project)
+                if project != "Starling.Client":
+                    shutil.copytree(compiled / "bin" / project, copy / "bin" / project)
             return _publish(dotnet, root, copy.parent, "-p:BuildProjectReferences=false", *options)
     return _publish(dotnet, root, scratch, *options)
 

@@ -1,8 +1,10 @@
 import gc
+import importlib
 import json
 import os
 import re
 import shlex
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -39,6 +41,22 @@ def pytest_collection_modifyitems(items):
         items[:] = [item for item in items if not item.get_closest_marker("engine_only")]
     # Otherwise every garbage collection scans all of PyTorch.
     gc.freeze()
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_protocol(item):
+    """A test that hangs, also in a fixture, fails with its name and its stack."""
+    seconds = int(os.environ.get("STARLING_TEST_SECONDS") or 600)
+    signal.signal(signal.SIGALRM, lambda *_: pytest.fail(f"{item.nodeid} has not ended after {seconds} seconds"))
+    # The signal repeats, because the clean-up may hang too.
+    signal.setitimer(signal.ITIMER_REAL, seconds, 30)
+    yield
+    signal.setitimer(signal.ITIMER_REAL, 0)
+
+
+def import_tool(name):
+    """Imports a package that tests/install.sh installs. Without it, the test is skipped, except in CI."""
+    return importlib.import_module(name) if os.environ.get("STARLING_TEST_NO_SKIP") == "1" else pytest.importorskip(name)
 
 
 def read_page_files(page):

@@ -6,10 +6,10 @@ import io
 import numpy as np
 import pytest
 import torch
-from sklearn.linear_model import LogisticRegression
-from sklearn.metrics import balanced_accuracy_score, roc_auc_score
+from conftest import call, import_tool, run_all, write_all
 
-from conftest import call, run_all, write_all
+linear_model = import_tool("sklearn.linear_model")
+sklearn_metrics = import_tool("sklearn.metrics")
 
 MODULES = '''
 import torch
@@ -77,14 +77,14 @@ def predict(run, place):
 
 
 def test_balanced_weights_and_metrics_are_those_of_scikit_learn(runs, place):
-    reference = LogisticRegression(C=1e9, class_weight="balanced", tol=1e-9).fit(FEATURES[:400].astype(float), LABELS[:400])
+    reference = linear_model.LogisticRegression(C=1e9, class_weight="balanced", tol=1e-9).fit(FEATURES[:400].astype(float), LABELS[:400])
 
     predicted = predict(runs["optimum"], place)
 
     np.testing.assert_allclose(predicted[:, 1:], reference.predict_proba(FEATURES[400:]), atol=2e-4)
     last = list(csv.DictReader((runs["optimum"].path / "metrics.csv").read_text().splitlines()))[-1]
-    assert float(last["auc"]) == pytest.approx(roc_auc_score(LABELS[400:], predicted[:, 1:], multi_class="ovr"), abs=1e-9)
-    assert float(last["balanced_accuracy"]) == pytest.approx(balanced_accuracy_score(LABELS[400:], predicted[:, 0]), abs=1e-9)
+    assert float(last["auc"]) == pytest.approx(sklearn_metrics.roc_auc_score(LABELS[400:], predicted[:, 1:], multi_class="ovr"), abs=1e-9)
+    assert float(last["balanced_accuracy"]) == pytest.approx(sklearn_metrics.balanced_accuracy_score(LABELS[400:], predicted[:, 0]), abs=1e-9)
 
 
 @pytest.mark.parametrize("name, reference", [

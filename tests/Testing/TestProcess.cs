@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace Starling.Testing;
@@ -7,15 +8,15 @@ public sealed class TestProcess : Process
 {
     // Below the runner's limit for a test, which would end all other tests of the project too.
     private static readonly TimeSpan _limit = TimeSpan.FromMinutes(9);
-
-    private bool _isStarted;
+    private static readonly ConcurrentDictionary<TestProcess, bool> _undisposed = [];
 
     private TestProcess(ProcessStartInfo start)
     {
         StartInfo = start;
 #pragma warning disable RS0030
-        _isStarted = Start();
+        Start();
 #pragma warning restore RS0030
+        _undisposed[this] = true;
     }
 
     /// <exception cref="System.ComponentModel.Win32Exception">The program is missing, or cannot be executed.</exception>
@@ -50,11 +51,17 @@ public sealed class TestProcess : Process
             throw DescribeTimeout();
     }
 
+    /// <summary>Kills what the tests have started, except for the processes that end with their input, such as those of <see cref="AtExit"/>.</summary>
+    internal static void KillAll()
+    {
+        foreach (var process in _undisposed.Keys.Where(process => !process.StartInfo.RedirectStandardInput))
+            process.Dispose();
+    }
+
     protected override void Dispose(bool disposing)
     {
-        if (disposing && _isStarted)
+        if (disposing && _undisposed.TryRemove(this, out _))
             KillTree();
-        _isStarted = false;
         base.Dispose(disposing);
     }
 

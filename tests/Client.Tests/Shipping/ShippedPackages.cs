@@ -15,8 +15,9 @@ public sealed class ShippedPackages : IDisposable
         // What tests and ./starling have built is not built again, and this machine's own tools stay as they are.
         // The package directory must stay the same, or MSBuild compiles and precompiles everything again, here and for the wheel.
         Assert.Contains("--global", blocks[5].Code, StringComparison.Ordinal);
+        var hasOrdinaryBuild = AppContext.BaseDirectory.StartsWith(SourceTree.Path("tests"), StringComparison.Ordinal);
         var packing = blocks[5].Code.Replace("packages", _folder["packages"], StringComparison.Ordinal)
-            .Replace("pack -c Release", "pack -c Release --no-build", StringComparison.Ordinal)
+            .Replace("pack -c Release", $"pack -c Release {(hasOrdinaryBuild ? "--no-build" : "-p:RunAnalyzers=false")}", StringComparison.Ordinal)
             .Replace("StarlingTool=true", "StarlingTool=true --artifacts-path .starling/build", StringComparison.Ordinal)
             .Replace("--global", $"--tool-path {_folder["tools"]}", StringComparison.Ordinal);
         Run(SourceTree.Root, packing, environment: []);
