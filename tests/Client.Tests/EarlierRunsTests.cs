@@ -18,6 +18,7 @@ public sealed class EarlierRunsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Theory]
     [MemberData(nameof(CompleteRuns))]
     public async Task CompleteRun_IsReproduced(string name)
@@ -30,6 +31,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.StartsWith("identical", output, StringComparison.Ordinal);
     }
 
+    [Slow]
     [Theory]
     [InlineData("f680bdb3", "")]
     [InlineData("f680bdb3", "study.zip")]
@@ -118,6 +120,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
     }
 
+    [Slow]
     [Fact]
     public async Task AStudyWithKeptCheckpoints_IsExtended()
     {
@@ -151,6 +154,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.Equal(File.ReadAllText(StoredData.Locate("4f601473/predictions.csv")), output);
     }
 
+    [Slow]
     [Fact]
     public async Task TheyAreVerifiedComparedReportedAndShown()
     {

@@ -16,6 +16,7 @@ public sealed partial class ExamplesTests
 
     public static TheoryData<string> FilesWithShippedData => [.. Names().Where(file => file is not (FashionMnist or Shakespeare))];
 
+    [Slow]
     [Theory]
     [MemberData(nameof(FilesWithShippedData))]
     public Task Example_CanBePlanned(string file) => AssertPlannedAsync(file);

@@ -23,6 +23,7 @@ public sealed partial class SnapshotTests : IDisposable
         }
     }
 
+    [Slow]
     [Fact]
     public async Task Tables_OfCommands()
     {

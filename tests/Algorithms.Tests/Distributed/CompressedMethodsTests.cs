@@ -7,6 +7,7 @@ public sealed class CompressedMethodsTests
     private const int D = 20;
     private static readonly ICompressor _top2 = new TopK(2);
 
+    [Slow]
     [Fact]
     public void OnHeterogeneousQuadratics_EControlReachesTheOptimum_EfAndTheNaiveMethodDoNot()
     {
@@ -23,6 +24,7 @@ public sealed class CompressedMethodsTests
         Assert.InRange(Left("dsgd"), 1e-1, 10);
     }
 
+    [Slow]
     [Fact]
     public void OnEqualData_AllOfThemConvergeAsSgdDoes()
     {
@@ -40,6 +42,7 @@ public sealed class CompressedMethodsTests
         Assert.Equal(1.19922, x[0], 1e-5);
     }
 
+    [Slow]
     [Theory]
     [InlineData("ef")]
     [InlineData("ef21")]

@@ -21,6 +21,7 @@ public sealed class EControlTests
         }
     }
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Cases))]
     public void GradientsAreConserved_ForAnyCompressorAndStart(string kind, double eta, EstimateStart start)

@@ -1,6 +1,7 @@
 namespace Starling.Algorithms.Tests.Federated;
 
 /// <summary>What must hold under compression in both directions, with error feedback.</summary>
+[Slow]
 public sealed class CompressedRunTests
 {
     private const int D = 40;

@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Tests.Federated;
 
 /// <summary>MIFA and FedVARP, which remember every client's last update.</summary>
-[Integration]
+[Slow]
 public sealed class LastUpdateTests
 {
     private static readonly Quadratic[] _clients = Quadratics.Heterogeneous();

@@ -1,5 +1,6 @@
 namespace Starling.Algorithms.Tests.Federated;
 
+[Slow]
 public sealed class ProxSkipVipTests
 {
     private static readonly Quadratic[] _clients = Quadratics.Heterogeneous();

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Starling.Algorithms.Tests.Gossip;
 
+[Slow]
 public sealed class GradientTrackingTests
 {
     private static readonly Quadratic[] _nodes = Quadratics.Heterogeneous();

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 namespace Starling.Algorithms.Tests.Gossip;
 
 /// <summary>Methods whose nodes track the mean of the gradients.</summary>
+[Slow]
 public sealed class TrackingTests
 {
     private const int D = 20;

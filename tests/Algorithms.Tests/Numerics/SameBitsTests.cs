@@ -35,6 +35,7 @@ public sealed class SameBitsTests
     /// <summary>Algorithms with a line of their own. Add a new one here, so that the hashes of the others stay as they are.</summary>
     private static readonly string[] _ownLines = ["ifca", "sgp", "zero", "optex"];
 
+    [Slow]
     [Fact]
     public async Task Bits_DoNotDependOnTheProcessor()
     {

@@ -10,8 +10,8 @@ public sealed class DoctorCommandTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [LinuxFact]
-    [Integration]
     public void WithoutPython_ReportsThatAndPasses_AndLeavesNothingBehind()
     {
         var (code, output, errors) = StartWithoutPythonAndGpu("doctor");
@@ -23,8 +23,8 @@ public sealed class DoctorCommandTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
     }
 
+    [Slow]
     [LinuxFact]
-    [Integration]
     public void AMissingGpu_Fails_AndNothingRunsOnTheCpuInstead()
     {
         var (code, output, _) = StartWithoutPythonAndGpu("doctor", "--device", "cuda");

@@ -1,7 +1,7 @@
 namespace Starling.Client.Tests.Commands;
 
 /// <summary>Runs and studies report the number that describes the algorithm, and say early if it will be worthless.</summary>
-[Integration]
+[Slow]
 public sealed class ReportedResultTests : IDisposable
 {
     private const string Common =

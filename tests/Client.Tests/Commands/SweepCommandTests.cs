@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Starling.Client.Tests.Commands;
 
-[Integration]
+[Slow]
 public sealed class SweepCommandTests : IDisposable
 {
     private const string Alpha = "data.partition.alpha";

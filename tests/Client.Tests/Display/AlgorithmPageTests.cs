@@ -7,6 +7,7 @@ public sealed partial class AlgorithmPageTests
 {
     public static TheoryData<string> Names => [.. AlgorithmCatalogue.All.Select(entry => entry.Name)];
 
+    [Slow]
     [Fact]
     public async Task Pages_AreThoseOfTheCatalogue()
     {

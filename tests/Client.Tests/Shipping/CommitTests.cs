@@ -10,6 +10,7 @@ public sealed class CommitTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Fact]
     public void TheManifest_HasTheVersionAndCommitThatTheToolPrints()
     {

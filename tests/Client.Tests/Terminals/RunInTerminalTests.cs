@@ -28,6 +28,7 @@ public sealed class RunInTerminalTests : IDisposable
             terminal.Finish());
     }
 
+    [Slow]
     [LinuxFact]
     public void Study_EndsWithItsTable()
     {
@@ -38,6 +39,7 @@ public sealed class RunInTerminalTests : IDisposable
         ScreenText.AssertFits(terminal.Screen);
     }
 
+    [Slow]
     [LinuxFact]
     public void Study_SaysWhereItsOtherNotesAre()
     {

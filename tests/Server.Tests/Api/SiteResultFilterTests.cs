@@ -4,7 +4,7 @@ using static Starling.Server.Tests.External.SiteFixture;
 
 namespace Starling.Server.Tests.Api;
 
-[Integration]
+[Slow]
 public sealed class SiteResultFilterTests(SiteFixture sites) : IClassFixture<SiteFixture>
 {
     [Fact(Timeout = 120_000)]

@@ -7,7 +7,7 @@ using Xunit;
 namespace Starling.Server.Tests.Api;
 
 /// <summary>What the APIs offer for experiments that have ended.</summary>
-[Integration]
+[Slow]
 public sealed class StoredRunsTests(ServerFixture server) : IClassFixture<ServerFixture>, IDisposable
 {
     private readonly HttpClient _http = server.Running.Http();

@@ -7,7 +7,7 @@ using Xunit;
 namespace Starling.Server.Tests.Api;
 
 /// <summary>Which code a server loads. python/tests/test_served_code.py runs such code.</summary>
-[Integration]
+[Slow]
 public sealed class SubmittedCodeTests : IDisposable
 {
     private const string Loaded = "The code has reached the loader.";

@@ -4,7 +4,7 @@ using Xunit;
 namespace Starling.Server.Tests.Execution;
 
 /// <summary>Every executor gives the results of one process.</summary>
-[Integration]
+[Slow]
 public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSilo>, IDisposable
 {
     // These contain wall times or the output directory.
@@ -74,7 +74,6 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
     }
 
     // A silo runs four experiments at a time.
-    [Slow]
     [Theory]
     [InlineData(0)]
     [InlineData(4)]

@@ -23,6 +23,11 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     public void Dispose() => _folder.Dispose();
 
     [Theory(Timeout = 120_000)]
+    [ClassData(typeof(CoreAlgorithms))]
+    public Task ACoreAlgorithm_GivesTheHashesOfTheSimulator(string algorithm) => AllClientsExternal_GiveTheHashesOfTheSimulator(algorithm);
+
+    [Slow]
+    [Theory(Timeout = 120_000)]
     [MemberData(nameof(Algorithms))]
     public Task AllClientsExternal_GiveTheHashesOfTheSimulator(string algorithm) => GiveTheHashesOfTheSimulator(Digits.Of(algorithm));
 
@@ -30,6 +35,7 @@ public sealed class JoinTests(SharedHost shared) : IClassFixture<SharedHost>, ID
     public Task InputsThatExternalClientsMove_GiveTheHashesOfTheSimulator() => GiveTheHashesOfTheSimulator(Digits.Of("fedavg").Replace(
         "learning_rate: 0.05", "learning_rate: 0.05, adversarial: { radius: 0.1, steps: 2, random_start: true }", StringComparison.Ordinal));
 
+    [Slow]
     [Theory(Timeout = 120_000)]
     [InlineData("{ kind: uniform, count: 4 }", "{ kind: walk, repulsion: 3 }\ntopology: { kind: ring }")]
     [InlineData("learning_rate: 0.05", "learning_rate: 0.05, optimizer: { kind: sgd, extragradient: { rate: 0.1 } }")]

@@ -13,6 +13,7 @@ public sealed class PerClientBroadcastTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Theory(Timeout = 120_000)]
     [InlineData("", true)]
     [InlineData(Buffered, false)]

@@ -21,7 +21,7 @@ public sealed class ProcessTests : IDisposable
         _folder.Dispose();
     }
 
-    [Integration]
+    [Slow]
     [Fact(Timeout = 180_000)]
     public Task AKilledServer_ResumesFedAvgWithItsClients() => KillAndRestart(["fedavg"], processes: Clients - 1);
 

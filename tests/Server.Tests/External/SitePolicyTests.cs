@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.External;
 
-[Integration]
+[Slow]
 public sealed class SitePolicyTests(SiteFixture sites) : SiteProject(sites)
 {
     private const string AllColumns = "data.columns: [Dose, weight, time, label, other]";

@@ -12,6 +12,7 @@ public sealed class SiteReportTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Fact(Timeout = 120_000)]
     public async Task AfterOneSiteHasEvaluated_TheStatusNamesTheNext()
     {

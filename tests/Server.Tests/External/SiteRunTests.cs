@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.External;
 
-[Integration]
+[Slow]
 public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
 {
     private const string Gossip = "algorithm: { name: dfedsam }\ntopology: { kind: ring }";

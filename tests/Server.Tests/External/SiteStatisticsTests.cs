@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.External;
 
-[Integration]
+[Slow]
 public sealed class SiteStatisticsTests(SiteFixture sites) : SiteProject(sites)
 {
     private const string Fitted = $"{Named}, normalise: true";

@@ -12,6 +12,11 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [ClassData(typeof(CoreAlgorithms))]
+    public Task ACoreAlgorithm_GivesTheHashesOfTheSimulator(string algorithm) => AnExperiment_GivesTheHashesOfTheSimulator(algorithm);
+
+    [Slow]
+    [Theory]
     [MemberData(nameof(Algorithms))]
     public async Task AnExperiment_GivesTheHashesOfTheSimulator(string algorithm)
     {
@@ -40,6 +45,7 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
         Assert.All(expected.Records, record => Assert.Equal(1, record.Participants));
     }
 
+    [Slow]
     [Theory]
     [InlineData("fedprox", "aggregation: { kind: centred_clipping, radius: 0.5 }", "attack: { kind: noise, count: 2, sigma: 0.1 }")]
     [InlineData("fedadam", "aggregation: { kind: median, bucketing: 2 }", "attack: { kind: alie, count: 1, z: 1 }")]
@@ -69,6 +75,7 @@ public sealed class GrainHostTests(SharedSilo shared) : IClassFixture<SharedSilo
     }
 
     // Simulated clients work on the silo in any order; what is added up when is the schedule's affair.
+    [Slow]
     [Theory]
     [InlineData("{ kind: asynchronous, staleness: { kind: polynomial } }")]
     [InlineData("{ kind: buffered, size: 2, concurrency: 4, drop_out: 0.2 }")]

@@ -4,6 +4,7 @@ using Xunit;
 namespace Starling.Server.Tests.Rounds;
 
 /// <summary>A silo that was cut off believes to be in charge of an experiment, with which another has gone on.</summary>
+[Slow]
 public sealed class CommittedRunTests : IDisposable
 {
     private const int All = 40;

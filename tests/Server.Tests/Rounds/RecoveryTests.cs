@@ -10,6 +10,10 @@ namespace Starling.Server.Tests.Rounds;
 [Integration]
 public sealed class RecoveryTests
 {
+    [Fact]
+    public Task FedSpeed_RecoversFromEveryCrashAndEveryDamage() => CheckRecoveries("fedspeed", "trailing", hasCache: false);
+
+    [Slow]
     [Theory]
     [InlineData("fedspeed", "trailing")]
     [InlineData("fedspeed", "deferred")]
@@ -34,6 +38,7 @@ public sealed class RecoveryTests
     public Task WithRoomInTheCache_EveryCrashAndEveryDamageIsRecovered(string name, string mode) =>
         CheckRecoveries(name, mode, hasCache: true);
 
+    [Slow]
     [Fact]
     public async Task WithAnExternalClient_EveryCrashIsRecovered()
     {
@@ -71,6 +76,7 @@ public sealed class RecoveryTests
         Assert.Equal([1, 2, 3, 3, 4, 5, 6, 7], rounds);
     }
 
+    [Slow]
     [Theory]
     [InlineData("fedspeed")]
     [InlineData("dfedsam")]

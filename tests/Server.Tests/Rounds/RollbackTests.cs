@@ -4,7 +4,7 @@ using Xunit;
 namespace Starling.Server.Tests.Rounds;
 
 /// <summary>The cases in which a server must not roll back, or must stop doing so.</summary>
-[Integration]
+[Slow]
 public sealed class RollbackTests
 {
     [Theory]

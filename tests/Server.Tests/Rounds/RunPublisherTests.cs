@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
 
+[Slow]
 public sealed class RunPublisherTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -14,6 +14,7 @@ public sealed partial class EndpointRolesTests
     private const string Table = "tests/Server.Tests/Security/endpoint-roles.txt";
     private const string Grpc = "gRPC";
 
+    [Slow]
     [Fact(Timeout = 120_000)]
     public async Task EveryEndpoint_AdmitsExactlyTheRolesInTheTable()
     {

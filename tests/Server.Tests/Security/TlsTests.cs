@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Starling.Server.Tests.Security;
 
+[Slow]
 public sealed class TlsTests : IDisposable
 {
     private const string Password = "correct horse";

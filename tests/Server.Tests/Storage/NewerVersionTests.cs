@@ -14,6 +14,7 @@ public sealed class NewerVersionTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Fact]
     public async Task WhatANewerVersionStored_StaysAsItIs_AndOtherExperimentsGoOn()
     {

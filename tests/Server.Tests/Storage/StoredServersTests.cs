@@ -27,6 +27,7 @@ public sealed class StoredServersTests : IDisposable
     }
 
     // Its folder has 40 of 160 rounds, the client's token and the state that the client remembers.
+    [Slow]
     [Theory]
     [InlineData("fb81eb63", "dcc7ab11c6faeebe378a4ed6035a2efe173e0c23f7b3312ebf3e0fdf9ad1ee64")]
     [InlineData("6918131", "e379716aa84042b04ca3e19d515d6c1093849ad96116dcbb90da5eb1b1b9a962")]
@@ -45,6 +46,7 @@ public sealed class StoredServersTests : IDisposable
     }
 
     // The server and its three clients were killed while they masked round 9. Keys are never stored, so that round has no participants.
+    [Slow]
     [Fact(Timeout = 120_000)]
     public async Task SecureAggregationOfAnEarlierVersion_ResumesWithItsClients()
     {

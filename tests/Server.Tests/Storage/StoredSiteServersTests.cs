@@ -28,6 +28,7 @@ public sealed class StoredSiteServersTests() : StoredSiteServer("dadfd328")
     [PostgresAndPyTorchFact(Timeout = 240_000)]
     public Task SubmittedCodeInADatabase_EndsInTheModelOfALocalRun() => FinishSubmittedCode(RestoreDatabase());
 
+    [Slow]
     [Fact]
     public async Task RoundsThatWereCommittedAsAGroup_AreKept_AndEndInTheirHash()
     {

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Starling.Simulation.Tests.Experiments;
 
 /// <summary>docs/data-formats.md, docs/output-files.md, the schema and what runs write name the same keys, arrays and columns.</summary>
+[Slow]
 public sealed partial class DataFormatsPageTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Starling.Simulation.Tests.Extending;
 
 /// <summary>The examples of docs/extending.md run as what comes with Starling does, and the page shows them as they are here.</summary>
+[Slow]
 public sealed partial class ExtendingTests : IDisposable
 {
     private const string Folder = "tests/Simulation.Tests/Extending";

@@ -1,7 +1,7 @@
 namespace Starling.Simulation.Tests.Generated;
 
 /// <summary>Algorithms minimise the objective that they declare, with clients of unequal size.</summary>
-[Integration]
+[Slow]
 public sealed class EffectiveWeightsTests : IDisposable
 {
     private const string Unequal = "participation={ kind: bernoulli, probabilities: [0.9, 0.9, 0.9, 0.9, 0.3, 0.3, 0.3, 0.3] }";

@@ -6,7 +6,7 @@ namespace Starling.Simulation.Tests.Generated;
 /// Checks generated experiments against answers that are known in advance. STARLING_TEST_COMBINATIONS sets their number, and
 /// STARLING_TEST_FIRST_SEED the seed of the first.
 /// </summary>
-[Integration]
+[Slow]
 public sealed class GeneratedCombinationTests : IDisposable
 {
     private const string Corrected = "scaffold feddyn fedspeed mifa fedvarp ef21 econtrol gradient_tracking beer";
@@ -61,7 +61,6 @@ public sealed class GeneratedCombinationTests : IDisposable
     }
 
     [Fact]
-    [Slow]
     public void AllExactAlgorithms_ReachTheOptimumWithEachKey() =>
         CheckEachKey(_exact.Value, FeatureCatalogue.Common.Where(feature => !feature.IsTuning));
 
@@ -81,7 +80,6 @@ public sealed class GeneratedCombinationTests : IDisposable
         Assert.Contains((left, right), Conservation.FindLaws(_bench, new(AlgorithmCatalogue.All.Named(algorithm), [])));
 
     [Fact]
-    [Slow]
     public void EveryKey_IsAcceptedWithSomeAlgorithm() => Workbench.AssertNoFindings(
         FeatureCatalogue.Common.GroupBy(feature => feature.Value.StartsWith('{') ? feature.Set : feature.Key),
         key => AlgorithmCatalogue.All.Any(entry => key.Any(feature => _bench.TryAdd(new(entry, []), feature, _ => true) is not null))

@@ -12,6 +12,16 @@ public class GoldenTests
     public void AllCases_AreThere() => Assert.Equal(254, GoldenCase.Names.Count);
 
     [Theory]
+    [InlineData("p1-fedavg-weighted-trace")]
+    [InlineData("p1-fedau-trace-k4")]
+    [InlineData("p1-fedspeed-trace")]
+    [InlineData("p1-dfedsam-exp-q4")]
+    [InlineData("p1-onebit-paper")]
+    [InlineData("p1-econtrol-topk10-h0full")]
+    public void ACoreAlgorithm_MeetsTheRecordedTrajectory(string name) => Run_MeetsTheRecordedTrajectory(name);
+
+    [Slow]
+    [Theory]
     [MemberData(nameof(Cases))]
     public void Run_MeetsTheRecordedTrajectory(string name)
     {

@@ -29,6 +29,7 @@ public sealed class AttackedAlgorithmsTests : IDisposable
         Assert.InRange(_runs.Run("dfedsam", [.. sets, Median]).Records[^1].TrainLoss!.Value, 0, 2);
     }
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Classifiers))]
     public void FlippedLabels_RaiseTheTestLoss(string algorithm)

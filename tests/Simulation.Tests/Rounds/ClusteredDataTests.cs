@@ -1,5 +1,6 @@
 namespace Starling.Simulation.Tests.Rounds;
 
+[Slow]
 public sealed class ClusteredDataTests : IDisposable
 {
     private const string Rotated = "data.groups={ count: 4, by: rotation }";

@@ -1,6 +1,7 @@
 namespace Starling.Simulation.Tests.Rounds;
 
 /// <summary>Directed and time-varying graphs, stochastic gradient push, and nodes that go offline.</summary>
+[Slow]
 public sealed class DirectedGraphTests : IDisposable
 {
     private const string Ring = "0,1\n1,2\n2,3\n3,4\n4,5\n5,0\n", Unbalanced = Ring + "0,2\n0,3\n4,1\n";

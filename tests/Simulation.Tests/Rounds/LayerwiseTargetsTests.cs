@@ -1,5 +1,6 @@
 namespace Starling.Simulation.Tests.Rounds;
 
+[Slow]
 public sealed class LayerwiseTargetsTests : IDisposable
 {
     private const string Model = "model={ kind: mlp, hidden: [8, 6], targets: l2 }";

@@ -1,5 +1,6 @@
 namespace Starling.Simulation.Tests.Rounds;
 
+[Slow]
 public sealed class ShardedTrainingTests : IDisposable
 {
     private const string PlusPlus = "algorithm={ name: zero, node_size: 3, partition: secondary, weight_bits: 8, gradient_bits: 4 }";

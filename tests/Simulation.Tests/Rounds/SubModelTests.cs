@@ -1,5 +1,6 @@
 namespace Starling.Simulation.Tests.Rounds;
 
+[Slow]
 public sealed class SubModelTests : IDisposable
 {
     private const string Devices = "devices={ kind: log-normal, per_sample: 1ms, sigma: 1 }";

@@ -8,6 +8,11 @@ public sealed class ResumeTests : IDisposable
     public static TheoryData<string> Algorithms => Digits.Algorithms;
 
     [Theory]
+    [ClassData(typeof(CoreAlgorithms))]
+    public void ACoreAlgorithm_EndsInTheSameBitsAfterAnInterrupt(string algorithm) => EveryAlgorithm_EndsInTheSameBitsAfterAnInterrupt(algorithm);
+
+    [Slow]
+    [Theory]
     [MemberData(nameof(Algorithms))]
     public void EveryAlgorithm_EndsInTheSameBitsAfterAnInterrupt(string algorithm)
     {

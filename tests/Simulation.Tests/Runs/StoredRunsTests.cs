@@ -32,11 +32,21 @@ public sealed class StoredRunsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    [Integration]
+    public void TheFirstRunOfEachVersion_EndsInItsHash()
+    {
+        var runs = Runs().Cast<object[]>().Select(row => (Path: (string)row[0], Hash: (string)row[1]));
+
+        Assert.All(runs.DistinctBy(run => run.Path.Split('/', '\\')[2]), run => RunOfAnEarlierVersion_EndsInItsHash(run.Path, run.Hash));
+    }
+
+    [Slow]
     [Theory]
     [MemberData(nameof(Runs))]
     public void RunOfAnEarlierVersion_EndsInItsHash(string run, string hash)
     {
-        var directory = _folder.Copy(StoredData.Locate(run["tests/stored/".Length..]), "runs/name/id");
+        var directory = _folder.Copy(StoredData.Locate(run["tests/stored/".Length..]), $"{run}/runs/name/id");
         Assert.Equal(hash, Simulator.Resume(directory, new Recorder(), CancellationToken.None).FinalHash);
     }
 }

@@ -53,6 +53,7 @@ public sealed class VerifyTests : IDisposable
         Assert.Equal((false, true, null), (result.SameKernels, result.Agrees, result.FirstDifference));
     }
 
+    [Slow]
     [Fact]
     public void ARunThatOtherKernelsBegan_SaysSo()
     {

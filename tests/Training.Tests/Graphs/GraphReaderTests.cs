@@ -47,7 +47,7 @@ public sealed class GraphReaderTests
     /// Most changes of an attribute contradict the declared shapes. They are repaired from the error message, so that unusual attributes
     /// reach the kernels. A read outside a buffer would differ between vector widths and between passes.
     /// </summary>
-    [Integration]
+    [Slow]
     [Theory]
     [InlineData("images")]
     [InlineData("tokens")]

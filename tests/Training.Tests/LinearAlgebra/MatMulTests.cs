@@ -16,6 +16,7 @@ public sealed unsafe class MatMulTests
     private delegate void Product<T>(in MatMulShape s, T alpha, T* a, T* b, T beta, T* c)
         where T : unmanaged;
 
+    [Slow]
     [FmaFact]
     public void Products_AreThoseOfTheDefinition_AtEveryWidth_AndOnSeveralThreads() => Parallel.For(0, Shapes, i =>
     {
@@ -30,6 +31,7 @@ public sealed unsafe class MatMulTests
     });
 
     // Bands and panels that end short, several groups of panels, and sums that begin anew.
+    [Slow]
     [FmaTheory]
     [InlineData(128, 128, 128)]
     [InlineData(131, 157, 129)]

@@ -31,6 +31,7 @@ public sealed class CnnTests
         AssertClose(h.ToArray(), g.ToArray(), 1e-5f);
     }
 
+    [Slow]
     [Fact]
     public void Gradient_OfAutograd_HasTheSameBitsEveryTime()
     {

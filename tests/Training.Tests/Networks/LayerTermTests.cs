@@ -8,6 +8,7 @@ public sealed class LayerTermTests
 
     private static readonly ModelKind[] _kinds = [DenseModel.Mlp, CnnModel.LeNet5, ResNetModel.Kind, CharLstmModel.Kind];
 
+    [Slow]
     [Theory]
     [InlineData("mlp", false, 7)]
     [InlineData("lenet5", false, 84)]

@@ -12,6 +12,7 @@ public sealed class ResNetTests
     private static readonly int[] _rows = [0, 1, 2];
 
     /// <summary>A change of these hashes changes stored results.</summary>
+    [Slow]
     [FmaTheory]
     [InlineData(false, false, "ca7aed6a6e30de17")]
     [InlineData(true, true, "39add3efb4394902")]
@@ -40,6 +41,7 @@ public sealed class ResNetTests
         Assert.Equal(together, network.Read(x, Layer.Outputs).ToArray());
     }
 
+    [Slow]
     [Fact]
     public void AWarmStep_AllocatesNothing_AndFollowsTheGradient()
     {
@@ -56,6 +58,7 @@ public sealed class ResNetTests
         AssertClose(gradient, [.. start.Zip(x.ToArray(), (from, to) => 2 * (from - to))]);
     }
 
+    [Slow]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -3,6 +3,7 @@ using Starling.Algorithms.Secure.Protocol;
 
 namespace Starling.Algorithms.Tests.Secure.Protocol;
 
+[Slow]
 public sealed class UnmaskingTests
 {
     [Fact]

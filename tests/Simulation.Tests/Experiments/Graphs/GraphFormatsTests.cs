@@ -148,6 +148,7 @@ public sealed class GraphFormatsTests : IDisposable
         Assert.Contains(expected, Assert.Throws<InputException>(() => Load(_folder["graph"], isDirected: false)).Message);
     }
 
+    [Slow]
     [Theory]
     [InlineData(Named)]
     [InlineData(Table)]

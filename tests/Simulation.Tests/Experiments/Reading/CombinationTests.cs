@@ -7,9 +7,11 @@ public sealed class CombinationTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Fact]
     public void EveryAlgorithm_WithEveryFeature() => Snapshot.Matches("algorithms", new Combinations(_folder.Path).OfAlgorithms());
 
+    [Slow]
     [Fact]
     public void EveryPairOfFeatures() => Snapshot.Matches("pairs", new Combinations(_folder.Path).OfPairs());
 }

@@ -85,8 +85,8 @@ public sealed class ExperimentDesignTests : IDisposable
         Assert.Empty(DesignNotes.Collect(Load("fedavg", "hierarchy={ edge_servers: 2, cloud_every: 5 }")));
     }
 
+    [Slow]
     [Fact]
-    [Integration]
     public void TorchvisionInitialisation_HasTheVarianceTwoOverFanOut()
     {
         var setup = Load("fedavg", "model={ kind: resnet18-gn, stem: pooled, init: torchvision }");

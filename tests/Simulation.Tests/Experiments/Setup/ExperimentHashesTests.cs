@@ -12,6 +12,7 @@ public sealed class ExperimentHashesTests
 {
     private static readonly string _list = SourceTree.Path("tests/stored/experiment-hashes.csv");
 
+    [Slow]
     [Fact]
     public void FilesResolveToTheSameText_ForEver()
     {

@@ -3,6 +3,7 @@ using Parquet.Serialization;
 namespace Starling.Simulation.Tests.Experiments.Setup;
 
 /// <summary>A test file in the directory of training files does not train. The three files have 2, 3 and 4 samples.</summary>
+[Slow]
 public sealed class HeldOutFileTests : IDisposable
 {
     private readonly TempFolder _folder = new();

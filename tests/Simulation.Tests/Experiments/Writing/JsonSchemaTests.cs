@@ -19,6 +19,7 @@ public sealed class JsonSchemaTests
             .Select(path => Path.GetRelativePath(SourceTree.Root, path)).Order(StringComparer.Ordinal),
     ];
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Files))]
     public void FilesThatRun_AreValid(string path) => Assert.Empty(Faults(SourceTree.Read(path)));

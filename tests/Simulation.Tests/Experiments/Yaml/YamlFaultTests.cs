@@ -50,6 +50,7 @@ public sealed class YamlFaultTests
         "exp.yaml:1: not valid YAML: nested more than 32 levels deep.",
         Assert.Single(Sample.FaultsOf("rounds: " + new string('[', 10_000))));
 
+    [Slow]
     [Fact]
     public void AnyText_IsReadOrRefusedWithAMessage() => Prop.ForAll<int, int, char>((at, length, letter) =>
     {

@@ -41,6 +41,7 @@ public sealed class CheckpointScheduleTests : IDisposable
         Assert.Equal([expected, 2 * expected], saved);
     }
 
+    [Slow]
     [Fact]
     public void LargeStates_SkipTheCheckpointOfRound1_ButKeepTheirRoundsWhenInterrupted()
     {

@@ -17,6 +17,7 @@ public sealed class EvaluationFileTests : IDisposable
         Assert.InRange(RunPlan.Of(ExperimentSetup.Load(Load())).Disk.Evaluation, length / 2, 2 * length);
     }
 
+    [Slow]
     [Fact]
     public void ARunThatAnEarlierVersionBegan_KeepsItsWholeMatrices()
     {

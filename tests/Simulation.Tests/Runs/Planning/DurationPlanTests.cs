@@ -9,6 +9,7 @@ public sealed class DurationPlanTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void EveryAlgorithm_CanBeTimed_WithoutWritingAFile(string algorithm)

@@ -78,6 +78,7 @@ public class RunPlanTests
         Assert.Equal(2.5, plan.Participants);
     }
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Algorithms))]
     public void EveryAlgorithm_IsPlannedAsItRuns(string algorithm)

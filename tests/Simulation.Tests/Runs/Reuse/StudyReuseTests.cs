@@ -1,5 +1,6 @@
 namespace Starling.Simulation.Tests.Runs.Reuse;
 
+[Slow]
 public sealed class StudyReuseTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -145,6 +145,7 @@ public sealed class StudyTests : IDisposable
         Assert.Equal(("cross_entropy", "model.loss"), (best.Values["model.loss"], found.Unranked));
     }
 
+    [Slow]
     [Fact]
     public async Task Verification_RepeatsTheRunsThatDiverged()
     {

@@ -22,6 +22,7 @@ public sealed class SweepComparisonTests : IDisposable
         Assert.Contains("The 4 verdicts hold jointly at 95 %", table.Caption);
     }
 
+    [Slow]
     [Theory]
     [InlineData(1)]
     [InlineData(3)]

@@ -9,6 +9,7 @@ public sealed class ScheduleInvariantTests
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 40)];
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Seeds))]
     public void Events_ArePossible_AndGoOnAfterAStop(int seed)

@@ -10,6 +10,7 @@ public sealed class ImageSourcesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Slow]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -26,6 +27,7 @@ public sealed class ImageSourcesTests : IDisposable
         Assert.Equal(5 / 255f, pixels[0]);
     }
 
+    [Slow]
     [Fact]
     public void Cifar100_HasFineLabels()
     {
@@ -47,6 +49,7 @@ public sealed class ImageSourcesTests : IDisposable
         Assert.Equal([7 / 255f, 0], pixels[..2]);
     }
 
+    [Slow]
     [Fact]
     public void Cifar10_WithABatchMissing_IsRefused()
     {

@@ -57,6 +57,7 @@ public sealed class SyntheticSourceTests
         Refusal.Says(expected, () => Load(clients, 0.5, ("samples", 50)));
 
     // Synthetic(α, β) of Li et al.: sizes are 50 + ⌊exp(N(4, 2))⌋, and feature j has variance j^−1.2 around a client's own mean.
+    [Slow]
     [Fact]
     public void FedProx_HasTheSizesAndFeaturesOfItsAuthors()
     {

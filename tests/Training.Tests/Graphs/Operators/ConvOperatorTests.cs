@@ -44,6 +44,7 @@ public sealed class ConvOperatorTests
         }
     }
 
+    [Slow]
     [Theory]
     [InlineData(51, 47, 2)]         // the gradient's chains end inside a window
     [InlineData(6, 2100, 1)]        // a row holds several chains

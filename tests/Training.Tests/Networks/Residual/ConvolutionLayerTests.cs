@@ -8,6 +8,7 @@ namespace Starling.Training.Tests.Networks.Residual;
 [Integration]
 public sealed class ConvolutionLayerTests
 {
+    [Slow]
     [Theory]
     [InlineData(9, 14, 16, 32, 3, 1, 11, true)]       // ragged tiles, several blocks of them
     [InlineData(4, 4, 144, 128, 3, 1, 2, true)]       // blocks of channels
@@ -71,6 +72,7 @@ public sealed class ConvolutionLayerTests
         CheckPasses(new(new(3, 3, 4), 4, axis, axis, Groups: 4), samples: 2, new(1));
     }
 
+    [Slow]
     [Theory]
     [InlineData(16, 32, 48, 3, 1, 70)]      // Winograd, with the blocks of the gradient on different threads
     [InlineData(8, 144, 128, 3, 1, 140)]    // Winograd in large blocks

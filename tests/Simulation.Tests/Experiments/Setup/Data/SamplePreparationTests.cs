@@ -48,6 +48,7 @@ public sealed class SamplePreparationTests : IDisposable
         Assert.Equal(setup.Experiment.Data.Normalise, ExperimentFile.Parse(text, "a.yaml").Data.Normalise);
     }
 
+    [Slow]
     [Theory]
     [InlineData("fedavg")]
     [InlineData("fedavg", "local.batch_size=full")]
