@@ -205,7 +205,8 @@ public sealed class KillTests(TempFolder shared) : IClassFixture<TempFolder>, ID
     // The header counts, so that none means that the file is not there yet.
     private int Lines()
     {
-        var metrics = Directory.Exists(In("killed")) ? Directory.GetFiles(In("killed"), "metrics.csv", SearchOption.AllDirectories) : [];
+        var runs = Directory.Exists(In("killed/killed")) ? Directory.GetDirectories(In("killed/killed")) : [];
+        string[] metrics = [.. runs.Select(run => Path.Combine(run, "metrics.csv")).Where(File.Exists)];
         if (metrics.Length == 0)
             return 0;
         using var file = new FileStream(metrics[0], FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);

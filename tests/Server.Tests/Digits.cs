@@ -38,7 +38,8 @@ internal static class Digits
 
     // Runs are short here, and not everybody takes part.
     private static string Example(AlgorithmEntry entry) =>
-        entry.Example.Replace("warmup_rounds: 200", "warmup_rounds: 2").Replace("delta: 0.001", "accounting: none");
+        entry.Example.Replace("warmup_rounds: 200", "warmup_rounds: 2").Replace("delta: 0.001", "accounting: none")
+            .Replace("name: fzoos", "name: fzoos, features: 40, history: 20");
 
     /// <summary>Runs an experiment in this process.</summary>
     public static (string FinalHash, string[] StateHashes, RoundRecord[] Records) InProcess(string yaml)

@@ -55,14 +55,19 @@ public sealed class EveryServerBasedAlgorithmTests
 
     /// <summary>The server's state of every algorithm after some rounds.</summary>
     internal static IEnumerable<byte> StatesAfter(int rounds, Func<string, bool> includes) =>
-        Names.Cast<object[]>().Select(row => (string)row[0]).Where(includes).SelectMany(name => Make(name).Rounds(rounds, Who(name)).ServerState);
+        Names.Cast<object[]>().Select(row => (string)row[0]).Where(includes).SelectMany(name =>
+            new FederatedRun(HostWith(name), Settings(name), _clients).Rounds(rounds, Who(name)).ServerState);
 
     private static FederatedRun Make(string name) => new(Host(name), Settings(name), _clients);
 
-    private static Func<Problem, FederatedRuntime> Host(string name)
+    // With its defaults, FZooS takes longer than all other algorithms together.
+    private static Func<Problem, FederatedRuntime> Host(string name) =>
+        name == "fzoos" ? HostWith(name, ("features", 40), ("history", 20)) : HostWith(name);
+
+    private static Func<Problem, FederatedRuntime> HostWith(string name, params (string Name, object? Value)[] options)
     {
         var own = AlgorithmCatalogue.All.Named(name).Compression == CompressionUse.Own;
-        return Hosts.Federated(name, Settings(name), own ? new TopK(5) : null);
+        return Hosts.Federated(name, Settings(name), own ? new TopK(5) : null, options);
     }
 
     private static RuntimeSettings Settings(string name) => AlgorithmCatalogue.All.Named(name).Kind == AlgorithmKind.OneStep

@@ -46,8 +46,14 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
     }
 
     [Slow]
-    [Fact(Skip = "examples/language-model/shakespeare.yaml downloads its text and takes three minutes.")]
-    public Task ShakespeareExample_RunsAndIsVerified() => Verify(Run("language-model/shakespeare.yaml"));
+    [Fact]
+    public Task ShakespeareExample_RunsAndIsVerified()
+    {
+        var text = _folder.Write("text.txt", string.Concat(Enumerable.Repeat("To be, or not to be, that is the question.\n", 100)));
+
+        return Verify(Run("language-model/shakespeare.yaml", "--set", $"data.path={text}", "--set", "rounds=2", "--set", "local.steps=2", "--set", "local.schedule.warmup=1",
+            "--set", "data.loss_samples=12"));
+    }
 
     private static async Task Verify(string run)
     {
@@ -80,10 +86,10 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
         static object Result(RoundRecord record) => (record.Round, record.StateHash, record.TrainLoss, record.BytesUp, record.BytesDown);
     }
 
-    private string Run(string file)
+    private string Run(string file, params string[] options)
     {
         var (code, output, errors) = ShippedTool.Start(
-            "dotnet", _folder.Path, [PublishedTool.Assembly, "run", SourceTree.Path($"examples/{file}"), "--quiet"]);
+            "dotnet", _folder.Path, [PublishedTool.Assembly, "run", SourceTree.Path($"examples/{file}"), "--quiet", .. options]);
         Assert.True(code == ExitCode.Done, errors);
         return output.Trim();
     }

@@ -11,7 +11,7 @@ internal sealed class SecretsContainer : IDisposable
     public SecretsContainer()
     {
         Run("mkdir app bin database deploy readers secrets tmp");
-        WriteScript("app/starling", $"exec dotnet '{Path.Combine(AppContext.BaseDirectory, "starling.dll")}' \"$@\"");
+        WriteScript("app/starling", $"exec dotnet '{PublishedTool.Assembly}' \"$@\"");
         WriteScript("bin/manage", $"exec '{SourceTree.Path("deploy/secrets-service/manage.sh")}' \"$@\"");
     }
 

@@ -24,7 +24,7 @@ public sealed class GameRulesTests
     [InlineData("gradient_coding", "evaluation.client_test_fraction: this holds out different samples on each client", "evaluation={ personalised: true, client_test_fraction: 0.2 }")]
     [InlineData("sequential_coding", "bilevel: this holds out different samples on each client", "bilevel={ upper: { kind: ridge } }")]
     [InlineData("fedzo", "algorithm.directions: 700 orthonormal directions are too many for 650", "algorithm.directions=700")]
-    [InlineData("fzoos", "algorithm.history: 150 points are too many, because a client can store only 143", "model={ kind: mlp, hidden: [50000] }", "rounds=100")]
+    [InlineData("fzoos", "algorithm.history: 150 points are too many, because a client can store only 143", "model={ kind: mlp, hidden: [50000] }", "rounds=100", "algorithm={ name: fzoos }")]
     public void WhatCannotBeRun_IsRefusedBeforeRound1(string algorithm, string fault, params string[] sets) =>
         Assert.StartsWith(fault, Assert.Throws<InputException>(() => ExperimentSetup.Load(Digits.Of(algorithm, sets))).Message);
 
