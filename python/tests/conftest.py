@@ -32,13 +32,10 @@ SEARCH_PATH = f"{ROOT}/python:{ROOT}/tests/forking"
 ORDINARY_WORKERS = {"STARLING_PYTHON": sys.executable, "STARLING_TEST_FORKS": ""}
 
 
-def pytest_configure(config):
-    config.addinivalue_line("markers", "engine_only: tests the engine alone, so the second pass of the slow suite leaves it out")
-
-
 def pytest_collection_modifyitems(items):
     if os.environ.get("STARLING_TEST_SECOND_PASS") == "1":
-        items[:] = [item for item in items if not item.get_closest_marker("engine_only")]
+        left_out = Path(__file__).with_name("current-pytorch-only.txt").read_text().splitlines()
+        items[:] = [item for item in items if f"{item.path.name}::{item.originalname}" not in left_out]
     # Otherwise every garbage collection scans all of PyTorch.
     gc.freeze()
 

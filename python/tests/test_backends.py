@@ -222,7 +222,6 @@ def test_a_compressor_whose_counter_changes_its_messages_is_rejected(home):
     assert code == 1 and "WarmUp.calls: training changes this state" in output, output
 
 
-@pytest.mark.engine_only
 def test_a_recorded_backend_is_no_demand_but_a_written_one_is(home, runs):
     command = ["plan", PLUG_IN, runs["proximal"].path / "experiment.yaml", "--set", "algorithm={ name: Peek }"]
 
@@ -230,7 +229,6 @@ def test_a_recorded_backend_is_no_demand_but_a_written_one_is(home, runs):
     assert "cannot run natively" in call(*command, "--set", "model.cpu_backend=native", cwd=home)[1]
 
 
-@pytest.mark.engine_only
 @pytest.mark.parametrize("name", ["with_ascent", "adapters", "first_batch_python", "peeking", "proximal", "weighted"])
 def test_a_run_verifies_with_the_rules_that_it_recorded(home, runs, name):
     code, output = call("verify", PLUG_IN, runs[name].path, cwd=home)
@@ -252,7 +250,6 @@ def test_a_run_of_an_earlier_version_keeps_its_rule(tmp_path, name, note):
     torch.testing.assert_close(tensors.read(copy / "model.safetensors"), tensors.read(stored / f"{name}.safetensors"), atol=1e-5, rtol=0)
 
 
-@pytest.mark.engine_only
 def test_a_server_gives_the_local_hashes_and_a_site_computes_its_own_module(home, runs, folder, monkeypatch):
     shutil.copy(home / PLUG_IN, folder)
     x = np.random.default_rng(0).standard_normal((200, 4), np.float32)

@@ -156,7 +156,6 @@ def test_threads_retries_and_restarts_change_no_bit(runs, home, name):
     assert (code, output.count("passed")) == (0, 5), output
 
 
-@pytest.mark.engine_only
 def test_a_server_computes_the_same_states(runs, home, monkeypatch):
     monkeypatch.chdir(home)
     server = Server()
@@ -201,7 +200,6 @@ def test_a_missing_entry_and_hidden_state_end_the_run(home):
     })
 
 
-@pytest.mark.engine_only
 def test_the_templates_learn(folder, starling):
     kinds = ["gossip", "topology", "compressor", "participation"]
     for kind in kinds:

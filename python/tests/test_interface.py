@@ -103,7 +103,6 @@ def test_powersgd_has_one_hash_with_two_workers_and_after_resume(runs, home):
     assert read_cells(runs["power-short"].path) == read_cells(runs["power"].path)
 
 
-@pytest.mark.engine_only
 def test_a_server_computes_the_same(runs, home, monkeypatch):
     monkeypatch.chdir(home)
     assert_same_on_server(PLUG_IN.name, {"power": runs["power"]})
@@ -136,14 +135,12 @@ def test_the_servers_module_has_the_averaged_buffers_and_leaves_no_trace(runs):
     assert runs["probing"].hash == runs["module-Once"].hash
 
 
-@pytest.mark.engine_only
 def test_the_downlink_rejects_state_before_the_run(home):
     files = write_all(home, {"down": {**BASE, "compression": {"down": {"kind": "PowerSGD"}}}})
     code, output = call("run", PLUG_IN.name, *files, cwd=home)
     assert code == 2 and "compression.down: only clients keep a compressor's state" in output, output
 
 
-@pytest.mark.engine_only
 def test_unsupported_uses_are_errors(home):
     cases = {
         "t.model needs a whole module": named("Probing"),

@@ -102,7 +102,6 @@ def test_checks_neither_log_nor_compare_logged_values(runs, home):
     succeed("verify", home / PLUG_IN.name, runs["repeated"].path)
 
 
-@pytest.mark.engine_only
 def test_resume_restores_a_row_that_was_not_written_and_exports_have_the_columns(runs, home):
     directory = runs["short"].path
     metrics = directory / "metrics.csv"
@@ -115,7 +114,6 @@ def test_resume_restores_a_row_that_was_not_written_and_exports_have_the_columns
     assert [line.split()[1:] for line in exported.read_text().splitlines()] == [["5", "2"], ["7.5", "3"]]
 
 
-@pytest.mark.engine_only
 def test_a_server_logs_the_same(runs, home, monkeypatch):
     monkeypatch.chdir(home)
     assert_same_on_server(PLUG_IN.name, {name: runs[name] for name in ("drift", "nodes")})

@@ -151,14 +151,12 @@ def test_resume_and_verify_need_only_the_stored_file(runs, tmp_path):
     assert "identical" in call("verify", copy, python=NO_PYTHON)[1]
 
 
-@pytest.mark.engine_only
 def test_a_run_of_the_first_graph_format_verifies():
     code, output = call("verify", ROOT / "python" / "tests" / "stored" / "native", python=NO_PYTHON)
 
     assert code == 0 and "identical" in output, output
 
 
-@pytest.mark.engine_only
 @pytest.mark.parametrize(("old", "new", "message"), [
     (b'format\\u0022:1,\\u0022kind', b'format\\u0022:2,\\u0022kind', "a newer version of Starling wrote this graph file"),
     (b"relu", b"nope", "nope"),

@@ -128,7 +128,6 @@ def test_random_transforms_give_one_hash_with_two_workers_and_after_resume(runs)
     assert "Augmented runs on Starling's native kernels" in output
 
 
-@pytest.mark.engine_only
 def test_a_server_with_the_plug_in_gives_the_local_hash(runs, folder):
     for name in "native_tasks.py", "one_worker.yaml":
         shutil.copy(runs[0] / name, folder)

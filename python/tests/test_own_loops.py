@@ -149,7 +149,6 @@ def test_a_task_that_uses_the_names_for_itself_trains_as_before(runs):
     assert "OwnNames.fit is not called by Starling" in runs["names"].notes
 
 
-@pytest.mark.engine_only
 def test_a_stored_run_keeps_its_steps_and_its_evaluation(tmp_path):
     stored = shutil.copytree(ROOT / "python" / "tests" / "stored" / "c6559b6f" / "own-names", tmp_path / "run")
     code, output = call("verify", stored / "inputs" / "names.py", stored)
@@ -165,7 +164,6 @@ def test_an_optimizer_that_an_algorithm_of_the_plug_in_calls_is_left_to_it(plug_
     assert TaskMethods(program.task("Work", {}), ["optimizer"]).names == ["optimizer"]
 
 
-@pytest.mark.engine_only
 def test_what_an_own_loop_would_ignore_is_rejected(home):
     rejected = {
         "fedspeed needs gradients, but Fitting trains with its own fit; use one of fedavg,": experiment("Fitting", algorithm={"name": "fedspeed"}),
@@ -182,7 +180,6 @@ def test_what_an_own_loop_would_ignore_is_rejected(home):
     assert code == 2 and [message for message in rejected if message not in " ".join(output.split())] == [], output
 
 
-@pytest.mark.engine_only
 def test_a_server_and_an_external_client_follow_the_loop_and_its_sampler(folder, runs, serve):  # noqa: F811
     shutil.copy(own_loops.__file__, folder)
     files = write_all(folder, {"hybrid": experiment("Weighted", data={"source": "Weighted", "clients": 1, "external_clients": 1})})

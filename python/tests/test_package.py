@@ -152,14 +152,12 @@ def test_the_wheel_runs_the_lora_example(folder, user):
     assert list(folder.glob("runs/lora/*/adapter/adapter_model.safetensors"))
 
 
-@pytest.mark.engine_only
 def test_the_wheel_trains_with_libtorch(folder, user):
     model = "model={ kind: resnet18-gn, cpu_backend: libtorch }"
     user.run("starling", "run", "digits.yaml", "--set", "rounds=1", "--set", model, "--set", "participation.count=1")
     assert "TorchSharp" in next(folder.glob("runs/*/*/manifest.json")).read_text()
 
 
-@pytest.mark.engine_only
 def test_the_wheel_serves_with_its_own_runtime(folder, user):
     line = ["starling", "serve", "--data", "served", "--urls", "http://127.0.0.1:0,http://127.0.0.1:0", "--log-level", "error"]
     with subprocess.Popen(line, env=user.environment, stdout=subprocess.PIPE, text=True) as server:
@@ -172,7 +170,6 @@ def test_the_wheel_serves_with_its_own_runtime(folder, user):
     assert server.returncode == 0
 
 
-@pytest.mark.engine_only
 def test_a_csharp_plug_in_needs_the_sdk(folder, user):
     user.run("starling", "new", "algorithm", "mine")
     line = "starling", "run", "mine.cs", "mine.yaml", "--set", "rounds=1"
@@ -180,7 +177,6 @@ def test_a_csharp_plug_in_needs_the_sdk(folder, user):
     assert "final hash" in user.run(*line, DOTNET_ROOT=str(Path(shutil.which("dotnet")).resolve().parent))
 
 
-@pytest.mark.engine_only
 def test_the_manylinux_wheel_is_small_and_needs_neither_libtorch_nor_openssl(folder):
     run(sys.executable, *PIP, "wheel", "--no-deps", "--no-index", "--config-settings", "engine=manylinux", ROOT / "python")
     wheel = next(folder.glob("*-py3-none-manylinux_2_*_x86_64.whl"))
@@ -201,7 +197,6 @@ def test_the_manylinux_wheel_is_small_and_needs_neither_libtorch_nor_openssl(fol
     assert "libssl" in user.run(engine / "starling", "run", QUICKSTART, LD_LIBRARY_PATH=str(folder), code=-signal.SIGABRT)
 
 
-@pytest.mark.engine_only
 def test_the_manylinux_tag_follows_from_the_binaries(monkeypatch):
     monkeypatch.syspath_prepend(ROOT / "python" / "build")
     import manylinux

@@ -53,7 +53,6 @@ def examples(folder):
 
 
 # One PyTorch version suffices for the commands, because the next test trains the model and the gossip algorithm with both.
-@pytest.mark.engine_only
 def test_the_commands_of_the_guide_train_and_sweep(folder):
     blocks = re.findall(r"^```(\w*)\n(.*?)^```", (ROOT / "docs/python.md").read_text(), re.DOTALL | re.MULTILINE)
     environment = {**os.environ, "STARLING_PYTHON": sys.executable, "PYTHONPATH": SEARCH_PATH}

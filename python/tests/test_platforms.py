@@ -49,7 +49,6 @@ def test_the_dataset_and_the_collate_function_of_a_loader_can_be_pickled(folder)
     assert runs["Default-True"].hash == runs["Default-False"].hash != runs["Collating-False"].hash == runs["Collating-True"].hash
 
 
-@pytest.mark.engine_only
 def test_an_interrupt_without_sigterm_leaves_a_checkpoint(folder, monkeypatch):
     def interrupt(line):
         if json.loads(line)["event"] == "round":

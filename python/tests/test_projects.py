@@ -16,8 +16,6 @@ from starling._launcher.plug_ins import Definitions
 from starling._launcher.progress import Progress, StudyProgress
 from starling._results import columns, resolved_file
 
-pytestmark = pytest.mark.engine_only
-
 KEYS = {**DIGITS, "model": {"kind": "linear"}, "local": {"steps": 1, "batch_size": 8, "learning_rate": 0.1}}
 # The events of this many rounds do not fit into a pipe, so the engine cannot finish before the first callback.
 LONG = {**KEYS, "rounds": 1000, "evaluation": {"every": 1000}}

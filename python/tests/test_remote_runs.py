@@ -9,7 +9,6 @@ import starling
 KEYS = {**DIGITS, "model": {"kind": "linear"}}
 
 
-@pytest.mark.engine_only
 def test_a_run_and_a_study_execute_on_the_server_with_its_token(folder, serve):  # noqa: F811
     _, output = call("token", "create", "--role", "admin", "--data", "served")
     [token] = [line for line in output.splitlines() if len(line.split()) == 1]

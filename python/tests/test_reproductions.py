@@ -9,8 +9,6 @@ import pytest
 
 from conftest import ROOT, call
 
-pytestmark = pytest.mark.engine_only
-
 PAPERS = ROOT / "studies" / "papers"
 SCRIPTS = ["collect", "finished_runs", "results", "verdicts"]
 

@@ -147,7 +147,6 @@ def server(folder):
         server.process.wait()
 
 
-@pytest.mark.engine_only
 def test_two_versions_of_a_class_run_at_once_across_a_restart(server):
     files = ["old/mean.py", "new/mean.py"]
     local = [starling.load(succeed("run", file, "mean.yaml", "--quiet").split()[-1]).hash for file in files]
@@ -168,7 +167,6 @@ def test_two_versions_of_a_class_run_at_once_across_a_restart(server):
     assert b'{"Version":9,' in next(Path("served/experiments", names[0], "submission").rglob("*.row")).read_bytes()
 
 
-@pytest.mark.engine_only
 def test_a_server_runs_the_code_that_it_was_started_with_on_the_current_data(server):
     server.start("old/mean.py")
     Path("old/parts/scale.py").write_text("SCALE = 7\n")
@@ -186,7 +184,6 @@ def test_a_server_runs_the_code_that_it_was_started_with_on_the_current_data(ser
     assert server.final_value(server.post(EXPERIMENT)) == 15
 
 
-@pytest.mark.engine_only
 def test_a_client_with_other_code_is_recorded(server):
     server.start("old/mean.py")
     name = server.post(EXPERIMENT.replace("clients: 2", "clients: 0, external_clients: 1"))
@@ -200,7 +197,6 @@ def test_a_client_with_other_code_is_recorded(server):
     assert note in json.loads(server.request(f"/{name}/files/manifest.json"))["observations"]
 
 
-@pytest.mark.engine_only
 def test_cancel_kills_a_worker_that_is_stuck_in_evaluation(server):
     server.start("old/mean.py")
     Path("hold-evaluate").touch()
@@ -216,7 +212,6 @@ def test_cancel_kills_a_worker_that_is_stuck_in_evaluation(server):
     assert server.final_value(name) == 3
 
 
-@pytest.mark.engine_only
 def test_sigterm_to_all_processes_interrupts_a_run(server):
     Path("hold-evaluate").touch()
     line = [*shlex.split(os.environ["STARLING"]), "run", "old/mean.py", "mean.yaml", "--set", "rounds=100000", "--quiet"]
@@ -243,7 +238,6 @@ def test_the_hash_of_a_scalar_does_not_depend_on_the_version_of_numpy(value, tex
         assert digest.digest() == hashlib.sha256(b"list" + expected).digest()
 
 
-@pytest.mark.engine_only
 def test_state_between_calls_fails_an_experiment_on_a_server(server):
     counting = "self.calls = SCALE = getattr(self, 'calls', 0) + 1"
     Path("counting.py").write_text(MEAN.replace("from parts.scale import SCALE", counting))

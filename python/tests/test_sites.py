@@ -107,7 +107,6 @@ def test_a_site_reports_the_metrics_of_the_model_that_it_takes_home(server):
     assert metrics["dose"] == pytest.approx(x[25:, 0].mean(), rel=1e-5)
 
 
-@pytest.mark.engine_only
 def test_the_text_of_an_exception_stays_at_the_site(server):
     Path("mean.py").write_text(MEAN)
     Path("site/values.txt").write_text(f"1 {MARKER}")
@@ -127,7 +126,6 @@ def test_the_text_of_an_exception_stays_at_the_site(server):
     assert code == 0 and server.final_value(name) == 2.5, output
 
 
-@pytest.mark.engine_only
 def test_a_follower_serves_a_study_that_is_not_repeated_when_it_is_resumed(server):
     Path("own.csv").write_text("y,dose\n0,-1\n1,1\n")
     Path("sites.yaml").write_text(EXPERIMENT % ("features: 1, classes: 2", "kind: linear, init: zeros"))

@@ -333,7 +333,6 @@ def test_a_declared_teacher_is_averaged_and_saved_as_in_a_plain_loop(home, runs,
     assert "teacher" not in runs[name].notes
 
 
-@pytest.mark.engine_only
 def test_a_declared_teacher_has_one_hash_with_two_workers_and_after_resuming(home, runs):
     code, output = call("resume", "plug.py", runs["short"].path, "--rounds", 4, cwd=home)
     assert code == 0, output
@@ -395,7 +394,6 @@ def test_the_checks_leave_correct_programs_alone(runs):
     assert "state" not in runs["OwnOption"].notes
 
 
-@pytest.mark.engine_only
 def test_a_run_of_an_earlier_worker_continues_with_a_note(home):
     call("run", "plug.py", *write_all(home, {"earlier": experiment("Undeclared", name="earlier")}), cwd=home)
     [path] = (home / "runs" / "earlier").glob("*/manifest.json")

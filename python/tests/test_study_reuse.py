@@ -28,7 +28,6 @@ class Scaled(starling.Algorithm):
 """
 
 
-@pytest.mark.engine_only
 def test_a_study_repeats_only_the_arm_whose_code_or_settings_changed(folder):
     built_in = {"rounds": 1, "model": {"kind": "linear"}}
     files = write_all(folder, {"fedavg": built_in, "scaled": {**built_in, "algorithm": {"name": "Scaled"}}})

@@ -236,7 +236,6 @@ def test_micro_batch_restores_evaluation_batches_of_64_and_leaves_training_alone
     assert runs["earlier"].hash == runs["Sized"].hash
 
 
-@pytest.mark.engine_only
 def test_a_run_of_an_earlier_worker_is_still_evaluated_in_batches_of_64(home, runs, tmp_path):
     stored = shutil.copytree(runs["Sized"].path, tmp_path / "run")
     manifest = json.loads((stored / "manifest.json").read_text())

@@ -28,7 +28,6 @@ def write_files(folder, files):
         (folder / name).write_text(text)
 
 
-@pytest.mark.engine_only
 def test_a_plug_in_of_a_package_runs_and_verifies_from_its_copy(folder):
     write_files(folder, {"project/__init__.py": "", "project/layers.py": LAYERS, "project/fl/plug.py": "from ..layers import network as Net\n"})
     run = run_all(folder, "project/fl/plug.py", {"a": {"parallelism": 2}})["a"]
@@ -39,7 +38,6 @@ def test_a_plug_in_of_a_package_runs_and_verifies_from_its_copy(folder):
     assert run.model()[1].weight.tolist() == run.parameters["1.weight"].tolist()
 
 
-@pytest.mark.engine_only
 def test_a_study_reuses_runs_until_a_module_outside_the_plug_ins_folder_changes(folder):
     plug_in = "import importlib\n\ndef Net():\n    return importlib.import_module('library.layers').network()\n"
     write_files(folder, {"library/layers.py": LAYERS, "scripts/plug.py": plug_in})
