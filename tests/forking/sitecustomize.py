@@ -9,7 +9,9 @@ import os
 import sys
 
 WORKER, CLIENT = "starling/start.py", "python/join.py"
-SCRIPT = "/".join(os.path.abspath(sys.argv[0]).split("/")[-2:]) if sys.argv[0].endswith(".py") else ""
+# The wrapper of python/tests/second_device_python.py runs the script that it is given.
+COMMAND = sys.argv[1:] if sys.argv[0].endswith("python-with-second-device") else sys.argv
+SCRIPT = "/".join(os.path.abspath(COMMAND[0]).split("/")[-2:]) if COMMAND[0].endswith(".py") else ""
 IDLE_SECONDS = 120
 # Variables that the interpreter and the libraries read only when they start.
 READ_AT_START = "PYTHON", "MALLOC_", "OMP_", "OPENBLAS_", "MKL_", "TORCH", "ATEN_", "CUDA_", "LD_"
@@ -22,7 +24,9 @@ def address(folder):
     import zlib
 
     variables = sorted(item for item in os.environ.items() if item[0].startswith(READ_AT_START) and item[0] != IGNORED)
-    identity = sys.executable, os.path.abspath(sys.argv[0]), variables, os.readlink("/proc/self/ns/user"), os.nice(0)
+    # Only the client uses the network.
+    namespaces = [os.readlink(f"/proc/self/ns/{kind}") for kind in (["user", "net"] if SCRIPT == CLIENT else ["user"])]
+    identity = sys.executable, os.path.abspath(sys.argv[0]), variables, namespaces, os.nice(0)
     return f"{folder}/{zlib.crc32(repr(identity).encode()):x}"
 
 
@@ -190,7 +194,7 @@ def shared_modules():
     with_optimisers = ["torch", "torch._dynamo"]
     if SCRIPT != WORKER:
         return with_optimisers if SCRIPT == CLIENT else []
-    with open(sys.argv[1], "rb") as file:
+    with open(COMMAND[1], "rb") as file:
         plug_in = file.read()
     # A starling.Client must work without PyTorch. Forks share the seed of string hashes, which is right only if the engine has fixed it.
     if (b"Client" in plug_in and b"torch" not in plug_in) or os.environ.get("PYTHONHASHSEED") != "0":

@@ -34,6 +34,10 @@ internal static partial class PageCommands
 
         """;
 
+    // Root needs no user namespace, and then shares the fork server of tests/forking with the other tests.
+    private static readonly Lazy<string[]> _namespaces = new(() =>
+        TestProcess.Run(new("unshare", ["--net", "true"])).Code == 0 ? ["--net"] : ["--map-root-user", "--net"]);
+
     /// <summary>The pages that have commands.</summary>
     public static IEnumerable<string> Pages => CodeBlock.Pages.Where(page => CodeBlock.In(page).Any(block => block.IsCommands));
 
@@ -56,13 +60,13 @@ internal static partial class PageCommands
         if (page is "README.md" or "docs/tutorial.md")
         {
             File.WriteAllText(Path.Combine(directory, "page.sh"), Script(page));
-            using var terminal = new PseudoTerminal(directory, $"PATH='{searchPath}' exec unshare --map-root-user --net bash page.sh");
+            using var terminal = new PseudoTerminal(directory, $"PATH='{searchPath}' exec unshare {string.Join(' ', _namespaces.Value)} bash page.sh");
             ScreenText.AssertFits(terminal.Finish());
             return;
         }
 
         var (code, output, errors) = ShippedTool.Start(
-            "unshare", directory, ["--map-root-user", "--net", "bash", "-c", Script(page)], ("PATH", searchPath));
+            "unshare", directory, [.. _namespaces.Value, "bash", "-c", Script(page)], ("PATH", searchPath));
 
         Assert.True(code == 0, $"{output}\n{errors}");
     }
