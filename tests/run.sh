@@ -167,6 +167,7 @@ add_jobs() {
     add_job "$project" run_dotnet "$project" "${selections[${suite:-all}]}"
   done
   if [[ $with_python == true && -z $filter ]]; then
+    export STARLING_TEST_RESIDENT=${STARLING_TEST_RESIDENT-$PWD/tests/Testing/bin/Release/net10.0/Starling.Testing.dll}
     add_pytest_jobs python 4 run_pytest "$(locate_main_python)"
     ! has_current_python || add_pytest_jobs python-oldest-pytorch 2 repeat_pytest
   fi

@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from resident_engine import ResidentEngine
 
 ROOT = Path(__file__).parents[2]
 sys.path.insert(0, str(ROOT / "python"))
@@ -30,6 +31,7 @@ IN_PYTHON = ["--set", "model.cpu_backend=python"]
 SEARCH_PATH = f"{ROOT}/python:{ROOT}/tests/forking"
 # With these variables, workers are the processes that the engine starts, and not forks of tests/forking. Signals and process trees need that.
 ORDINARY_WORKERS = {"STARLING_PYTHON": sys.executable, "STARLING_TEST_FORKS": ""}
+RESIDENT_ENGINE = ResidentEngine({**os.environ, "STARLING_PYTHON": sys.executable})
 
 
 def pytest_collection_modifyitems(items):
@@ -79,8 +81,11 @@ def folder(tmp_path, monkeypatch):
 
 def call(*arguments, cwd=None, python=sys.executable):
     """Runs a command line to its end: exit code, and what it wrote."""
-    line = [*shlex.split(os.environ["STARLING"]), *map(str, arguments)]
+    arguments = [str(argument) for argument in arguments]
     environment = {**os.environ, "STARLING_PYTHON": str(python)}
+    if RESIDENT_ENGINE.accepts(arguments, environment):
+        return RESIDENT_ENGINE.call(arguments, cwd)
+    line = [*shlex.split(os.environ["STARLING"]), *arguments]
     done = subprocess.run(
         line, cwd=cwd, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
     return done.returncode, done.stdout
