@@ -137,6 +137,9 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The other files that its workers have read. Null for a C# plug-in, and on a server.</summary>
     internal OpenedFiles? Opened { get; init; }
 
+    /// <summary>The versions of its workers' Python and PyTorch, and their instruction set. Null for a C# plug-in.</summary>
+    internal string? PythonSignature { get; init; }
+
     /// <summary>The tasks, clients and algorithms of a Python plug-in.</summary>
     internal IReadOnlyList<PlugInClass> Classes { get; init; } = [];
 

@@ -14,6 +14,9 @@ internal interface IPlugInWorkers : IDisposable
     /// <exception cref="InputException">The plug-in cannot be imported.</exception>
     Catalogue OpenCatalogue(CancellationToken cancellation);
 
+    /// <summary>Returns workers for the same code that share no process with these. The caller disposes of them.</summary>
+    IPlugInWorkers CreateSeparate();
+
     /// <summary>Ends all workers, each as soon as it is idle. Later calls start new ones.</summary>
     void RetireWorkers();
 

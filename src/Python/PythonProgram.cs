@@ -50,6 +50,7 @@ internal sealed class PythonProgram : IDisposable
             Workers = pool,
             Imported = pool.Imported,
             Opened = pool.Opened,
+            PythonSignature = Signature,
             Classes = _kinds.Classes,
             Shadowed = _kinds.Shadowed,
             ImportedAlgorithms = _kinds.ImportedAlgorithms,

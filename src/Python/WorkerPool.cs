@@ -77,6 +77,8 @@ internal sealed class WorkerPool : IPlugInWorkers
         return program.AddTo(Catalogue.BuiltIn) with { Program = program.Source };
     }
 
+    public IPlugInWorkers CreateSeparate() => new WorkerPool(Path, _origin, _code) { Loaders = Loaders };
+
     /// <summary>Waits for a worker that nobody else uses until the lease is disposed.</summary>
     /// <param name="model">The model that the work needs, if any. A worker that has it is preferred.</param>
     /// <param name="cancellation">The token of the experiment.</param>
@@ -164,19 +166,6 @@ internal sealed class WorkerPool : IPlugInWorkers
         }
     }
 
-    private void RecordFiles(JsonElement findings)
-    {
-        foreach (var finding in findings.EnumerateArray().Select(PythonDefinition.Texts))
-        {
-            if (finding is ["import", var name, var path, var content])
-                Imported.Add(path, new(name, Convert.FromBase64String(content)));
-            else if (finding is ["read", var read, var version, var phase])
-                Opened!.AddRead(read, version, isImporting: phase == "import");
-            else if (finding is ["wrote", var written])
-                Opened!.AddWritten(written);
-        }
-    }
-
     private PythonProcess StartWorker(int? gpu, bool isPortable = false)
     {
         lock (_lock)
@@ -186,7 +175,7 @@ internal sealed class WorkerPool : IPlugInWorkers
             var preamble = WorkerStart.CreatePreamble(_code, Imported, _origin, hasGpu: gpu is not null);
             var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin, isPortable), preamble), gpu)
             {
-                OnFindings = _origin == PlugInOrigin.Command ? RecordFiles : null,
+                OnFindings = _origin == PlugInOrigin.Command ? findings => FileFindings.Record(findings, Imported, Opened!) : null,
                 OnVectorsLost = experiment => VectorsLost?.Invoke(this, experiment),
                 OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),
             };

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Reflection;
+using Starling.Runs.Results;
 
 namespace Starling.Reports.Results;
 
@@ -21,6 +22,9 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
 
     /// <summary>The external clients that joined, or null.</summary>
     internal IReadOnlyList<ManifestSite>? Sites { get; init; }
+
+    /// <summary>What the silos have recorded, or null for a local run.</summary>
+    internal SiloInputs? Silos { get; init; }
 
     /// <summary>The commit of the server that accepted the experiment, or null for a local run.</summary>
     internal string? SubmittedCommit { get; init; }
@@ -146,7 +150,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
 
     private ProgramSource? Program => setup.Experiment.Catalogue.Program;
 
-    private IEnumerable<string> AllNotes => Notes.Concat(setup.Experiment.PlugInRun?.Notes ?? []);
+    private IEnumerable<string> AllNotes => [.. Silos?.Warnings ?? [], .. Notes, .. setup.Experiment.PlugInRun?.Notes ?? []];
 
     private static double Seconds(IReadOnlyList<RoundRecord> records) => records.Sum(r => r.WallSeconds + r.EvaluationSeconds);
 
@@ -194,7 +198,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         return new(program.Name, program.Sha256, setup.Runtime.Layout)
         {
             IsUnused = isUnused && earlier is null,
-            OpenedFiles = isUnused ? null : program.Opened?.CreateRecord(earlier?.OpenedFiles),
+            OpenedFiles = isUnused ? null : Silos?.OpenedFiles ?? program.Opened?.CreateRecord(earlier?.OpenedFiles),
         };
     }
 
