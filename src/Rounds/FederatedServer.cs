@@ -49,8 +49,9 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
     /// <param name="round">Round, 1-based.</param>
     /// <param name="replies">Of all participants, ascending by client.</param>
     /// <param name="sum">The sum over their uploads, or null where there is none; recycled.</param>
+    /// <param name="replacing">Called before the state is replaced. An exception until then leaves that of the round before.</param>
     /// <exception cref="DivergedException">The parameters are not finite; the state is that of the round before.</exception>
-    public RoundOutcome Close(int round, RoundReply[] replies, object? sum)
+    public RoundOutcome Close(int round, RoundReply[] replies, object? sum, Action? replacing = null)
     {
         var course = simulated?.CourseOf(round);
         if (sum is null && course is { Clients: [_, ..] asked })
@@ -63,6 +64,7 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
         var next = sum is null
             ? runtime.FinishEmpty(_state, round)
             : runtime.FinishInContext(_sent ?? _state, sum, CreateContext(round, replies));
+        replacing?.Invoke();
         if (!ReferenceEquals(next, _state))
             runtime.Server.Recycle(_state, by: next);
         _state = next;

@@ -29,7 +29,7 @@ internal sealed class RoundLoop
     public bool IsOver(IRoundLedger ledger) => ledger.Records.Count > 0 && _evaluation.IsLast(ledger.Records[^1]);
 
     /// <summary>Runs the remaining rounds.</summary>
-    /// <param name="ledger">Stores the rounds. On cancellation or divergence, it is saved before the exception is rethrown.</param>
+    /// <param name="ledger">Stores the rounds. If training a round fails or is cancelled, the earlier ones are saved if possible.</param>
     /// <param name="cancellation">Checked before each local step.</param>
     public void Run(IRoundLedger ledger, Action<RoundRecord> finished, CancellationToken cancellation)
     {
@@ -44,6 +44,13 @@ internal sealed class RoundLoop
             ledger.Record(record);
             finished(record);
         }
+    }
+
+    /// <summary>Trains round 1, without evaluating or recording it.</summary>
+    public RoundOutcome TrainFirstRound(CancellationToken cancellation)
+    {
+        using var core = _ownCores?.Enter();
+        return Rounds.Run(1, cancellation);
     }
 
     /// <summary>Runs an action between two rounds without counting it in their wall time.</summary>
@@ -70,12 +77,29 @@ internal sealed class RoundLoop
             ledger.Interrupted(Rounds);
             throw;
         }
+        catch (Exception) when (ledger.HasUnsavedRounds)
+        {
+            TrySave(ledger);
+            throw;
+        }
 
         var (record, details) = _evaluation.Record(round, outcome, Rounds.Models);
         ledger.Commit(Timed(record), details, outcome, Rounds, _evaluation.IsLast(record));
         record = Timed(record);
         _lap = _clock.Elapsed;
         return record;
+    }
+
+    private void TrySave(IRoundLedger ledger)
+    {
+        try
+        {
+            ledger.Interrupted(Rounds);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or StarlingException or OutOfMemoryException)
+        {
+            // The user needs the original error, and the previous checkpoint is still there.
+        }
     }
 
     // With the time since the round before, up to now.

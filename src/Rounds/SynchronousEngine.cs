@@ -2,7 +2,7 @@ namespace Starling.Rounds;
 
 /// <summary>
 /// Rounds that wait for all their participants: select, broadcast, execute, update the server, commit. Decentralised rounds skip the
-/// server's steps. A round that fails leaves no trace.
+/// server's steps. A round that fails before the server's state is replaced leaves no trace.
 /// </summary>
 internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecutor executor) : RoundEngine(setup, workers, executor)
 {
@@ -31,12 +31,15 @@ internal sealed class SynchronousEngine(RunSetup setup, Workers workers, IExecut
         var modelBytes = broadcast?.Dense.Length ?? 0;
         var work = await _executor.Execute(new(round, clients) { Broadcast = broadcast, Plan = plan }, cancellation);
 
-        var outcome = Server?.Close(round, work.Replies, work.Sum) ?? RoundOutcome.Of(work.Replies);
+        var outcome = Server?.Close(round, work.Replies, work.Sum, () => IsConsistent = false) ?? RoundOutcome.Of(work.Replies);
+        IsConsistent = false;
         _executor.Commit();
 
         outcome = work.Dropouts?.AddTo(outcome) ?? outcome;
         outcome = outcome with { Dropped = work.Dropped, Timing = plan?.EndTime is { } end ? RoundTiming.At(end) : null };
-        return CompleteRound(round, outcome with { BroadcastBytes = modelBytes });
+        outcome = CompleteRound(round, outcome with { BroadcastBytes = modelBytes });
+        IsConsistent = true;
+        return outcome;
     }
 
     public override void Save(CheckpointWriter to)
