@@ -80,14 +80,15 @@ except FileNotFoundError:
 """
 
 
-def test_only_a_bounded_number_of_the_users_small_files_is_reported(folder):
+def test_only_a_bounded_number_of_the_users_files_is_reported(folder):
     (folder / "own").mkdir()
     (folder / "script.py").write_text(OPENING)
     findings = json.loads(subprocess.check_output([sys.executable, "script.py"], env={**os.environ, "PYTHONPATH": SEARCH_PATH}))
 
     names = ["<plug-in>/beside.txt", *(f"sample-{number}" for number in range(64)), "settings.txt"]
     expected = [["read", name, hashlib.sha256(b"1").hexdigest(), "import"] for name in names]
-    assert findings == [*expected, ["wrote", "log.txt"], ["read", "override.txt", "missing", "import"]]
+    large = ["read_large", "large.bin", str(folder / "large.bin"), str((folder / "large.bin").stat().st_mtime_ns), "import"]
+    assert findings == [large, *expected, ["has_written"], ["wrote", "log.txt"], ["read", "override.txt", "missing", "import"]]
 
 
 @pytest.fixture

@@ -1,25 +1,61 @@
 namespace Starling.Experiments;
 
 /// <summary>
-/// The hashes of the small files that a Python plug-in has read during a command. They count for all of its runs, because a worker may
+/// The hashes of the files that a Python plug-in has read during a command. They count for all of its runs, because a worker may
 /// cache what it read for another run. Thread-safe.
 /// </summary>
 /// <param name="plugInFolder">The directory of the plug-in's file.</param>
 internal sealed class OpenedFiles(string plugInFolder)
 {
-    // opened_files.py has the first two words too.
-    private const string PlugInPrefix = "<plug-in>/";
-    private const string Missing = "missing";
-    private const string Mixed = "mixed";
+    /// <summary>Begins the name of a file below the plug-in's directory. opened_files.py has the same word.</summary>
+    public const string PlugInPrefix = "<plug-in>/";
+
+    /// <summary>The version of a file that does not exist. opened_files.py has the same word.</summary>
+    public const string Missing = "missing";
+
+    /// <summary>The version of a file that was read with different contents.</summary>
+    public const string Mixed = "mixed";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, string> _versions = [];
     private readonly HashSet<string> _read = [];
     private readonly HashSet<string> _readOnImport = [];
+    private readonly HashSet<string> _large = [];
     private readonly HashSet<string> _written = [];
+
+    /// <summary>Whether the user's code has written a file, including one that is not listed by name.</summary>
+    public bool HasWritten { get; set; }
+
+    /// <summary>Returns the path of a recorded name.</summary>
+    public static string Locate(string name, string plugInFolder) =>
+        name.StartsWith(PlugInPrefix, StringComparison.Ordinal) ? Path.Combine(plugInFolder, ShortenName(name)) : name;
+
+    /// <summary>Names a full path relative to the plug-in's directory or the working directory, if it is below one of them.</summary>
+    public static string ChooseName(string path, string plugInFolder)
+    {
+        foreach (var (folder, prefix) in new[] { (plugInFolder, PlugInPrefix), (Environment.CurrentDirectory, "") })
+        {
+            if (path.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+                return prefix + path[(folder.Length + 1)..].Replace(Path.DirectorySeparatorChar, '/');
+        }
+
+        return path;
+    }
 
     /// <summary>Returns a file's name for messages.</summary>
     public static string ShortenName(string name) => name.Replace(PlugInPrefix, "", StringComparison.Ordinal);
+
+    /// <summary>Records a file that is too large for every worker to hash it.</summary>
+    /// <param name="modified">Its modification time when the worker opened it, in nanoseconds since 1970.</param>
+    public void AddLarge(string name, string path, long modified, bool isImporting)
+    {
+        var version = ReadVersion(path);
+        var opened = DateTime.UnixEpoch.AddTicks(modified / TimeSpan.NanosecondsPerTick);
+        var isReplaced = version != Missing && FileHashes.Describe(path).LastWriteTimeUtc != opened;
+        lock (_lock)
+            _large.Add(name);
+        AddRead(name, isReplaced ? Mixed : version, isImporting);
+    }
 
     /// <summary>Records what a worker has read.</summary>
     public void AddRead(string name, string version, bool isImporting)
@@ -56,14 +92,21 @@ internal sealed class OpenedFiles(string plugInFolder)
         return record;
     }
 
-    /// <summary>Lists the files that differ from a run's record, and those that the import reads now but did not read then.</summary>
-    public IReadOnlyList<string> ListChanged(IReadOnlyDictionary<string, string> record)
+    /// <summary>Lists the files that the import reads, and that the user's code does not write.</summary>
+    public IReadOnlyList<string> ListReadOnImport(bool includesLarge)
+    {
+        lock (_lock)
+            return [.. _readOnImport.Except(_written).Except(includesLarge ? [] : _large).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Returns the version that a worker has read, or else the one that it would read now.</summary>
+    public string FindVersion(string name)
     {
         lock (_lock)
         {
-            var edited = record.Keys.Where(name => record[name] == Mixed || record[name] != FindVersion(name));
-            var added = _readOnImport.Except(_written).Except(record.Keys);
-            return [.. edited.Concat(added).Select(ShortenName)];
+            if (!_versions.TryGetValue(name, out var version))
+                _versions[name] = version = ReadVersion(Locate(name, plugInFolder));
+            return version;
         }
     }
 
@@ -77,21 +120,11 @@ internal sealed class OpenedFiles(string plugInFolder)
             versions[name] = Mixed;
     }
 
-    // No worker has yet reported a file that is first read in training.
-    private string FindVersion(string name)
+    private static string ReadVersion(string path)
     {
-        if (!_versions.TryGetValue(name, out var version))
-            _versions[name] = version = ReadVersion(name);
-        return version;
-    }
-
-    private string ReadVersion(string name)
-    {
-        var path = name.StartsWith(PlugInPrefix, StringComparison.Ordinal) ? Path.Combine(plugInFolder, ShortenName(name)) : name;
         try
         {
-            using var file = SharedFile.OpenRead(path);
-            return Convert.ToHexStringLower(SHA256.HashData(file));
+            return File.Exists(path) ? FileHashes.ComputeOrSample(path) : Missing;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 
 namespace Starling.Python;
@@ -19,8 +20,17 @@ internal static class FileFindings
                 case ["read", var name, var version, var phase]:
                     opened.AddRead(name, version, isImporting: phase == "import");
                     break;
+                case ["read_large", var name, var path, var modified, var phase]:
+                    opened.AddLarge(name, path, long.Parse(modified, CultureInfo.InvariantCulture), isImporting: phase == "import");
+                    break;
                 case ["wrote", var name]:
                     opened.AddWritten(name);
+                    break;
+                case ["has_written"]:
+                    opened.HasWritten = true;
+                    break;
+                case ["search_path", .. var folders]:
+                    imported?.SearchPath = folders;
                     break;
                 default:
                     break;

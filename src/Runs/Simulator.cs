@@ -34,10 +34,11 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     {
         var setup = Load(experiment, target);
         share?.RecordSize(setup);
-        var same = known.Find(setup);
+        var check = new ReuseCheck(setup);
+        var same = known.Find(check);
         if (same is { HasEnded: true })
             return same.Folder.Path;
-        var earlier = same ?? known.FindExtensible(setup);
+        var earlier = same ?? known.FindExtensible(check);
         if (earlier is not null)
         {
             var catalogue = PlugInSetup.CatalogueOf(earlier.Folder, experiment.Catalogue);
@@ -69,7 +70,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     {
         var folder = new RunFolder(Path.GetFullPath(directory));
         var program = RunProgram.Require(folder, "resume", catalogue);
-        var experiment = ExperimentOf(folder, catalogue);
+        var experiment = RunProgram.LoadExperiment(folder, catalogue);
         RequireGraph(folder, experiment);
         var manifest = RunFolder.Lacks(folder.Manifest) ? null : Manifest.Read(folder.Manifest);
         var privacy = manifest?.Privacy;
@@ -101,7 +102,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
                     + $"resume with the original plug-in: `starling resume {Path.Combine(folder.Inputs, program.Name)} {folder.Path}`.");
         }
 
-        return Continue(setup, folder, observer, cancellation, isLonger: rounds is not null);
+        return Continue(setup, folder, observer, cancellation, isLonger: rounds is not null, recordsEdits: true);
     }
 
     /// <summary>Repeats a stored run in memory and compares every round with the recorded one.</summary>
@@ -112,43 +113,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     /// <exception cref="InputException">The directory does not contain a completed run.</exception>
     public static VerificationResult Verify(
         string directory, CancellationToken cancellation, ComputeTarget? target = null, Catalogue? catalogue = null) =>
-        VerifyComplete(directory, target, catalogue, share: null, cancellation);
-
-    /// <summary>Like <see cref="Verify"/>, for a run that may share the cores and the memory with others.</summary>
-    internal static VerificationResult VerifyComplete(
-        string directory, ComputeTarget? target, Catalogue? catalogue, RunBudget.Share? share, CancellationToken cancellation)
-    {
-        var folder = new RunFolder(Path.GetFullPath(directory));
-        RunProgram.Require(folder, "verify", catalogue);
-        var manifest = Manifest.ReadComplete(folder);
-        var recorded = MetricsCsv.Read(folder.Metrics);
-        var setup = Load(ExperimentOf(folder, catalogue), target);
-        var loop = new RoundLoop(share?.Admit(setup) ?? setup, share);
-        var ledger = new VerificationLedger(setup, recorded);
-        loop.Run(ledger, _ => { }, cancellation);
-        return ledger.Compare(manifest, ModelFiles.Hash(loop.Rounds.Models));
-    }
-
-    /// <summary>Repeats a run that is recorded as diverged. It agrees if it diverges after the same rounds.</summary>
-    internal static VerificationResult VerifyDiverged(
-        string directory, Catalogue? catalogue, RunBudget.Share share, CancellationToken cancellation)
-    {
-        var folder = new RunFolder(Path.GetFullPath(directory));
-        RunProgram.Require(folder, "verify", catalogue);
-        var (manifest, setup) = (Manifest.Read(folder.Manifest), Load(ExperimentOf(folder, catalogue)));
-        var ledger = new VerificationLedger(setup, MetricsCsv.Read(folder.Metrics));
-        try
-        {
-            new RoundLoop(share.Admit(setup), share).Run(ledger, _ => { }, cancellation);
-            return ledger.Compare(manifest, finalHash: "") with { Agrees = false, FirstDifference = null };
-        }
-        catch (DivergedException)
-        {
-            // Other kernels round differently, and a diverging run amplifies that beyond any tolerance.
-            var result = ledger.Compare(manifest, finalHash: "");
-            return result with { Agrees = !result.SameKernels || result.FirstDifference is null };
-        }
-    }
+        new RunRepetition(directory, "verify", catalogue, target).VerifyComplete(share: null, cancellation);
 
     /// <summary>Prepares an experiment to run in this process, without writing any files.</summary>
     /// <param name="experiment">The experiment.</param>
@@ -171,10 +136,6 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
         return folder;
     }
 
-    private static Experiment ExperimentOf(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
-        ? GpuRoutes.RestoreBackend(ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue)), folder)
-        : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
-
     // A verification may translate the module again, because it compares every round. A resumed run would not notice a difference.
     private static void RequireGraph(RunFolder folder, Experiment experiment)
     {
@@ -185,7 +146,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
 
     private static RunResult Continue(
         RunSetup setup, RunFolder folder, IRunObserver observer, CancellationToken cancellation, bool isLonger = false,
-        RunBudget.Share? share = null)
+        RunBudget.Share? share = null, bool recordsEdits = false)
     {
         using var claim = new RunLock(folder);
         var loop = new RoundLoop(setup, share);
@@ -203,8 +164,14 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
 
         if (isLonger && loop.IsOver(ledger))
             throw NothingLeft(folder, setup.Experiment, ledger.Records[^1].Round);
+        if (loop.IsOver(ledger))
+            files.Inputs.Freeze();
+        else if (recordsEdits && files.Inputs.RecordEdits(ledger.Records.Count + 1) is { } note)
+            setup = setup with { InputNotes = [note] };
         if (isLonger)
             files.GoOn(ledger.Records);
+        else if (recordsEdits && !loop.IsOver(ledger))
+            files.Stopped("running", ledger.Records);
         ledger.Open();
         using var exports = new RunExports(folder);
         var interim = new Throttle();
@@ -229,6 +196,11 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             new RunFiles(folder, setup) { Notes = [failure.Message] }.Stopped("diverged", ledger.Records);
             throw;
         }
+        catch (Exception) when (!loop.IsOver(ledger))
+        {
+            TryRecordInterruption(files, ledger.Records);
+            throw;
+        }
 
         void Finished(RoundRecord record)
         {
@@ -239,6 +211,18 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             }
 
             observer.RoundFinished(record);
+        }
+    }
+
+    private static void TryRecordInterruption(RunFiles files, IReadOnlyList<RoundRecord> records)
+    {
+        try
+        {
+            files.Stopped("interrupted", records);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or StarlingException)
+        {
+            // The user needs the original error, and a run that is still marked as running can be resumed too.
         }
     }
 

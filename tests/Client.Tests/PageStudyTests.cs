@@ -51,6 +51,30 @@ public sealed class PageStudyTests : IDisposable
     }
 
     [BrowserFact]
+    public async Task RunsOfAnUndoneEdit_HaveTheirOwnRow_WhichIsMarked()
+    {
+        var file = _folder.Write("table.yaml", """
+            rounds: 2
+            data: { source: csv, path: data.csv, clients: 2 }
+            model: { kind: linear }
+            local: { steps: 1, batch_size: 4, learning_rate: 0.1 }
+            algorithm: { name: fedavg }
+            """);
+        foreach (var period in (int[])[2, 3, 2])
+        {
+            _folder.Write("data.csv", "x,label\n" + string.Concat(Enumerable.Range(0, 40).Select(i => $"{i % period},{i % 2}\n")));
+            Assert.Equal(0, (await Captured.RunAsync("run", file, "--seeds", "2", "--out", _folder["study"])).Code);
+        }
+
+        await using var server = await PageServer.StartAsync(_folder["study"], 0);
+        await using var browser = await Browser.OpenAsync(server.Url);
+        await browser.WaitAsync(HasFigure);
+
+        Assert.Equal(["fedavg", "replaced · fedavg"], await ReadAsync(browser, "#runs label small"));
+        Assert.Empty(browser.Errors);
+    }
+
+    [BrowserFact]
     public async Task ADamagedStudyFile_IsNamed_AndItsRunsAreStillShown()
     {
         await RunStudyAsync();

@@ -98,7 +98,7 @@ def main(path: str, files: Dict[str, bytes], torch_fault: str, has_gpu: bool) ->
     except (Exception, SystemExit) as failure:
         connection.reject((isinstance(failure, (ImportError, OSError)) and lacks_torch) or program.explain(failure))
         return
-    opened.is_importing = False
+    opened.end_import()
     if lacks_torch and not program.has_clients():
         connection.reject(lacks_torch)
         return

@@ -24,7 +24,8 @@ class _Finder(importlib.abc.MetaPathFinder):
         self._name, self._configure = name, configure
 
     def find_spec(self, fullname: str, path: Any, target: Optional[ModuleType] = None) -> Optional[ModuleSpec]:
-        others = [finder for finder in sys.meta_path if finder is not self] if fullname == self._name else []
+        # Two hooks for one module would otherwise ask each other without end.
+        others = sys.meta_path[sys.meta_path.index(self) + 1:] if fullname == self._name else []
         spec = next(filter(None, (finder.find_spec(fullname, path, target) for finder in others)), None)
         if spec is not None and spec.loader is not None:
             execute, state = spec.loader.exec_module, seeds.State()

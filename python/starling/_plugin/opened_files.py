@@ -1,20 +1,23 @@
-"""Reports the hashes of the small files that the user's code reads, so that a study notices an edited settings file."""
+"""Reports the files that the user's code reads and writes, so that a study notices edited settings, data or weights."""
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import os
 import sys
 from collections import Counter
 from contextlib import suppress
 from pathlib import Path
-from types import FrameType
+from types import FrameType, ModuleType
 from typing import Any, Dict, Optional, Set, Tuple
 
 from .._protocol import notes
 from .._reflection.user_code import is_user_file
+from .import_hooks import when_imported
 
 MAX_BYTES = 4 << 20
+"""The engine hashes larger files, once for all workers."""
 MAX_FILES = 256
 MAX_FILES_PER_LINE = 64
 """A loop over a directory of samples must leave room for the settings that are read after it."""
@@ -36,11 +39,12 @@ class OpenedFiles:
     """Create it before the plug-in is imported. `home` is the directory of the plug-in's file."""
 
     def __init__(self, home: Path) -> None:
-        self.is_importing = True
+        self._is_importing = True
         self._home = home
         self._working = Path.cwd()
         self._stamps: Dict[str, Any] = {}
         self._written: Set[Path] = set()
+        self._has_written = False
         self._counts: Counter[Line] = Counter()
         # A project may itself be in a system directory, such as /dev/shm.
         system = {Path(os.path.expanduser(folder)) for folder in _SYSTEM_FOLDERS}
@@ -50,25 +54,58 @@ class OpenedFiles:
         """Watch this process until it ends."""
         # Python calls this for every audit event, including each id(), so it must return quickly.
         def audit(event: str, arguments: Tuple[Any, ...]) -> None:
-            if event in _EVENTS and (line := _find_user_line(sys._getframe().f_back)):
-                # The user's own call reports what is wrong with a path.
-                with suppress(OSError, ValueError):
-                    self._handle_event(event, arguments, line)
+            if event in _EVENTS:
+                given = arguments[1] if event == "os.rename" else arguments[0]
+                is_writing = event == "os.rename" or (event == "open" and bool(arguments[2] & _WRITING))
+                self._handle_event(event, given, is_writing, sys._getframe().f_back)
 
         sys.addaudithook(audit)
+        when_imported("torch", self._watch_torch)
+        when_imported("safetensors", lambda module: self._watch_saving(module, "serialize_file", "filename"))
 
-    def _handle_event(self, event: str, arguments: Tuple[Any, ...], line: Line) -> None:
-        given = arguments[1] if event == "os.rename" else arguments[0]
-        if isinstance(given, int):
+    def end_import(self) -> None:
+        """Call it when the plug-in has been imported. The engine then knows where a later import would look."""
+        self._is_importing = False
+        notes.report("search_path", *(_make_printable(os.path.abspath(folder)) for folder in sys.path))
+
+    def _watch_torch(self, torch: ModuleType) -> None:
+        self._watch_saving(torch, "save", "f")
+        self._watch_saving(torch.jit, "save", "f")
+
+    # These functions open their second argument in native code, which raises no audit event.
+    def _watch_saving(self, module: ModuleType, name: str, argument: str) -> None:
+        if (save := getattr(module, name, None)) is None:
             return
-        path = Path(os.fsdecode(given))
+
+        @functools.wraps(save)
+        def watched_save(*arguments: Any, **keywords: Any) -> Any:
+            given = arguments[1] if len(arguments) > 1 else keywords.get(argument)
+            self._handle_event("open", given, True, sys._getframe().f_back)
+            return save(*arguments, **keywords)
+
+        # Pickle looks a function up in the module that defines it.
+        for owner in (module, sys.modules.get(save.__module__, module)):
+            setattr(owner, name, watched_save)
+
+    def _handle_event(self, event: str, given: Any, is_writing: bool, caller: Optional[FrameType]) -> None:
+        if not isinstance(given, (str, bytes, os.PathLike)):
+            return
+        # The files of samples are too many to list, but a repetition of the round would overwrite them too.
+        is_first_write = is_writing and not self._has_written
+        line = _find_user_line(caller, skips_samples=not is_first_write)
+        if line is not None:
+            # The user's own call reports what is wrong with a path.
+            with suppress(OSError, ValueError):
+                self._handle_path(event, Path(os.fsdecode(given)), is_writing, line)
+
+    def _handle_path(self, event: str, path: Path, is_writing: bool, line: Line) -> None:
         file = _make_absolute(path)
         if file in self._written or self._is_ignored(file):
             return
         name = self._choose_name(file, path.is_absolute())
         if event == "tempfile.mkdtemp":
             self._ignored_folders.add(file)
-        elif event == "os.rename" or arguments[2] & _WRITING:
+        elif is_writing:
             self._report_write(file, name)
         elif name in self._stamps or (len(self._stamps) < MAX_FILES and self._counts[line] < MAX_FILES_PER_LINE):
             self._report_read(file, name, line)
@@ -88,6 +125,9 @@ class OpenedFiles:
         return file.as_posix()
 
     def _report_write(self, file: Path, name: str) -> None:
+        if not self._has_written:
+            self._has_written = True
+            notes.report("has_written")
         if len(self._written) < MAX_FILES or name in self._stamps:
             self._written.add(file)
             notes.report("wrote", _make_printable(name))
@@ -96,7 +136,7 @@ class OpenedFiles:
         stamp = None
         if file.exists():
             status = file.stat()
-            if not file.is_file() or status.st_size > MAX_BYTES:
+            if not file.is_file():
                 return
             stamp = status.st_mtime_ns, status.st_size
         if name not in self._stamps:
@@ -104,8 +144,12 @@ class OpenedFiles:
         elif self._stamps[name] == stamp:
             return
         self._stamps[name] = stamp
-        version = _MISSING if stamp is None else hashlib.sha256(file.read_bytes()).hexdigest()
-        notes.report("read", _make_printable(name), version, "import" if self.is_importing else "call")
+        phase = "import" if self._is_importing else "call"
+        if stamp is not None and stamp[1] > MAX_BYTES:
+            notes.report("read_large", _make_printable(name), _make_printable(str(file)), str(stamp[0]), phase)
+        else:
+            version = _MISSING if stamp is None else hashlib.sha256(file.read_bytes()).hexdigest()
+            notes.report("read", _make_printable(name), version, phase)
 
 
 # After a symbolic link, ".." is the parent of the link's target.
@@ -118,14 +162,14 @@ def _make_printable(name: str) -> str:
     return name.encode(errors="replace").decode()
 
 
-def _find_user_line(frame: Optional[FrameType]) -> Optional[Line]:
-    """Return the user's line that opens a file. It is None for a sample, and for what an import, a traceback or the worker opens."""
+def _find_user_line(frame: Optional[FrameType], skips_samples: bool) -> Optional[Line]:
+    """Return the user's line that opens a file. It is None for what an import, a traceback or the worker opens."""
     line = None
     while frame is not None:
         file = frame.f_code.co_filename
         if file.startswith(_WORKER_CODE) or file == "<frozen importlib._bootstrap>" or file.endswith("linecache.py"):
             break
-        if frame.f_code.co_name in _SAMPLE_METHODS and _is_called_by_worker(frame):
+        if skips_samples and frame.f_code.co_name in _SAMPLE_METHODS and _is_called_by_worker(frame):
             return None
         if line is None and is_user_file(file):
             line = file, frame.f_lineno

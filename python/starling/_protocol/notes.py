@@ -18,7 +18,7 @@ def reject(text: str) -> None:
 
 
 def report(kind: str, *values: str) -> None:
-    """Queue a finding of one of the kinds that RunFindings.cs and WorkerPool.cs read."""
+    """Queue a finding of one of the kinds that RunFindings.cs and FileFindings.cs read."""
     _pending.append([kind, *values])
 
 

@@ -34,7 +34,7 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
             catch (InputException e)
             {
                 faults.AddRange(e.Faults);
-                if (NamesUnknown(e) && catalogue.Program is null && ProgramOf(path) is { } program)
+                if (RunProgram.NamesUnknownKind(e) && catalogue.Program is null && ProgramOf(path) is { } program)
                 {
                     var name = System.IO.Path.GetFileName(program);
                     faults.Add($"{path}: if the unknown name is defined in {name}, run `starling {command} {program} {path}`.");
@@ -115,13 +115,10 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
     private InputException FoundByServer(InputException failure)
     {
         var named = ExperimentPlaces.Name(failure, Path, Sets);
-        return NamesUnknown(failure) && Experiment.Catalogue.Program is { } program
+        return RunProgram.NamesUnknownKind(failure) && Experiment.Catalogue.Program is { } program
             ? new([.. named.Faults, $"{Path}: the server also needs the plug-in; start it with `starling serve {program.Name}`."])
             : named;
     }
-
-    private static bool NamesUnknown(InputException failure) =>
-        failure.Faults.Any(fault => fault.Contains("' is unknown; allowed: ", StringComparison.Ordinal));
 
     // `starling new algorithm` writes them side by side; a run keeps its program in inputs.
     private static string? ProgramOf(string path)

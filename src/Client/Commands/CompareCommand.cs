@@ -62,6 +62,16 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
     private async Task ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var directories = parsed.GetValue(_directories)!;
+        await CompareAsync(parsed, directories, cancellation);
+        foreach (var folder in directories.Select(Path.GetFullPath))
+        {
+            foreach (var warning in StudyFile.Read(folder) is { } study ? InputWarnings.Collect(folder, study.ReadArms(folder)) : [])
+                await terminal.Error.WriteLineAsync($"warning: {warning}");
+        }
+    }
+
+    private async Task CompareAsync(ParseResult parsed, string[] directories, CancellationToken cancellation)
+    {
         var study = directories is [var only] ? StudyFile.Read(only) : null;
         var options = new ComparisonOptions
         {

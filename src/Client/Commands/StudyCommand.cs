@@ -32,15 +32,17 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         var showsProgress = !displays.IsQuiet(parsed) && !displays.IsJson(parsed);
         Study study;
         StudyForecast forecast;
+        StoredRunFindings findings;
         using (showsProgress && terminal.IsInteractive ? new StatusArea(terminal, _ => ["Checking the runs…"]) : null)
         {
             study = await Task.Run(() => Plan(loader.Load(cancellation)), cancellation);
             forecast = await Task.Run(() => study.Forecast(cancellation), cancellation);
+            findings = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
         }
 
-        foreach (var note in validator.Notes)
+        foreach (var note in validator.Notes.Concat(findings.Notes))
             terminal.Error.WriteLine($"note: {note}");
-        foreach (var warning in study.Warnings)
+        foreach (var warning in study.Warnings.Concat(findings.Warnings))
             Warn(warning);
         if (request.Launcher is { } launcher && displays.IsJson(parsed))
             study.RoundFinished = new LauncherEvents(terminal, study, launcher.ReportsRounds).ReportRound;

@@ -21,7 +21,11 @@ internal static class VerifyCommand
                 return Verify(StudyVerification.Run(path, parsed.GetValue(runs), catalogue, cancellation), terminal);
             if (parsed.GetValue(runs) is not null)
                 throw new InputException($"--runs: {path} is a single run, not a study; remove the option.");
-            var result = Simulator.Verify(path, cancellation, catalogue: catalogue);
+            var repetition = new RunRepetition(path, "verify", catalogue)
+            {
+                ReportChange = note => terminal.Error.WriteLine($"note: {note}"),
+            };
+            var result = repetition.VerifyComplete(share: null, cancellation);
             foreach (var note in result.Notes)
                 terminal.Error.WriteLine(note);
             terminal.Out.WriteLine(Describe(result));

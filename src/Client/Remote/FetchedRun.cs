@@ -84,8 +84,9 @@ internal static class FetchedRun
         }
     }
 
-    // The server is not trusted: no name that it sends may lead out of the folder.
-    private static string FileName(string name) =>
+    /// <summary>Checks a name that the server has sent, which must not lead out of the folder.</summary>
+    /// <exception cref="StarlingException">It is not a plain file name.</exception>
+    public static string FileName(string name) =>
         name is not ("" or "." or "..") && name.AsSpan().IndexOfAny("/\\:\0") < 0
             ? name
             : throw new StarlingException(

@@ -11,22 +11,20 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     private readonly HashSet<string> _reported = [];
     private int _number;
 
-    /// <summary>What is sent of an experiment; until this object is disposed.</summary>
+    /// <summary>Turns an experiment into a submission, whose files exist until this object is disposed.</summary>
     /// <exception cref="InputException">The model cannot be made.</exception>
     public async Task<ResolvedFile> Resolve(Experiment experiment, CancellationToken cancellation)
     {
         var adapted = await SubmittedModule.AdaptAsync(experiment, server, cancellation);
         if (adapted.KeepsPython && !experiment.KeepsPython)
             Report($"{experiment.Model.Kind} runs in Python, because {server.Address} runs an earlier version.");
-        experiment = adapted;
-        if (await Task.Run(() => SubmittedModule.Translate(experiment, Report), cancellation) is { } translated)
-            return translated;
-        experiment = experiment with { KeepsPython = true };
-        if (!ModelForServer.MayBeUnknown(experiment) || (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation)))
-            return await Task.Run(() => SubmittedModule.Resolve(experiment, model: null), cancellation);
-        var folder = Path.Combine(_folder.FullName, $"{_number++}");
-        return new(await Task.Run(() => ModelForServer.Write(experiment, folder), cancellation));
+        var model = await Task.Run(() => SubmittedModule.Translate(adapted, Report), cancellation);
+        return await CreateSubmission(await Task.Run(() => InputAlignment.ForServer(adapted), cancellation), model, cancellation);
     }
+
+    /// <summary>The same for an experiment that was adapted to the server and loaded, without reading or translating anything again.</summary>
+    public Task<ResolvedFile> Resolve(RunSetup setup, CancellationToken cancellation) =>
+        CreateSubmission(setup.Requested! with { Data = setup.AlignedData! }, setup.Architecture, cancellation);
 
     /// <summary>The same for several.</summary>
     public async Task<IReadOnlyList<ResolvedFile>> Resolve(IEnumerable<Experiment> experiments, CancellationToken cancellation)
@@ -38,6 +36,18 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    // The experiment already has the keys that its pretrained model sets, because a server never adds them.
+    private async Task<ResolvedFile> CreateSubmission(Experiment experiment, Architecture? model, CancellationToken cancellation)
+    {
+        if (model?.Graph is { } graph)
+            return new(experiment with { Model = experiment.Model with { Options = model.Module!.Options } }, graph);
+        experiment = experiment with { KeepsPython = true };
+        if (!ModelForServer.MayBeUnknown(experiment) || (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation)))
+            return new(experiment);
+        var folder = Path.Combine(_folder.FullName, $"{_number++}");
+        return new(await Task.Run(() => ModelForServer.Write(experiment, folder), cancellation));
+    }
 
     private void Report(string note)
     {

@@ -8,26 +8,29 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
 {
     // Two equal runs of a study share a record, but each must fetch its own experiment. This set is also the lock of the records.
     private readonly HashSet<string> _followed = [];
+    private readonly ReceivedRunWarnings _warnings = new();
     private volatile bool _hasAnswered;
 
     public RunNeed Assess(Experiment experiment, KnownRuns known, CancellationToken cancellation)
     {
-        var setup = ExperimentSetup.Load(SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult());
-        if (FindEnded(setup, known) is { } ended)
-            return RunNeed.Keep(ended);
+        var check = new ReuseCheck(Load(experiment, cancellation));
+        if (FindEnded(check, known) is { } ended)
+            return new(RunAction.Keep, ended) { Note = check.Note };
+        if (new SubmittedRuns(check).ListReasons() is [_, ..] reasons)
+            return new(RunAction.Train) { Reasons = reasons };
 
         // A server does not continue a run that was interrupted on this machine.
-        return known.Find(setup) is null ? known.ExplainTraining(setup) : new(RunAction.Train);
+        return known.Find(check) is null ? known.ExplainTraining(check) : new(RunAction.Train);
     }
 
     /// <inheritdoc/>
     /// <exception cref="StarlingException">It did not come to its end; the reason is on the terminal.</exception>
     public string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
     {
-        experiment = SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult();
-        var setup = ExperimentSetup.Load(experiment);
-        if (FindEnded(setup, known) is { } ended)
-            return ended;
+        var setup = Load(experiment, cancellation);
+        var check = new ReuseCheck(setup);
+        if (FindEnded(check, known) is { } ended)
+            return ended.Folder.Path;
         if (NeedsEarlierRules(setup))
         {
             terminal.Error.WriteLine(
@@ -37,45 +40,42 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
         }
 
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
-        var record = new RemoteRunRecord(experiment.Output.Directory, setup);
-        if (setup.HasExternalClients)
-            return RunWithSitesAsync(experiment, setup, record, observer, cancellation).GetAwaiter().GetResult();
-        var file = SubmittedModule.Resolve(experiment, setup.Architecture);
-        var display = new Rounds(observer, terminal, experiment);
-        var directory = RunAsync(experiment, file, record, display, cancellation).GetAwaiter().GetResult();
-        lock (_followed)
-            record.Delete();
-        return directory;
-    }
-
-    private static string? FindEnded(RunSetup setup, KnownRuns known)
-    {
-        if ((known.FindComplete(setup) ?? known.Find(setup)) is { HasEnded: true } run)
-            return run.Folder.Path;
-        var output = setup.Experiment.Output.Directory;
-        if (!setup.HasExternalClients || new RemoteRunRecord(output, setup).ReadId() is not { } id)
-            return null;
-        var fetched = Path.Combine(output, setup.Experiment.Name, id);
-        return Directory.Exists(fetched) ? fetched : null;
-    }
-
-    // The record is kept, because the run has another hash than here if the server lacks the model's code or this machine's data.
-    private async Task<string> RunWithSitesAsync(
-        Experiment experiment, RunSetup setup, RemoteRunRecord record, IRunObserver observer, CancellationToken cancellation)
-    {
-        var output = experiment.Output.Directory;
-        using var fitted = new FittedFiles(server);
-        var file = await RetryAsync(() => fitted.Resolve(experiment, cancellation), cancellation);
-        var display = new Rounds(observer, terminal, experiment) { ShowsWaiting = true };
-        if (await RunAsync(experiment, file, record, display, cancellation) is { } directory)
-            return directory;
+        var display = new Rounds(observer, terminal, experiment) { ShowsWaiting = setup.HasExternalClients };
+        var directory = RunAsync(check, display, cancellation).GetAwaiter().GetResult();
 
         // A diverged run cannot be repeated here without the clients' data.
-        var folder = RunFolder.Create(output, experiment.Name, TimeProvider.System.GetUtcNow(), setup.File.Hash);
+        return directory ?? (setup.HasExternalClients ? WriteDiverged(setup, display.Records) : null);
+    }
+
+    public IReadOnlyList<string> ListWarnings() => _warnings.List();
+
+    private RunSetup Load(Experiment experiment, CancellationToken cancellation) =>
+        ExperimentSetup.Load(SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult());
+
+    private StoredRun? FindEnded(ReuseCheck check, KnownRuns known)
+    {
+        var setup = check.Setup;
+        var submitted = new SubmittedRuns(check);
+        var run = submitted.FindFetched() ?? known.ListEnded(check).FirstOrDefault(one => !submitted.IsOutdated(GetId(one)));
+
+        // Earlier versions kept the record of a run with external clients, whose hash may differ from that on this machine.
+        if (run is null && setup.HasExternalClients && new RemoteRunRecord(setup.Experiment.Output.Directory, setup).ReadId() is { } id)
+            run = submitted.IsOutdated(id) ? null : StoredRun.Read(submitted.LocateRun(id));
+        if (run is not null)
+            _warnings.Add(run, setup, submitted.ReadInputs(GetId(run)), isKept: true);
+        return run;
+    }
+
+    private static string GetId(StoredRun run) => Path.GetFileName(run.Folder.Path);
+
+    private static string WriteDiverged(RunSetup setup, List<RoundRecord> records)
+    {
+        var output = setup.Experiment.Output.Directory;
+        var folder = RunFolder.Create(output, setup.Experiment.Name, TimeProvider.System.GetUtcNow(), setup.File.Hash);
         var files = new RunFiles(folder, setup);
         files.Begin(output);
-        new MetricsCsv(folder.Metrics, display.Records).Dispose();
-        files.Stopped("diverged", display.Records);
+        new MetricsCsv(folder.Metrics, records).Dispose();
+        files.Stopped("diverged", records);
         return folder.Path;
     }
 
@@ -83,19 +83,40 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
     private static bool NeedsEarlierRules(RunSetup setup) => setup.Experiment.SkipsCorrections
         && (EarlierStudyNotes.DescribeRun(setup).Any() || setup.Mixing?.Period.Count > 1);
 
-    private async Task<string?> RunAsync(
-        Experiment experiment, ResolvedFile file, RemoteRunRecord record, Rounds display, CancellationToken cancellation)
+    // Returns the fetched directory, or null if the run diverged.
+    private async Task<string?> RunAsync(ReuseCheck check, Rounds display, CancellationToken cancellation)
     {
-        var id = await AttachAsync(record, cancellation) ?? await SubmitAsync(file, record, cancellation);
-        var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(
-            id, experiment.Output.Directory, cancellation);
+        var setup = check.Setup;
+        var output = setup.Experiment.Output.Directory;
+        var record = new RemoteRunRecord(output, setup);
+        var submitted = new SubmittedRuns(check);
+        var id = await AttachAsync(record, submitted, cancellation) ?? await SubmitAsync(setup, record, submitted, cancellation);
+        var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(id, output, cancellation);
         cancellation.ThrowIfCancellationRequested();
-        return code == ExitCode.Diverged ? null
-            : display.Directory ?? throw new ServerException("The study was stopped; run the same command again to resume it.", code);
+        if (code == ExitCode.Diverged)
+        {
+            submitted.Remove(id);
+        }
+        else if (display.Directory is null)
+        {
+            throw new ServerException("The study was stopped; run the same command again to resume it.", code);
+        }
+        else if (StoredRun.Read(new(display.Directory)) is { } run)
+        {
+            // An earlier version may have submitted it.
+            if (submitted.ReadInputs(id) is null)
+                submitted.Add(id);
+            submitted.AddOpenedFiles(run);
+            _warnings.Add(run, setup, submitted.ReadInputs(id), isKept: false);
+        }
+
+        lock (_followed)
+            record.Delete();
+        return display.Directory;
     }
 
     // Returns the id that an interrupted study submitted, or null if the run must be submitted.
-    private async Task<string?> AttachAsync(RemoteRunRecord record, CancellationToken cancellation)
+    private async Task<string?> AttachAsync(RemoteRunRecord record, SubmittedRuns submitted, CancellationToken cancellation)
     {
         string? id;
         lock (_followed)
@@ -105,6 +126,9 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
                 return null;
         }
 
+        // A fetched run that is not kept is outdated or damaged.
+        if (submitted.IsOutdated(id) || Directory.Exists(submitted.LocateRun(id).Path))
+            return null;
         try
         {
             var earlier = await RetryAsync(() => server.Get(id, cancellation), cancellation);
@@ -120,16 +144,19 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
     }
 
     // If the server stored the experiment but its response was lost, the experiment runs twice, with identical results.
-    private async Task<string> SubmitAsync(ResolvedFile file, RemoteRunRecord record, CancellationToken cancellation)
+    private async Task<string> SubmitAsync(RunSetup setup, RemoteRunRecord record, SubmittedRuns submitted, CancellationToken cancellation)
     {
-        var submitted = await RetryAsync(() => server.Submit(file, cancellation), cancellation);
+        using var fitted = new FittedFiles(server);
+        var file = await RetryAsync(() => fitted.Resolve(setup, cancellation), cancellation);
+        var id = (await RetryAsync(() => server.Submit(file, cancellation), cancellation)).Id;
+        submitted.Add(id);
         lock (_followed)
         {
-            _followed.Add(submitted.Id);
-            record.WriteId(submitted.Id);
+            _followed.Add(id);
+            record.WriteId(id);
         }
 
-        return submitted.Id;
+        return id;
     }
 
     // A server that has responded before is expected to come back.

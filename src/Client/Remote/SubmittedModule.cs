@@ -21,11 +21,11 @@ internal static class SubmittedModule
         return BackendSetup.WithoutBackend(experiment) with { KeepsPython = true };
     }
 
-    /// <summary>Returns the submission with the module's graph, or null if there is none to send.</summary>
+    /// <summary>Returns the module, translated if possible, or null if it is known to stay in Python.</summary>
     /// <param name="experiment">The experiment.</param>
     /// <param name="report">Receives the reason why a module stays in Python.</param>
     /// <exception cref="InputException">The experiment has <c>cpu_backend: native</c>, but cannot be translated here.</exception>
-    public static ResolvedFile? Translate(Experiment experiment, Action<string> report)
+    public static Architecture? Translate(Experiment experiment, Action<string> report)
     {
         var backend = BackendSetup.FindModuleBackend(experiment);
         if (!BackendSetup.HasModuleBackend(experiment) || backend == ModuleKeys.Python || (backend is null && experiment.KeepsPython))
@@ -48,7 +48,7 @@ internal static class SubmittedModule
             var model = ExperimentSetup.LoadModel(experiment);
             foreach (var note in model.Module?.Warnings ?? [])
                 report(note);
-            return model.Graph is null ? null : Resolve(experiment, model);
+            return model;
         }
         catch (InputException e) when (backend is null)
         {
@@ -56,17 +56,5 @@ internal static class SubmittedModule
             report($"{name} runs in Python, because it cannot be created on this machine: {e.Faults[0]}");
             return null;
         }
-    }
-
-    /// <summary>
-    /// Returns the submission of an experiment, with the inputs that <c>model.init</c> expects, and with the graph of the loaded model
-    /// if it has one.
-    /// </summary>
-    public static ResolvedFile Resolve(Experiment experiment, Architecture? model)
-    {
-        var aligned = InputAlignment.ForServer(experiment);
-        if (model?.Graph is null)
-            return new(aligned);
-        return new(aligned with { Model = aligned.Model with { Options = model.Module!.Options } }, model.Graph);
     }
 }

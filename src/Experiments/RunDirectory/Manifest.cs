@@ -103,6 +103,11 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManifestProgram? Program { get; init; }
 
+    /// <summary>The inputs that the other fields do not describe. Null in manifests of earlier versions.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ManifestInputs? Inputs { get; init; }
+
     /// <summary>The external clients that joined. Null without such clients, and in manifests of earlier versions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ManifestSite>? Sites { get; init; }
@@ -224,8 +229,8 @@ public sealed record ManifestProgram(string Name, string Sha256, string States)
     public bool IsUnused { get; init; }
 
     /// <summary>
-    /// The SHA-256 of each small file that a Python plug-in read, by path. It is <c>missing</c> for a file that did not exist, and
-    /// <c>mixed</c> for one that changed in between. Null if files were not recorded, as on a server and by earlier versions.
+    /// The SHA-256 of each file that a Python plug-in read, by path. It is <c>missing</c> for a file that did not exist, and
+    /// <c>mixed</c> for one that changed in between. Null if files were not recorded, as by earlier versions.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? OpenedFiles { get; init; }

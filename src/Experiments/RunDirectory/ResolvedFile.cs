@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Starling.Experiments.Setup;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Starling.Experiments.Setup;
 public sealed partial class ResolvedFile
 {
     private readonly List<ResolvedInput> _inputs = [];
+    private readonly ConcurrentDictionary<string, string> _hashes = [];
 
     /// <summary>Resolves the paths of an experiment.</summary>
     /// <param name="experiment">The experiment, with every <c>auto</c> value resolved.</param>
@@ -73,13 +76,22 @@ public sealed partial class ResolvedFile
             try
             {
                 Directory.CreateDirectory(folder);
-                input.PutInto(shared, Path.Combine(folder, input.Name));
+                _hashes[input.Name] = input.PutInto(shared, Path.Combine(folder, input.Name)).Sha256;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 throw new StarlingException($"{input.Path}: cannot be copied to {folder}: {e.Message}", e);
             }
         }
+    }
+
+    /// <summary>Returns the SHA-256 of each file that the text names, as it was copied or first hashed.</summary>
+    internal SortedDictionary<string, string> HashNamedFiles()
+    {
+        var hashes = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var input in _inputs.Where(input => input.Name != GraphFile.Name))
+            hashes[input.Name] = _hashes.GetOrAdd(input.Name, _ => input.Hash());
+        return hashes;
     }
 
     /// <summary>Whether a hash is of a resolved file, as this version or an earlier one forms it, with or without its rounds.</summary>
@@ -144,21 +156,27 @@ public sealed record ResolvedInput(string Name, string Path)
     /// <summary>SHA-256 of its content, lower-case hexadecimal.</summary>
     internal string Hash()
     {
-        using var content = Open();
-        return Convert.ToHexStringLower(SHA256.HashData(content));
+        if (Write is null)
+            return FileHashes.Compute(Path).Sha256;
+        using var content = new HashSink();
+        Write(content);
+        return content.FinishHash();
     }
 
-    /// <summary>Gives a run its copy. Content that is only in memory needs no temporary file for that.</summary>
-    internal void PutInto(SharedInputs shared, string target)
+    /// <summary>Gives a run its copy, and returns its hash. Content that is only in memory needs no temporary file for that.</summary>
+    internal FileHash PutInto(SharedInputs shared, string target)
     {
         if (Write is not null)
-        {
-            shared.Put(Write, target);
-            return;
-        }
+            return shared.Put(Write, target);
+        FileHash? copied = null;
+        var known = FileHashes.GetOrCompute(Path, () => copied = Copy(shared, target));
+        return copied ?? (shared.TryPutShared(known, target) ? known : Copy(shared, target));
+    }
 
+    private FileHash Copy(SharedInputs shared, string target)
+    {
         using var content = Open();
-        shared.Put(CopyContent, target);
+        return shared.Put(CopyContent, target);
 
         void CopyContent(Stream to)
         {

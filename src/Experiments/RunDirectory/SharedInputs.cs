@@ -11,29 +11,46 @@ internal sealed partial class SharedInputs(string? output)
 {
     private readonly string? _folder = output is null ? null : Path.Combine(output, ".data");
 
+    /// <summary>Gives a run its file, and returns the hash of the content.</summary>
     /// <param name="write">Writes the content, and may be called several times.</param>
     /// <param name="target">The path of the run's file, whose directory exists.</param>
-    public void Put(Action<Stream> write, string target)
+    public FileHash Put(Action<Stream> write, string target)
     {
         File.Delete(target);
         if (_folder is null)
         {
-            Copy(write, target);
-            return;
+            using var copy = File.Create(target);
+            return ComputeHash(write, copy);
         }
 
-        var shared = Share(write, _folder);
-        if (TryLink(shared, target))
-            return;
+        var hash = ComputeHash(write, copy: null);
+        if (TryLink(Share(write, hash, _folder), target))
+            return hash;
         Copy(write, target);
         Protect(target);
+        return hash;
     }
 
-    private static string Share(Action<Stream> write, string folder)
+    /// <summary>Gives a run its file without reading the content, if another run has put it. Returns whether it has.</summary>
+    public bool TryPutShared(FileHash hash, string target)
     {
-        using var content = new HashSink();
+        if (_folder is null)
+            return false;
+        var shared = Path.Combine(_folder, hash.Sha256);
+        File.Delete(target);
+        return IsWhole(shared, hash.Length) && TryLink(shared, target);
+    }
+
+    private static FileHash ComputeHash(Action<Stream> write, Stream? copy)
+    {
+        using var content = new HashSink(copy);
         write(content);
-        var shared = Path.Combine(folder, content.FinishHash());
+        return new(content.FinishHash(), content.Length);
+    }
+
+    private static string Share(Action<Stream> write, FileHash content, string folder)
+    {
+        var shared = Path.Combine(folder, content.Sha256);
         if (IsWhole(shared, content.Length))
             return shared;
         Directory.CreateDirectory(folder);

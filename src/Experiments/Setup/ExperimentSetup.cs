@@ -56,6 +56,8 @@ public static class ExperimentSetup
             Mixing = algorithm.Runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, model.Clients, gossip.Phases) : null,
             Kernels = KernelSignature.From(model.Architecture, device.Target),
             DeviceNotes = device.Notes,
+            Requested = requested,
+            AlignedData = data.Experiment.Data,
         };
         experiment.PlugInRun?.DescribeUnused = names => PlugInNotes.DescribeUnused(setup, names);
         CheckCombination(setup);

@@ -97,6 +97,7 @@ public sealed record RunSetup
     /// </summary>
     public IReadOnlyList<string> Notes =>
     [
+        .. InputNotes,
         .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
         .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
@@ -115,6 +116,15 @@ public sealed record RunSetup
     internal IReadOnlyList<string> Conversions => [.. Data.Conversions, .. GraphConversions];
 
     private IReadOnlyList<string> GraphConversions => Mixing?.Conversions ?? Problem.Graph?.Conversions ?? [];
+
+    /// <summary>What has changed since a resumed run was stopped.</summary>
+    internal IReadOnlyList<string> InputNotes { get; init; } = [];
+
+    /// <summary>The experiment before it was loaded. Null in a setup that a program built itself.</summary>
+    internal Experiment? Requested { get; init; }
+
+    /// <summary>Its section <c>data</c> with the keys that <c>model.init</c> has set, or null in such a setup.</summary>
+    internal DataSection? AlignedData { get; init; }
 
     /// <summary>Why a GPU of this machine is not used.</summary>
     internal IReadOnlyList<string> DeviceNotes { get; init; } = [];

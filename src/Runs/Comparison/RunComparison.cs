@@ -122,7 +122,7 @@ public sealed class RunComparison
 
     /// <summary>Writes the page with a given comparison of its arms.</summary>
     internal void WriteHtml(string path, Func<ComparedArms?> compare) => new ReportPage(
-        "Comparison", string.Join(" · ", Rows.Select(row => row.Label)), [.. Runs.Select(ToReportedRun)])
+        "Comparison", string.Join(" · ", Rows.Select(row => row.Label)), ListReportedRuns())
     {
         Comparison = IfComparable(compare),
         Static = Html.Charts(Charts()),
@@ -167,12 +167,20 @@ public sealed class RunComparison
         ? Runs.Min(run => run.Records.Max(r => r.TestAccuracy)) is { } accuracy ? Math.Floor((100 * accuracy) + 1e-9) / 100 : null
         : Runs.Max(run => run.Records.Min(r => r.TestLoss)) is { } loss ? Math.Ceiling(100 * loss) / 100 : null;
 
+    private ReportedRun[] ListReportedRuns()
+    {
+        ReportedRun[] reported = [.. Runs.Select(ToReportedRun)];
+        var listed = ListedRun.SeparateVersions([.. reported.Select(one => one.Run)]);
+        return [.. reported.Zip(listed, (one, run) => one with { Run = run })];
+    }
+
     // The more runs there are, the fewer points each keeps, so that the page stays small.
     private ReportedRun ToReportedRun(ComparedRun run, int i)
     {
         var curves = RunCurves.From(run.Records, run.Experiment.IsDecentralised);
         var listed = ListedRun.From($"{i}", run.Id, _runs[i].Manifest.Status, _runs[i].ExperimentText, curves);
-        return new(listed, curves.Thin(Math.Clamp(600 / Runs.Count, 30, RunCurves.Stretches)), null);
+        var thinned = curves.Thin(Math.Clamp(600 / Runs.Count, 30, RunCurves.Stretches));
+        return new(listed with { Inputs = _runs[i].Inputs }, thinned, null);
     }
 
     private IEnumerable<Chart> Charts()

@@ -79,7 +79,8 @@ internal sealed record ComparedArms(
     // The page has a table of the keys that differ. It does not show versions of input files, so those notes stay.
     private static StudyNote[] OmitDifferingKeys(IStudyTable table)
     {
-        var files = table.Results.SelectMany(result => result.Arm.Runs[0].Inputs.Keys).ToHashSet();
+        var files = table.Results.SelectMany(result => result.Arm.Runs[0].Inputs.Entries)
+            .Select(input => OpenedFiles.ShortenName(input.Name)).ToHashSet();
         return [.. table.RankedNotes.Where(note => note.Difference is null || files.Contains(note.Difference))];
     }
 

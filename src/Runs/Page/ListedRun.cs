@@ -15,7 +15,7 @@ namespace Starling.Runs.Page;
 internal sealed record ListedRun(
     string Id, string Folder, string Name, string Seed, string Algorithm, string State, int RoundsDone, int Rounds)
 {
-    /// <summary>The same for runs that differ by their seed alone.</summary>
+    /// <summary>The same for runs that differ by their seed alone. A later version of their code or data has a suffix after a dot.</summary>
     public string Group { get; init; } = "";
 
     /// <summary>
@@ -36,6 +36,10 @@ internal sealed record ListedRun(
     /// <summary>The id of the study in whose directory it is, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Study { get; init; }
+
+    /// <summary>Whether the table of its study is newer than the run, and does not use it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsReplaced { get; init; }
 
     /// <summary>The metric that its study selected, averaged like <see cref="Result"/>, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -69,6 +73,38 @@ internal sealed record ListedRun(
     /// <summary>Its experiment.yaml, as resolved; empty where it cannot be read.</summary>
     [JsonIgnore]
     public string Experiment { get; init; } = "";
+
+    /// <summary>What it depends on, or null if that is not known yet.</summary>
+    [JsonIgnore]
+    public RunInputs? Inputs { get; init; }
+
+    /// <summary>Gives the versions of an experiment their own groups. A run with unknown inputs joins the newest version.</summary>
+    public static ListedRun[] SeparateVersions(IReadOnlyList<ListedRun> runs)
+    {
+        var groups = new Dictionary<string, string>();
+        foreach (var same in runs.GroupBy(run => run.Group))
+        {
+            var known = same.Where(run => run.Inputs is not null).ToArray();
+            var versions = RunVersions.Split(known, run => run.Inputs!, run => Path.GetFileName(run.Folder));
+            if (versions.Count == 1)
+                continue;
+
+            // The oldest version keeps its group, so that a new one does not change what the user has selected.
+            var byAge = versions.OrderBy(version => FindOldest(version).Name, StringComparer.Ordinal).ToArray();
+            foreach (var version in byAge.Skip(1))
+            {
+                var members = version == byAge[^1] ? version.Concat(same.Where(run => run.Inputs is null)) : version;
+                var group = $"{same.Key}.{FindOldest(version).Id}";
+                foreach (var run in members)
+                    groups[run.Id] = group;
+            }
+        }
+
+        return [.. runs.Select(run => groups.TryGetValue(run.Id, out var group) ? run with { Group = group } : run)];
+
+        static (string Name, string Id) FindOldest(ListedRun[] version) =>
+            version.Select(run => (Name: Path.GetFileName(run.Folder), run.Id)).MinBy(run => run.Name, StringComparer.Ordinal);
+    }
 
     /// <summary>What the files of a run say of it.</summary>
     /// <param name="id">Names it in requests.</param>

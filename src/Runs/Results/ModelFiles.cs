@@ -63,8 +63,7 @@ public static class ModelFiles
     }
 
     /// <summary>SHA-256 of parameters as float32, little-endian, in lower-case hexadecimal.</summary>
-    public static string Hash(Vector parameters) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(
-        parameters.Storage is FlatStorage flat ? flat.Values : parameters.ToArray())));
+    public static string Hash(Vector parameters) => RunInputs.HashParameters(parameters);
 
     private static void WriteNodes(NpzWriter npz, IModels rounds, int dim)
     {

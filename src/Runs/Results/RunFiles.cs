@@ -33,17 +33,9 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <param name="output">The output directory, whose runs share their inputs; null: the run has copies of its own.</param>
     public void Begin(string? output = null)
     {
-        // Both hash the whole model if it is a translated module.
-        var copying = Task.Run(() => setup.File.CopyInputs(folder.Inputs, output));
+        setup.File.CopyInputs(folder.Inputs, output);
+        Inputs.CopyCode();
         var manifest = ManifestOf("running", [], finalHash: null);
-        copying.GetAwaiter().GetResult();
-        if (Program is { } program)
-        {
-            var code = program.Code ?? new([new(program.Name, File.ReadAllBytes(program.Path))]);
-            code.WriteTo(folder.Inputs);
-            program.Imported?.WriteMissing(folder.Inputs);
-        }
-
         AtomicFile.Write(folder.Experiment, setup.File.Text);
         manifest.Write(folder.Manifest);
     }
@@ -71,7 +63,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     internal RunResult Complete(RunSoFar run)
     {
         var records = run.Records;
-        Program?.Imported?.WriteMissing(folder.Inputs);
+        Inputs.CopyImported();
         ModelFiles.Write(folder, setup, run.Models);
         ParticipationFile.Write(folder.In("participation.npz"), run);
         ClientsCsv.Write(folder.In("clients.csv"), run, ClientColumns, Sites ?? []);
@@ -128,7 +120,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <param name="totals">What each client has done; null: nothing is said of the run.</param>
     public void Stopped(string status, IReadOnlyList<RoundRecord> records, ClientTotals? totals = null)
     {
-        Program?.Imported?.WriteMissing(folder.Inputs);
+        Inputs.CopyImported();
         var observations = totals is null ? [] : Observation.Collect(ObservedRun.From(folder, setup, records, totals));
         (ManifestOf(status, records, finalHash: null) with { Observations = [.. AllNotes, .. observations] }).Write(folder.Manifest);
     }
@@ -139,22 +131,33 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// </summary>
     internal void RecordNewInputs()
     {
-        if (setup.File.Program is not { Opened: not null } program || RunFolder.Lacks(folder.Manifest))
+        if (setup.File.Program is not { Opened: not null } || RunFolder.Lacks(folder.Manifest))
             return;
-        program.Imported?.WriteMissing(folder.Inputs);
+        Inputs.CopyImported();
         var stored = Manifest.Read(folder.Manifest);
-        var current = DescribeProgram()!;
-        if (stored.Program?.OpenedFiles?.SequenceEqual(current.OpenedFiles!) != true)
-            (stored with { Program = current }).Write(folder.Manifest);
+        var record = Inputs.Describe();
+        var current = stored with { Program = record.Program, Inputs = record.Inputs };
+        if (!ManifestJson.HaveSameContent(stored, current))
+            current.Write(folder.Manifest);
     }
+
+    /// <summary>Returns the manifest that the run would have before its first round. Nothing is written.</summary>
+    internal Manifest DescribeStart() => ManifestOf("running", [], finalHash: null);
+
+    /// <summary>The record of the run's inputs.</summary>
+    internal InputRecorder Inputs => field ??= new(folder, setup, Silos);
 
     private ProgramSource? Program => setup.Experiment.Catalogue.Program;
 
-    private IEnumerable<string> AllNotes => [.. Silos?.Warnings ?? [], .. Notes, .. setup.Experiment.PlugInRun?.Notes ?? []];
+    private IEnumerable<string> AllNotes =>
+        [.. Inputs.Describe().Inputs.Warnings ?? [], .. Notes, .. setup.Experiment.PlugInRun?.Notes ?? []];
 
     private static double Seconds(IReadOnlyList<RoundRecord> records) => records.Sum(r => r.WallSeconds + r.EvaluationSeconds);
 
-    private Manifest ManifestOf(string status, IReadOnlyList<RoundRecord> records, string? finalHash) => new()
+    private Manifest ManifestOf(string status, IReadOnlyList<RoundRecord> records, string? finalHash) =>
+        ManifestOf(status, records, finalHash, Inputs.Describe());
+
+    private Manifest ManifestOf(string status, IReadOnlyList<RoundRecord> records, string? finalHash, RecordedInputs inputs) => new()
     {
         Name = setup.Experiment.Name,
         Seed = setup.Seed,
@@ -164,12 +167,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         EarlierCommits = ListEarlierCommits(),
         KernelSignature = setup.Kernels,
         MixedKernels = setup.MixedKernels,
-        Hashes = new(
-            setup.File.Hash, ExperimentSetup.DataHash(setup.Data), setup.Data.Partition.Sha256,
-            ModelFiles.Hash(setup.Start), finalHash)
-        {
-            Test = setup.Data.Test?.Sha256,
-        },
+        Hashes = inputs.Hashes with { Final = finalHash },
         HasPersonalPart = setup.HasPersonalPart,
         HasPersonalModels = DesignNotes.FindUsedModel(setup.Experiment) == UsedModel.Personal,
         Objective = AlgorithmFacts.EntryOf(setup.Experiment).FindObjective(setup.Experiment.Algorithm.Options["weighting"] as string),
@@ -183,24 +181,12 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }
             ? new(by.List<double>("mean")!, by.List<double>("deviation")!)
             : null,
-        Program = DescribeProgram(),
+        Program = inputs.Program,
+        Inputs = inputs.Inputs,
         Privacy = setup.GuaranteeAfter(records.Count),
         Rounds = records.Count,
         WallSeconds = Seconds(records),
     };
-
-    private ManifestProgram? DescribeProgram()
-    {
-        var earlier = setup.Resumed?.Program;
-        var isUnused = setup.File.Program is null;
-        if (Program is not { } program || (isUnused && earlier is { IsUnused: true }))
-            return earlier;
-        return new(program.Name, program.Sha256, setup.Runtime.Layout)
-        {
-            IsUnused = isUnused && earlier is null,
-            OpenedFiles = isUnused ? null : Silos?.OpenedFiles ?? program.Opened?.CreateRecord(earlier?.OpenedFiles),
-        };
-    }
 
     private IEnumerable<int?> ListClientSamples()
     {

@@ -17,7 +17,7 @@ internal static class RunProgram
 
     /// <summary>Returns the plug-in that a run needs if none was given, and otherwise null.</summary>
     public static ManifestProgram? FindMissing(RunFolder folder, Catalogue? catalogue) =>
-        catalogue?.Program is null && Find(folder) is { IsUnused: false } program && !RunsFromGraph(folder) ? program : null;
+        catalogue?.Program is null && Find(folder) is { IsUnused: false } program && IsNeeded(folder) ? program : null;
 
     /// <summary>
     /// Reads the experiment of a run, which a program is needed for only where the file names what the program has added.
@@ -29,20 +29,42 @@ internal static class RunProgram
         {
             return ExperimentFile.LoadStored(folder.Experiment, catalogue);
         }
-        catch (InputException) when (Find(folder) is { } program && program.Name != catalogue?.Program?.Name && !RunsFromGraph(folder))
+        catch (InputException) when (Find(folder) is { } program && program.Name != catalogue?.Program?.Name && IsNeeded(folder))
         {
             throw Missing(folder, command, Find(folder)!, catalogue?.Program?.Name);
         }
     }
 
-    // A translated module has a built-in algorithm, so only the dataset can still need Python.
-    private static bool RunsFromGraph(RunFolder folder)
+    /// <summary>Reads the experiment of a run as it must be resumed or repeated.</summary>
+    /// <exception cref="InputException">The directory or the file is missing, or the file is wrong.</exception>
+    public static Experiment LoadExperiment(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
+        ? GpuRoutes.RestoreBackend(ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue)), folder)
+        : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
+
+    // Only a stored graph can replace a plug-in.
+    private static bool IsNeeded(RunFolder folder)
     {
         if (!File.Exists(GraphFile.Locate(folder.Path)) || RunFolder.Lacks(folder.Experiment))
-            return false;
-        var source = ModelDescription.SettingsOf(File.ReadAllText(folder.Experiment)).GetValueOrDefault("data.source");
-        return Catalogue.BuiltIn.Sources.Any(kind => kind.Name == source);
+            return true;
+        return Manifest.Read(folder.Manifest).Inputs?.NeedsPlugIn ?? NamesUnknownKind(folder);
     }
+
+    private static bool NamesUnknownKind(RunFolder folder)
+    {
+        try
+        {
+            _ = ExperimentFile.LoadStored(folder.Experiment, catalogue: null);
+            return false;
+        }
+        catch (InputException e)
+        {
+            return NamesUnknownKind(e);
+        }
+    }
+
+    /// <summary>Whether an experiment was rejected because it names a type that the catalogue lacks.</summary>
+    public static bool NamesUnknownKind(InputException failure) =>
+        failure.Faults.Any(fault => fault.Contains("' is unknown; allowed: ", StringComparison.Ordinal));
 
     private static ManifestProgram? Find(RunFolder folder) =>
         RunFolder.Lacks(folder.Manifest) ? null : Manifest.Read(folder.Manifest).Program;

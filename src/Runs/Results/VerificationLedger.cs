@@ -7,6 +7,9 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
     // Other kernels round differently; what they may differ by on a stable run, relative to the recorded value.
     private const double LossTolerance = 1e-3;
 
+    private const string UnknownPython =
+        "The PyTorch version and the processor of this run are unknown, because an earlier version made it. Either can change its result.";
+
     private readonly List<RoundRecord> _records = [];
     private readonly List<long> _declaredGradients = [];
     private readonly LoggedColumns _logged = new(setup);
@@ -22,12 +25,13 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
     /// <summary>Compares bit by bit where the kernels are the same, else the training loss within a tolerance.</summary>
     public VerificationResult Compare(Manifest manifest, string finalHash)
     {
-        var sameKernels = setup.Kernels == manifest.KernelSignature && !manifest.MixedKernels;
+        var sameKernels = setup.Kernels == manifest.KernelSignature && !manifest.MixedKernels && !StoredChanges.HasOtherPython(manifest, setup);
         var differing = Enumerable.Range(0, Math.Max(_records.Count, recorded.Count))
             .FirstOrDefault(i => i >= _records.Count || i >= recorded.Count || !Agree(_records[i], recorded[i], sameKernels), -1);
         var identical = sameKernels && differing < 0 && finalHash == manifest.Hashes.Final;
         var agrees = identical || (!sameKernels && differing < 0);
-        return new(sameKernels, agrees, differing < 0 ? null : differing + 1, finalHash, manifest.Hashes.Final!) { Notes = setup.Notes };
+        var notes = !agrees && StoredChanges.HasUnknownPython(manifest, setup) ? [.. setup.Notes, UnknownPython] : setup.Notes;
+        return new(sameKernels, agrees, differing < 0 ? null : differing + 1, finalHash, manifest.Hashes.Final!) { Notes = notes };
     }
 
     private static bool IsWallTime(RoundColumn column) =>

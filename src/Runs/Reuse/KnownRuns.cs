@@ -45,41 +45,48 @@ internal sealed class KnownRuns
     }
 
     /// <summary>The run of an experiment, a complete one before others; null where there is none.</summary>
-    public StoredRun? Find(RunSetup setup) =>
-        FindUnchanged(setup, run => run.Manifest.Hashes.Experiment == setup.File.Hash && run.HasKernelsOf(setup)).FirstOrDefault();
+    public StoredRun? Find(ReuseCheck check) =>
+        ListUnchanged(check, run => run.Manifest.Hashes.Experiment == check.Setup.File.Hash && run.HasKernelsOf(check.Setup))
+            .FirstOrDefault();
 
-    /// <summary>The complete run of an experiment, whatever kernels computed it; null where there is none.</summary>
-    public StoredRun? FindComplete(RunSetup setup) => new[] { setup.File.Hash, setup.File.HashWithoutBackend }.Distinct()
-        .SelectMany(hash => FindUnchanged(setup, run => run.Manifest.Hashes.Experiment == hash && run.IsComplete)).FirstOrDefault();
+    /// <summary>Lists the ended runs of an experiment that a study on a server may keep. A complete one may have any kernels.</summary>
+    public IEnumerable<StoredRun> ListEnded(ReuseCheck check)
+    {
+        var setup = check.Setup;
+        var complete = new[] { setup.File.Hash, setup.File.HashWithoutBackend }.Distinct()
+            .SelectMany(hash => ListUnchanged(check, run => run.Manifest.Hashes.Experiment == hash && run.IsComplete));
+        return complete.Concat(
+            ListUnchanged(check, run => run.Manifest.Hashes.Experiment == setup.File.Hash && run.HasEnded && run.HasKernelsOf(setup)));
+    }
 
     /// <summary>The longest run with fewer rounds from whose checkpoint an experiment can continue, or null.</summary>
-    public StoredRun? FindExtensible(RunSetup setup)
+    public StoredRun? FindExtensible(ReuseCheck check)
     {
-        var shorter = FindUnchanged(setup, run => run.HasCheckpoint && run.HasKernelsOf(setup) && run.IsShorterThan(setup))
-            .Where(run => run.IsComplete).MaxBy(run => run.Manifest.Rounds);
+        var setup = check.Setup;
+        var shorter = ListUnchanged(check, run => run is { HasCheckpoint: true, IsComplete: true } && run.HasKernelsOf(setup)
+            && run.IsShorterThan(setup)).MaxBy(run => run.Manifest.Rounds);
         return shorter is not null && RunExtension.FindObstacle(setup) is null ? shorter : null;
     }
 
     /// <summary>Finds out what this process would have to do for an experiment.</summary>
     public RunNeed Assess(RunSetup setup)
     {
-        if (Find(setup) is { } run)
-            return run.HasEnded ? RunNeed.Keep(run.Folder.Path) : new(RunAction.Resume);
-        return FindExtensible(setup) is null ? ExplainTraining(setup) : new(RunAction.Extend);
+        var check = new ReuseCheck(setup);
+        if (Find(check) is { } run)
+            return new(run.HasEnded ? RunAction.Keep : RunAction.Resume, run) { Note = check.Note };
+        return FindExtensible(check) is { } shorter ? new(RunAction.Extend, shorter) { Note = check.Note } : ExplainTraining(check);
     }
 
     /// <summary>Says what has changed since the most similar run that an experiment replaces, if there is one.</summary>
-    public RunNeed ExplainTraining(RunSetup setup)
+    public RunNeed ExplainTraining(ReuseCheck check)
     {
-        var family = StoredRun.ComputeFamily(setup.File.Text);
-        var former = ListCandidates(setup.Experiment).Where(run => run.Family == family);
-        var reasons = former.Select(run => RunChanges.ListReasons(run, setup)).MinBy(found => found.Count);
-        return new(RunAction.Train) { Reasons = reasons ?? [] };
+        var family = StoredRun.ComputeFamily(check.Setup.File.Text);
+        var former = ListCandidates(check.Setup.Experiment).Where(run => run.Family == family);
+        return new(RunAction.Train) { Reasons = former.Select(check.ListReasons).MinBy(found => found.Count) ?? [] };
     }
 
     private static string[] ListFolders(string directory) => Directory.Exists(directory) ? Directory.GetDirectories(directory) : [];
 
-    // The hash of an experiment has only the names of its files, whose contents may have changed.
-    private IEnumerable<StoredRun> FindUnchanged(RunSetup setup, Func<StoredRun, bool> fits) => ListCandidates(setup.Experiment)
-        .Where(fits).Where(run => !Heterogeneity.HasOtherGap(run.Manifest, setup) && !RunChanges.ListChangedFiles(run, setup).Any());
+    private IEnumerable<StoredRun> ListUnchanged(ReuseCheck check, Func<StoredRun, bool> fits) =>
+        ListCandidates(check.Setup.Experiment).Where(fits).Where(check.IsUnchanged);
 }

@@ -20,13 +20,21 @@ internal enum RunAction
 }
 
 /// <summary>What one run of a study needs, and why.</summary>
-internal sealed record RunNeed(RunAction Action)
+/// <param name="Stored">The run that is kept, resumed or extended, and otherwise null.</param>
+internal sealed record RunNeed(RunAction Action, StoredRun? Stored = null)
 {
     /// <summary>The directory of a run that is kept, and otherwise null.</summary>
-    public string? Kept { get; private init; }
+    public string? Kept => Action == RunAction.Keep ? Stored!.Folder.Path : null;
 
     /// <summary>Why an earlier run is replaced, such as "mine.py changed". It is empty for a new run.</summary>
     public IReadOnlyList<string> Reasons { get; init; } = [];
 
-    public static RunNeed Keep(string directory) => new(RunAction.Keep) { Kept = directory };
+    /// <summary>What the user should know about the stored run, or null.</summary>
+    public string? Note { get; init; }
+
+    /// <summary>The name of its arm.</summary>
+    public string Arm { get; init; } = "";
+
+    /// <summary>The name of its arm with the values of the varied keys, such as "fedavg (alpha 0.1)".</summary>
+    public string Cell { get; init; } = "";
 }

@@ -21,17 +21,29 @@ internal sealed class StoredRun(RunFolder folder, Manifest manifest)
     /// <summary>See <see cref="ComputeFamily"/>.</summary>
     public string Family => field ??= ComputeFamily(Text);
 
-    private string Text => field ??= File.ReadAllText(folder.Experiment);
+    public RunInputs Inputs => field ??= RunInputs.Read(folder, manifest, Text);
+
+    /// <summary>The resolved experiment file.</summary>
+    public string Text => field ??= File.ReadAllText(folder.Experiment);
 
     /// <summary>Reads a run. Returns null if it lacks its files, as it does while it is created or if its process was killed.</summary>
-    public static StoredRun? Read(RunFolder folder) =>
-        RunFolder.Lacks(folder.Manifest) || RunFolder.Lacks(folder.Experiment) ? null : new(folder, Manifest.Read(folder.Manifest));
+    public static StoredRun? Read(RunFolder folder)
+    {
+        if (RunFolder.Lacks(folder.Manifest) || RunFolder.Lacks(folder.Experiment))
+            return null;
+        var run = new StoredRun(folder, Manifest.Read(folder.Manifest));
+        return run.HasEnded && RunFolder.Lacks(folder.Metrics) ? null : run;
+    }
 
     /// <summary>Hashes the keys of a resolved file that stay the same when a study replaces a run.</summary>
     public static string ComputeFamily(string text) =>
         Configuration.GroupOf(Configuration.Of(text).Where(key => key.Name is not ("rounds" or "model.cpu_backend" or "corrections")));
 
     public bool HasKernelsOf(RunSetup setup) => manifest.KernelSignature == setup.Kernels;
+
+    /// <summary>Lists the input files of an experiment whose copies the run lacks, so that it could not be verified.</summary>
+    public IEnumerable<string> ListMissingCopies(RunSetup setup) =>
+        setup.File.Inputs.Select(input => input.Name).Where(name => !File.Exists(Path.Combine(folder.Inputs, name)));
 
     /// <summary>Whether an experiment differs from this one only by having more rounds.</summary>
     public bool IsShorterThan(RunSetup setup) =>

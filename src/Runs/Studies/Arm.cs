@@ -32,12 +32,13 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
     /// <summary>What the study that made the runs knows about them; null if no study did.</summary>
     public ArmOrigin? Origin { get; init; }
 
-    /// <summary>Groups runs by all keys that affect a result, except the seed. Runs that have not ended are left out.</summary>
+    /// <summary>Groups runs by their keys and inputs, except the seed. Runs that have not ended are left out.</summary>
     /// <param name="runs">The runs, in the order in which the arms are wanted.</param>
     /// <param name="notes">Sentences about the runs that were left out.</param>
     public static IReadOnlyList<Arm> GroupRuns(IReadOnlyList<StudyRun> runs, out IReadOnlyList<string> notes)
     {
-        var groups = runs.Where(run => run.HasEnded).GroupBy(GroupOf).SelectMany(group => ByInputs([.. group])).ToArray();
+        var groups = runs.Where(run => run.HasEnded).GroupBy(GroupOf)
+            .SelectMany(group => RunVersions.Split([.. group], run => run.Inputs, run => Path.GetFileName(run.Folder))).ToArray();
         Arm[] arms =
         [
             .. ExperimentLabels.ForArms([.. groups.Select(group => group[0].Keys)])
@@ -48,8 +49,10 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
         [
             open > 0 ? $"Incomplete runs excluded: {open}. Finish them with `starling resume`." : null,
             repeated > 0 ? $"Duplicate runs excluded (same experiment and seed): {repeated}." : null,
-            .. arms.Where(arm => ListChangedInputs(arm.Runs).Length > 0)
-                .Select(arm => $"The runs of {arm.Name} read different versions of an input file; check that this is intended."),
+            .. arms.SelectMany(arm => InputWarnings.ListRecorded(arm.Name, arm.Runs)),
+            .. from arm in arms
+               from file in RunVersions.ListDifferences([.. arm.Runs.Select(run => run.Inputs)])
+               select $"The runs of {arm.Name} read different versions of an input file, {file.Label}; check that this is intended.",
             .. DescribeCorrections(arms),
         ];
         notes = [.. found.OfType<string>()];
@@ -87,23 +90,4 @@ internal sealed record Arm(string Name, IReadOnlyList<StudyRun> Runs)
         let earliest = same.MinBy(arm => arm.Keys.GetValueOrDefault(Configuration.Corrections, "").Length)!
         select $"{string.Join(" and ", same.Select(arm => arm.Name))} have the same settings, but {earliest.Name} ran before a correction "
             + "of Starling. `starling verify` on one of its runs says what is wrong with it.";
-
-    // A file may belong to a seed, as a pretrained model does. If one seed has two versions, the files make different experiments.
-    private static IEnumerable<StudyRun[]> ByInputs(StudyRun[] runs)
-    {
-        var changed = ListChangedInputs(runs);
-        return runs.GroupBy(run => run.Seed).Any(same => same.DistinctBy(JoinVersions).Count() > 1)
-            ? runs.GroupBy(JoinVersions, (_, group) => group.ToArray())
-            : [runs];
-
-        string JoinVersions(StudyRun run) => string.Concat(changed.Select(name => run.Inputs.GetValueOrDefault(name)));
-    }
-
-    // A run also records what its plug-in had opened for other runs, so it is no change if some lack an opened file.
-    private static string[] ListChangedInputs(IReadOnlyList<StudyRun> runs)
-    {
-        IReadOnlyDictionary<string, string>[] inputs = [.. runs.Select(run => run.Inputs)];
-        var opened = runs.SelectMany(run => run.Manifest.Program?.OpenedFiles?.Keys ?? []).Select(OpenedFiles.ShortenName);
-        return [.. Configuration.Differing(inputs).Except(opened).Union(Configuration.Contrasting(inputs))];
-    }
 }

@@ -100,8 +100,20 @@ internal static class ArmDifferences
     // Files of the same name with different contents do not show in the keys.
     private static IEnumerable<ArmDifference> Files(IReadOnlyList<Arm> arms)
     {
-        IReadOnlyDictionary<string, string>[] inputs = [.. arms.Select(arm => arm.Runs[0].Inputs)];
-        return Configuration.Contrasting(inputs).Select(name => new ArmDifference(
-            name, Array.ConvertAll(inputs, files => files.TryGetValue(name, out var hash) ? $"version {hash}" : Configuration.Unset)));
+        RunInputs[] inputs = [.. arms.Select(arm => arm.Runs[0].Inputs)];
+        var differences = RunVersions.ListDifferences(inputs).Where(input => input.IsFile).ToList();
+
+        // What set-up computes follows from the keys too, so it is shown only between versions of one experiment.
+        if (differences.Count == 0)
+        {
+            var versions = arms.GroupBy(arm => Arm.GroupOf(arm.Runs[0]), arm => arm.Runs)
+                .Where(same => same.Count() > 1).Select(same => same.SelectMany(runs => runs).Select(run => run.Inputs));
+            var computed = versions.SelectMany(same => RunVersions.ListDifferences([.. same]).Take(1));
+            computed = computed.Where(input => input is { IsFile: false, Kind: not InputKind.Edits });
+            differences.AddRange(computed.DistinctBy(input => input.Kind));
+        }
+
+        return differences.Select(input => new ArmDifference(OpenedFiles.ShortenName(input.Name), Array.ConvertAll(
+            inputs, run => run.FindVersion(input) is { } version ? $"version {version}" : Configuration.Unset)));
     }
 }

@@ -102,7 +102,7 @@ internal static class Comparability
     public static bool OnlyNormalisationDiffers(StudyRun run, StudyRun baseline) =>
         Configuration.Differ("data.normalise", run.Keys, baseline.Keys) && !HaveOtherTestKeys(run, baseline)
         && !Configuration.Differ("data.train_samples", run.Keys, baseline.Keys)
-        && !Configuration.Contrasting([run.Inputs, baseline.Inputs]).Any();
+        && !run.Inputs.ListChanges(baseline.Inputs).Any(change => change.IsFile);
 
     private static Obstacle? OtherSamples(Measure measure, StudyRun run, StudyRun baseline)
     {

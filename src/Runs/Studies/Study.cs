@@ -39,7 +39,7 @@ internal sealed record StudyStep(PlannedRun Run, int Done, bool IsTrial, bool Is
 internal sealed class Study
 {
     /// <summary>The subdirectory of the study that holds the tuning runs.</summary>
-    public const string TrialFolder = "tuning";
+    public const string TrialFolder = FirstRoundMarks.TrialFolder;
 
     private readonly IReadOnlyList<PlannedArm> _arms;
 
@@ -120,6 +120,8 @@ internal sealed class Study
 
     private long Rounds { get; }
 
+    private ProgramSource? Program => _arms[0].Experiment.Catalogue.Program;
+
     /// <inheritdoc cref="StudyRunner.ListRunning"/>
     public IReadOnlyList<(PlannedRun Run, int Round)> ListRunning() => _runner.ListRunning();
 
@@ -145,6 +147,10 @@ internal sealed class Study
         return _survey.Forecast;
     }
 
+    /// <summary>Checks the stored runs that <see cref="Forecast"/> has found, if a local study is about to add to them.</summary>
+    public StoredRunFindings CheckStoredRuns(TimeProvider time, CancellationToken cancellation) =>
+        _survey!.CheckStoredRuns(Folder, _elsewhere is null ? Program : null, time, cancellation);
+
     /// <summary>Executes the missing runs, then writes the table and the figure.</summary>
     /// <param name="ended">Called after each run, by one thread at a time.</param>
     /// <param name="cancellation">Stops all runs. Running the same study again resumes them.</param>
@@ -160,7 +166,12 @@ internal sealed class Study
         var folders = await _runner.RunAsync((run, isReused) => ended(new(run, ++_done, IsTrial: false, isReused)), cancellation);
         TuningResult?[] tunings = [.. found.Select(arm => arm.Tuning)];
         var (file, table) = await directory.WriteResultsAsync(stored => AddRuns(PlanAgain(stored), tunings, folders), cancellation);
-        TableWarnings = [.. EarlierStudyNotes.Collect(file, Folder, table.Results), .. StudyRules.WarnOfMixedFiles(_arms)];
+        TableWarnings =
+        [
+            .. EarlierStudyNotes.Collect(file, Folder, table.Results),
+            .. InputWarnings.Collect(Folder, [.. table.Results.Select(result => result.Arm)], Program?.Opened),
+            .. _elsewhere?.ListWarnings() ?? [],
+        ];
         return table;
     }
 

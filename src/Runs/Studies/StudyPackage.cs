@@ -37,12 +37,16 @@ internal static class StudyPackage
                 var from = new RunFolder(Path.Combine(folder, run.Folder));
                 foreach (var path in new[] { from.Experiment, from.Manifest, from.Metrics })
                     Add(zip, $"{run.Folder}/{Path.GetFileName(path)}", path);
-                if (ArmObjectives.FindClientTable(from.Path, Manifest.Read(from.Manifest)) is { } clients)
+                var manifest = Manifest.Read(from.Manifest);
+                if (ArmObjectives.FindClientTable(from.Path, manifest) is { } clients)
                     Add(zip, $"{run.Folder}/{Path.GetFileName(clients)}", clients);
                 inputs[run.Folder] = new(StringComparer.Ordinal);
                 string[] files = Directory.Exists(from.Inputs) ? Directory.GetFiles(from.Inputs, "*", SearchOption.AllDirectories) : [];
                 foreach (var input in files.Order(StringComparer.Ordinal))
-                    inputs[run.Folder][Path.GetRelativePath(from.Inputs, input).Replace('\\', '/')] = AddInput(zip, input, inputs.Values);
+                {
+                    var name = Path.GetRelativePath(from.Inputs, input).Replace('\\', '/');
+                    inputs[run.Folder][name] = AddInput(zip, input, manifest.Inputs?.Files.GetValueOrDefault(name), inputs.Values);
+                }
             }
 
             using var list = EntryOf(zip, InputList).Open();
@@ -123,10 +127,12 @@ internal static class StudyPackage
     }
 
     // Once, however many runs read it.
-    private static string AddInput(ZipArchive zip, string path, IEnumerable<IReadOnlyDictionary<string, string>> known)
+    private static string AddInput(ZipArchive zip, string path, string? recorded, IEnumerable<IReadOnlyDictionary<string, string>> known)
     {
+        if (new FileInfo(path).Length >= MostOfInput)
+            return recorded ?? FileHashes.Compute(path).Sha256;
         var hash = StudiedRun.HashOf(path);
-        if (new FileInfo(path).Length < MostOfInput && !known.Any(run => run.Values.Contains(hash)))
+        if (!known.Any(run => run.Values.Contains(hash)))
             Add(zip, $"{InputFiles}/{hash}", path);
         return hash;
     }

@@ -33,11 +33,6 @@ internal static class StudyRules
         .. arms.Count > 1 ? OtherTests(arms) : [],
     ];
 
-    /// <summary>Names the files of which the plug-in has read several versions since the study started.</summary>
-    public static IEnumerable<string> WarnOfMixedFiles(IReadOnlyList<PlannedArm> arms) =>
-        from name in arms[0].Experiment.Catalogue.Program?.Opened?.ListMixed() ?? []
-        select $"{name} changed while the study ran, so this table may mix its versions; run the same command again.";
-
     /// <summary>The reasons why a study cannot continue the one in its directory, if there are any.</summary>
     /// <param name="study">The planned study.</param>
     /// <param name="arms">Its arms.</param>

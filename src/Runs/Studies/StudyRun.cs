@@ -91,8 +91,8 @@ internal sealed class StudyRun
     public bool HasLearnedNothing =>
         !HasPersonalPart && Manifest.Observations.Any(text => text.Contains(ChanceLevel.Finding, StringComparison.Ordinal));
 
-    /// <summary>A short hash of each file that the run read, by name. Empty for a run on a server.</summary>
-    public IReadOnlyDictionary<string, string> Inputs => field ??= InputVersions.Collect(new(Folder), Manifest.Program);
+    /// <summary>What the run depended on.</summary>
+    public RunInputs Inputs => field ??= RunInputs.Read(new(Folder), Manifest, ExperimentText);
 
     /// <summary>The evaluation columns that have a value.</summary>
     public IEnumerable<string> Evaluated => _values.Keys.Where(column => Measure.IsEvaluation(column) && IsEvaluated(column));

@@ -104,7 +104,7 @@ internal sealed class StudyRunner
             ExceptionDispatchInfo.Throw(e.InnerExceptions[0]);
         }
 
-        return needs;
+        return [.. needs.Zip(_runs, (need, run) => need with { Arm = run.Arm, Cell = run.Setting.Qualify(run.Arm) })];
     }
 
     /// <summary>Runs all that is missing.</summary>

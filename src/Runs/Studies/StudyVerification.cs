@@ -69,7 +69,7 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
             Notes =
             [
                 .. EarlierStudyNotes.Collect(study, folder, table.Results),
-                .. runs.Zip(results).DistinctBy(run => run.First.Arm).SelectMany(run => run.Second.Notes.Select(note =>
+                .. runs.Zip(results).DistinctBy(run => (run.First.Arm, run.Second.Agrees)).SelectMany(run => run.Second.Notes.Select(note =>
                     note.Replace(run.First.Run.Folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))).Distinct(),
             ],
         };
@@ -108,9 +108,8 @@ internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differi
         {
             using var core = budget.Enter();
             using var share = budget.Open(arm, cancellation);
-            return run.IsDiverged
-                ? Simulator.VerifyDiverged(run.Folder, catalogue, share, cancellation)
-                : Simulator.VerifyComplete(run.Folder, target: null, catalogue, share, cancellation);
+            var repetition = new RunRepetition(run.Folder, "verify", catalogue);
+            return run.IsDiverged ? repetition.VerifyDiverged(share, cancellation) : repetition.VerifyComplete(share, cancellation);
         }
     }
 }

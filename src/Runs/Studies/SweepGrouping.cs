@@ -91,13 +91,14 @@ internal static partial class SweepGrouping
     {
         // A file may belong to a seed, so only runs of the same seed show that experiments have different files.
         var ambiguous = experiments.SelectMany(experiment => experiment.Runs).GroupBy(run => run.Seed, run => run.Inputs)
-            .SelectMany(inputs => Configuration.Contrasting([.. inputs])).ToHashSet();
+            .SelectMany(inputs => RunVersions.ListDifferences([.. inputs])).Where(input => input.Kind == InputKind.NamedFile)
+            .DistinctBy(input => input.Name).ToDictionary(input => input.Name);
         return [.. experiments.Select(arm => arm.Keys.ToDictionary(key => key.Key, key => AddVersion(key.Value, arm)))];
 
         string AddVersion(string value, Arm experiment) => InputPath().Replace(value, path =>
         {
-            var name = path.Groups[1].Value;
-            return ambiguous.Contains(name) && experiment.Runs[0].Inputs.TryGetValue(name, out var hash) ? $"{path}@{hash}" : path.Value;
+            var version = ambiguous.TryGetValue(path.Groups[1].Value, out var file) ? experiment.Runs[0].Inputs.FindVersion(file) : null;
+            return version is null ? path.Value : $"{path}@{version}";
         });
     }
 

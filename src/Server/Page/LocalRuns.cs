@@ -1,3 +1,4 @@
+using Starling.Experiments.RunDirectory;
 using Starling.Runs.Page;
 using Starling.Runs.Studies;
 using static Starling.Server.Page.LocalFiles;
@@ -12,6 +13,9 @@ namespace Starling.Server.Page;
 internal sealed class LocalRuns(string root) : IRunSource, IDisposable
 {
     private const int Depth = 5;
+
+    // Runs of earlier versions record no hashes of their files, and the list must not wait for large ones.
+    private const long MaxHashedBytes = 4L << 20;
 
     private static readonly EnumerationOptions _folders = new()
     {
@@ -41,14 +45,19 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
         var listed = all.Where((run, place) => place < count || others.Contains(run.Id)).ToArray();
         var owners = Array.ConvertAll(listed, run => LocalStudies.LocateOwner(run.Folder));
         var studies = owners.Distinct().ToDictionary(owner => owner, _studies.Find);
-        ListedRun[] runs = [.. listed.Zip(owners, (run, owner) => View(run.Id, run.Folder, studies[owner]))];
-        return Task.FromResult(new RunList(Accepts: false, all.Length, runs)
+        var replaced = studies.ToDictionary(study => study.Key, study => LocalStudies.CreateReplacementTest(study.Key, study.Value));
+        var runs = listed.Zip(owners, (run, owner) =>
+            View(run.Id, run.Folder, studies[owner]) with { IsReplaced = replaced[owner](run.Id, run.Folder) });
+        return Task.FromResult(new RunList(Accepts: false, all.Length, ListedRun.SeparateVersions([.. runs]))
         {
             Studies = [.. studies.Values.OfType<ListedStudy>().DistinctBy(study => study.Id)],
         });
     }
 
     public IStudyTable CompareStudy(string id, ComparisonOptions options) => _studies.Compare(id, options);
+
+    public IReadOnlyList<string> ListWarnings(string id, IStudyTable table) =>
+        InputWarnings.Collect(Path.GetFullPath(id, root), [.. table.Results.Select(result => result.Arm)]);
 
     public Task<RunCurves?> Curves(string id, int from) => Task.FromResult(Find(id) is { } folder ? Curves(folder).From(from) : null);
 
@@ -115,6 +124,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
             return ListedRun.From(id, place, manifest.Status, experiment, curves) with
             {
                 Name = manifest.Name,
+                Inputs = RunInputs.Read(folder, manifest, experiment, MaxHashedBytes),
                 StudyResult = measure is null ? null : ListedRun.AverageLastQuarter(curves, measure.Column),
                 StartedAt = StartOf(folder),
                 ChangedAt = $"{changed:O}",

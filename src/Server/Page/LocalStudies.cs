@@ -13,6 +13,17 @@ internal sealed class LocalStudies(string root)
     /// <summary>Returns the directory two levels above a run, which is STUDY or STUDY/tuning if a study made the run.</summary>
     public static string LocateOwner(RunFolder run) => Path.GetFullPath(Path.Combine(run.Path, "..", ".."));
 
+    /// <summary>Returns a function that tells from a run's id and directory whether its study has replaced it.</summary>
+    /// <param name="directory">A directory from <see cref="LocateOwner"/>. Tuning runs have no table beside them.</param>
+    public static Func<string, RunFolder, bool> CreateReplacementTest(string directory, ListedStudy? study)
+    {
+        var table = new FileInfo(Path.Combine(directory, "table.csv"));
+        if (study is not { Runs.Count: > 0 } || !table.Exists)
+            return (_, _) => false;
+        var used = study.Runs.ToHashSet();
+        return (id, run) => !used.Contains(id) && File.GetLastWriteTimeUtc(run.Manifest) <= table.LastWriteTimeUtc;
+    }
+
     /// <summary>Returns the study of a directory from <see cref="LocateOwner"/>, or null.</summary>
     public ListedStudy? Find(string directory)
     {

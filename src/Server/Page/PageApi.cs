@@ -129,9 +129,11 @@ internal static class PageApi
         [FromQuery] string[] run, string? against, string? measure, string? baseline, string? study, IRunSource runs)
     {
         var view = new ComparisonView(against, measure, baseline);
-        return study is null
-            ? ComparedArms.From(await Studied(run, runs), view)
-            : ComparedArms.FromStudy(runs.CompareStudy(study, view.ToStudyOptions()));
+        if (study is null)
+            return ComparedArms.From(await Studied(run, runs), view);
+        var table = runs.CompareStudy(study, view.ToStudyOptions());
+        var compared = ComparedArms.FromStudy(table);
+        return compared with { Leading = [.. runs.ListWarnings(study, table), .. compared.Leading] };
     }
 
     private static async Task<IResult> Figure(

@@ -1,3 +1,4 @@
+using Starling.Experiments.RunDirectory;
 using Starling.Runs.Page;
 using Starling.Runs.Studies;
 
@@ -17,13 +18,17 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         foreach (var info in await control.List(ids.Reverse().Where((id, place) => place < count || others.Contains(id))))
         {
             if (!_listed.TryGetValue(info.Id, out var known) || known.Status != info.Status || known.Done != info.RoundsDone)
-                _listed[info.Id] = known = (info.Status, info.RoundsDone, View(info, await Read(info, info.RoundsDone)));
+            {
+                var run = View(info, await Read(info, info.RoundsDone)) with { Inputs = await ReadInputs(info) };
+                _listed[info.Id] = known = (info.Status, info.RoundsDone, run);
+            }
+
             runs.Add(known.Run);
         }
 
         foreach (var deleted in _listed.Keys.Except(ids))
             _listed.TryRemove(deleted, out _);
-        return new(Accepts: true, ids.Length, runs);
+        return new(Accepts: true, ids.Length, ListedRun.SeparateVersions(runs));
     }
 
     public async Task<RunCurves?> Curves(string id, int from)
@@ -95,6 +100,21 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         return manifest is null
             ? StudyRun.Diverged(id, info.Submission.ResolvedOrText, rounds)
             : StudyRun.From(id, Manifest.Parse(manifest, "manifest.json"), info.Submission.ResolvedOrText, rounds);
+    }
+
+    private async Task<RunInputs?> ReadInputs(ExperimentInfo info)
+    {
+        try
+        {
+            if (info.Status.Phase != ExperimentPhase.Complete || await File(info.Id, "manifest.json") is not { } manifest)
+                return null;
+            return RunInputs.Read(new(info.Id), Manifest.Parse(manifest, "manifest.json"), info.Submission.ResolvedOrText);
+        }
+        catch (Exception e) when (e is StarlingException or ApiProblem or StorageException or NewerVersionException)
+        {
+            // The list also shows experiments whose files are damaged.
+            return null;
+        }
     }
 
     private async Task<byte[]?> File(string id, string name)

@@ -119,6 +119,23 @@ internal sealed class GraphFile
             && constants.All(constant => own[constant.Name].Any(tensor => tensor.Data.Span.SequenceEqual(constant.Data.Span)));
     }
 
+    /// <summary>Returns the SHA-256 of the nodes and the loss, and that of the constants and the saved buffers.</summary>
+    /// <exception cref="InputException">The file is damaged.</exception>
+    public (string Nodes, string Constants) ComputeHashes()
+    {
+        var content = _content.Value;
+        using var constants = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        constants.AppendData(Encoding.UTF8.GetBytes(content.StateDict ?? ""));
+        foreach (var tensor in content.Tensors.Where(IsConstant).OrderBy(tensor => tensor.Name, StringComparer.Ordinal))
+        {
+            constants.AppendData(Encoding.UTF8.GetBytes($"\n{tensor.Name} {tensor.Data.Length}\n"));
+            constants.AppendData(MemoryMarshal.AsBytes(tensor.Data.Span));
+        }
+
+        var nodes = SHA256.HashData(Encoding.UTF8.GetBytes(content.Graph));
+        return (Convert.ToHexStringLower(nodes), Convert.ToHexStringLower(constants.GetHashAndReset()));
+    }
+
     private LayerGraph ParseGraph()
     {
         var content = _content.Value;

@@ -141,7 +141,8 @@ class RunTable {
 
 function listRemarks({ runs, remark }) {
   const submitters = [...new Set(runs.map(run => run.submitter).filter(Boolean))];
-  return [remark, submitters.length > 0 && `by ${submitters.join(", ")}`, runs[0].message].filter(Boolean);
+  const isReplaced = runs.every(run => run.is_replaced);
+  return [isReplaced && "replaced", remark, submitters.length > 0 && `by ${submitters.join(", ")}`, runs[0].message].filter(Boolean);
 }
 
 function fillCell(target, column, summary) {

@@ -29,7 +29,9 @@ function verdictOf({ headings, arms }, marks) {
     return [arm.cells[0], verdict, ...cells.slice(1).toSpliced(2, 0, element("td", "", {}, intervalOf(arm, ends)))];
   }));
   [...made.tBodies[0].rows].forEach((row, i) => {
-    const place = marks.get(arms[i].group);
+    // The versions of an experiment share the group before the dot, and come in the same order.
+    const version = arms.slice(0, i).filter(arm => arm.group === arms[i].group).length;
+    const place = marks.get([...marks.keys()].filter(group => group.split(".")[0] === arms[i].group)[version]);
     if (place !== undefined)
       row.cells[0].prepend(markIn(place));
   });

@@ -15,6 +15,10 @@ public sealed class RandomChangesTests : IDisposable
         project => project with { Settings = project.Settings + 1 },
         project => project with { Data = project.Data + 1 },
         project => project with { Code = 0, Settings = 0 },
+        project => project with { Weights = project.Weights + 1 },
+        project => project with { Rows = project.Rows + 1 },
+        project => project with { Main = project.Main + 1 },
+        project => project with { Layers = project.Layers + 1 },
         project => project with { KeepsCheckpoints = !project.KeepsCheckpoints },
     ];
 
@@ -33,7 +37,7 @@ public sealed class RandomChangesTests : IDisposable
         var random = new Random(seed);
         var changes = _changes.ToArray();
         random.Shuffle(changes);
-        var project = new EditedProject(_folder) { KeepsCheckpoints = seed % 2 == 1 };
+        var project = new EditedProject(_folder) { KeepsCheckpoints = seed % 2 == 1, HasOwnModel = seed > 1 };
         await RunAndCheckAsync(project);
         foreach (var (step, change) in changes.Index())
         {

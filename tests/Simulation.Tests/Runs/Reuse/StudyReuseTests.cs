@@ -28,11 +28,69 @@ public sealed class StudyReuseTests : IDisposable
         foreach (var path in ListManifests())
         {
             var manifest = Manifest.Read(path);
-            (manifest with { Program = manifest.Program! with { IsUnused = false, OpenedFiles = null } }).Write(path);
+            (manifest with { Inputs = null, Program = manifest.Program! with { IsUnused = false, OpenedFiles = null } }).Write(path);
         }
 
         Assert.Equal("2 runs: 2 kept, 0 to train", Forecast(project with { Settings = 1 }));
         Assert.Equal("2 runs: 0 kept, 2 to train (mine.py changed)", Forecast(project with { Code = 1 }));
+    }
+
+    [Fact]
+    public async Task ALargeFileThatAnEarlierVersionDidNotRecord_IsNoChange()
+    {
+        var project = new EditedProject(_folder) { HasOwnModel = true };
+        await RunAsync(project.Plan("study"));
+        RewriteManifests(manifest => manifest with
+        {
+            Program = manifest.Program! with { OpenedFiles = manifest.Program.OpenedFiles!.Where(file => !file.Key.EndsWith("csv")).ToDictionary() },
+        });
+        Assert.Equal("2 runs: 1 kept, 1 to train (table.csv changed)", Forecast(project));
+
+        RewriteManifests(manifest => manifest with { Inputs = null });
+
+        Assert.Equal("2 runs: 2 kept, 0 to train", Forecast(project with { Main = 1 }));
+        Assert.Equal("2 runs: 0 kept, 2 to train (the initial parameters changed)", Forecast(project with { Weights = 1 }));
+    }
+
+    [Fact]
+    public async Task ABaselineWithAnOlderCopyOfTheCode_IsNoDifference_AndVerifies()
+    {
+        var project = new EditedProject(_folder) { HasOwnModel = true };
+        await RunAsync(project.Plan("study"));
+        project = project with { Code = 1, Settings = 1, Seeds = 2 };
+        var study = project.Plan("study");
+
+        Assert.Equal("4 runs: 1 kept, 3 to train (mine.py changed; settings.json changed; 2 new)", await RunAsync(study));
+        Assert.Empty(study.TableWarnings);
+        Assert.DoesNotContain("version", File.ReadAllText(_folder["study/table.txt"]));
+        var verified = StudyVerification.Run(_folder["study"], most: null, project.LoadPlugIn(), CancellationToken.None);
+        Assert.Empty(verified.Differing);
+        Assert.DoesNotContain(verified.Notes, note => note.Contains("changed"));
+        Assert.StartsWith("4 runs: 0 kept, 4 to train (mine.py changed", Forecast(project with { Layers = 1 }));
+    }
+
+    [Fact]
+    public async Task AnEndedRunWithoutItsMetrics_IsTrainedAgain()
+    {
+        var project = new EditedProject(_folder);
+        await RunAsync(project.Plan("study"));
+        File.Delete(Path.Combine(Path.GetDirectoryName(ListManifests()[0])!, "metrics.csv"));
+
+        Assert.Equal("2 runs: 1 kept, 1 to train", await RunAsync(project.Plan("study")));
+    }
+
+    [Fact]
+    public async Task SeedsOfOneVersion_JoinTheRunsWithTheSameWeights()
+    {
+        var project = new EditedProject(_folder) { HasOwnModel = true, Arms = 1, Seeds = 3 };
+        await RunAsync(project.Plan("old"));
+        await RunAsync((project with { Weights = 1, Seeds = 1 }).Plan("study"));
+        var folders = Directory.GetDirectories(_folder["old/fedavg"]).Concat(Directory.GetDirectories(_folder["study/fedavg"]));
+
+        var arms = Arm.GroupRuns([.. folders.Select(StudyRun.Read)], out _);
+
+        Assert.Equal([3, 1], arms.Select(arm => arm.Runs.Count));
+        Assert.Equal("the initial parameters", Assert.Single(ArmDifferences.Find(arms)).Name);
     }
 
     [Fact]
@@ -95,7 +153,7 @@ public sealed class StudyReuseTests : IDisposable
         opened.AddRead("cache.json", "3", isImporting: true);
         opened.AddWritten("cache.json");
 
-        Assert.Equal(["override.json"], opened.ListChanged(new Dictionary<string, string>()));
+        Assert.Equal(["override.json"], opened.ListReadOnImport(includesLarge: true));
         Assert.Equal(["other-arm.json", "override.json"], opened.CreateRecord(earlier: null).Keys);
     }
 
@@ -218,6 +276,9 @@ public sealed class StudyReuseTests : IDisposable
 
     private PlannedArm CreateArm(string algorithm, params string[] sets) =>
         new(algorithm, $"{algorithm}.yaml", [new(new Dictionary<string, string>(), Digits.In(_folder.Path, algorithm, sets))]);
+
+    private void RewriteManifests(Func<Manifest, Manifest> change) =>
+        Array.ForEach(ListManifests(), path => change(Manifest.Read(path)).Write(path));
 
     private string[] ListManifests() => Directory.GetFiles(_folder["study"], "manifest.json", SearchOption.AllDirectories);
 }

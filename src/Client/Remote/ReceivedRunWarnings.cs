@@ -1,0 +1,68 @@
+using System.Text.RegularExpressions;
+using Starling.Runs.Keys;
+
+namespace Starling.Client.Remote;
+
+/// <summary>Collects what a study must say about the runs that it has from a server. Thread-safe.</summary>
+internal sealed partial class ReceivedRunWarnings
+{
+    private readonly Lock _lock = new();
+    private readonly SortedSet<string> _warnings = new(StringComparer.Ordinal);
+    private readonly SortedSet<DateOnly> _datesWithSites = [];
+
+    /// <summary>Compares a run with the experiment as this machine has loaded it.</summary>
+    /// <param name="submitted">The inputs with which it was submitted, or null if they are not known.</param>
+    /// <param name="isKept">Whether an earlier command has fetched it.</param>
+    public void Add(StoredRun run, RunSetup setup, RunInputs? submitted, bool isKept)
+    {
+        // The sites' statistics complete the keys of their experiments, and the server may have only the model's parameters.
+        string[] differing = setup.HasExternalClients || submitted is null ? [] : [.. ListDifferences(run, setup, submitted)];
+        lock (_lock)
+        {
+            if (differing.Length > 0)
+            {
+                _warnings.Add(
+                    $"{setup.Experiment.Name}: the server has other versions of {RunInput.JoinLabels(differing)} than this machine, so "
+                    + "its results may differ from those of a local study. If that is not intended, give the server the same files, "
+                    + "and use a new --out.");
+            }
+
+            if (isKept && setup.HasExternalClients)
+                _datesWithSites.Add(FindDate(run.Folder));
+        }
+    }
+
+    /// <summary>Returns one sentence for each finding.</summary>
+    public IReadOnlyList<string> List()
+    {
+        lock (_lock)
+        {
+            if (_datesWithSites.Count == 0)
+                return [.. _warnings];
+            var dates = _datesWithSites.Count == 1 ? $"{_datesWithSites.Min:O}" : $"{_datesWithSites.Min:O} to {_datesWithSites.Max:O}";
+            var sites = $"Runs with external clients from {dates} were kept. Starling cannot see whether the sites' data has changed "
+                + "since then; if it has, run the study with a new --out.";
+            return [.. _warnings, sites];
+        }
+    }
+
+    // The server's own warnings are printed too, and also name the silo.
+    private static IEnumerable<string> ListDifferences(StoredRun run, RunSetup setup, RunInputs submitted)
+    {
+        var files = submitted.ListChanges(run.Inputs).Where(change => change.Kind == InputKind.OpenedFile).Select(change => change.Label);
+        var reported = string.Join('\n', run.Manifest.Inputs?.Warnings ?? []);
+        return SetupKeys.ListDiffering(setup.File.Text, run.Text).Concat(files)
+            .Where(name => !reported.Contains(name, StringComparison.Ordinal));
+    }
+
+    private static DateOnly FindDate(RunFolder folder)
+    {
+        var digits = StartTime().Match(Path.GetFileName(folder.Path)).Groups[1].Value;
+        return DateOnly.TryParseExact(digits, "yyyyMMdd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
+            ? date
+            : DateOnly.FromDateTime(File.GetLastWriteTimeUtc(folder.Manifest));
+    }
+
+    [GeneratedRegex("([0-9]{8})-[0-9]{6}-", RegexOptions.RightToLeft)]
+    private static partial Regex StartTime();
+}
