@@ -197,6 +197,12 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// <summary>Like <see cref="Catalogue.Kind.SubmissionVersion"/>, for a value other than the default.</summary>
     internal int SubmissionVersion { get; init; }
 
+    /// <summary>
+    /// Whether the set-up decides the value, so that a silo takes it from the resolved file of a submission. Only top-level keys and those
+    /// directly under <c>data</c> and <c>model</c> can have this mark.
+    /// </summary>
+    internal bool IsRecorded { get; init; }
+
     /// <summary>Like <see cref="Catalogue.Kind.GradientFactor"/>, for a value other than the default.</summary>
     internal int GradientFactor { get; init; } = 1;
 

@@ -35,10 +35,6 @@ internal static class BackendSetup
     public static Experiment ForKernels(Experiment experiment, string? kernels) => WithBackend(
         experiment, kernels?.Contains(ResNetModel.Libtorch, StringComparison.Ordinal) == true ? ResNetModel.Libtorch : ResNetModel.Native);
 
-    /// <summary>Returns a submitted experiment with the backend that its resolved file records.</summary>
-    public static Experiment AsResolved(Experiment experiment, string resolved) =>
-        resolved.Contains(Line, StringComparison.Ordinal) ? WithBackend(experiment, ResNetModel.Native) : experiment;
-
     /// <summary>Returns a resolved file as the versions without the key wrote it.</summary>
     public static string WithoutKey(string resolved) => resolved.Replace(Line, "\n", StringComparison.Ordinal);
 }

@@ -4,12 +4,13 @@ namespace Starling.Experiments.PlugIns;
 /// The key <c>model.task_methods</c>. A resolved file records there which optional methods of a task are used, so that a stored run never
 /// starts to call a method that only has the same name, and so that earlier clients reject the experiment.
 /// </summary>
-internal static partial class TaskMethods
+internal static class TaskMethods
 {
     public static Option Key { get; } = new(
         "task_methods", OptionKind.Words, "The optional methods and arguments of the task that Starling uses.")
     {
         IsLater = true,
+        IsRecorded = true,
         Words = ["fit", "optimizer", "evaluate", "sample_weights", "loss_step", "collate_train", "none"],
         DefaultText = "those that the task defines",
     };
@@ -21,17 +22,4 @@ internal static partial class TaskMethods
     /// <summary>Returns the methods that workers must use, or null if the task's code decides.</summary>
     public static IReadOnlyList<string>? GetFixed(Experiment experiment) =>
         GetListed(experiment) ?? (experiment.LaterRules.IsStored || experiment.SkipsCorrections ? [] : null);
-
-    /// <summary>Returns a submitted experiment with the methods that its resolved file records.</summary>
-    public static Experiment Restore(Experiment experiment, string resolved)
-    {
-        var line = KeyLine().Match(resolved);
-        if (!line.Success || !TaskSetup.IsTask(experiment))
-            return experiment;
-        var options = experiment.Model.Options.With(Key.Name, new ValueList<string>(line.Groups[1].Value.Split(", ")));
-        return experiment with { Model = experiment.Model with { Options = options } };
-    }
-
-    [GeneratedRegex(@"^  task_methods: \[(.+)\]$", RegexOptions.Multiline)]
-    private static partial Regex KeyLine();
 }

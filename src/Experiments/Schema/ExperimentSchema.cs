@@ -162,7 +162,7 @@ internal static class ExperimentSchema
         },
         new("corrections", OptionKind.Words, "Set by Starling in a resolved file: the corrected rules that affect the run.")
         {
-            DefaultText = "none", IsLater = true, SubmissionVersion = 10,
+            DefaultText = "none", IsLater = true, IsRecorded = true, SubmissionVersion = 10,
         },
     ]);
 

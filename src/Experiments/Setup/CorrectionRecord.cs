@@ -1,7 +1,7 @@
 namespace Starling.Experiments.Setup;
 
-/// <summary>Reads and writes the <c>corrections</c> key, which records the <see cref="Corrections"/> that a run started with.</summary>
-internal static partial class CorrectionRecord
+/// <summary>Writes the <c>corrections</c> key, which records the <see cref="Corrections"/> that a run started with.</summary>
+internal static class CorrectionRecord
 {
     /// <summary>Lists the corrections that affect a run in its resolved file. The files of all other runs keep their hashes.</summary>
     /// <param name="setup">The loaded experiment.</param>
@@ -25,13 +25,6 @@ internal static partial class CorrectionRecord
         };
     }
 
-    /// <summary>Returns a submitted experiment with the corrections that its resolved file records.</summary>
-    public static Experiment Restore(Experiment experiment, string resolved)
-    {
-        var line = KeyLine().Match(resolved);
-        return experiment with { Corrections = line.Success ? new(line.Groups[1].Value.Split(", ")) : null };
-    }
-
     /// <summary>Returns one note for each correction that a run would need, but started without.</summary>
     public static IEnumerable<string> DescribeMissing(RunSetup setup) => CorrectionScope.All
         .Where(scope => !setup.Experiment.Uses(scope.Correction) && scope.Affects(setup))
@@ -39,7 +32,4 @@ internal static partial class CorrectionRecord
 
     private static IEnumerable<Correction> FindAffecting(RunSetup setup) =>
         CorrectionScope.All.Where(scope => scope.Affects(setup)).Select(scope => scope.Correction);
-
-    [GeneratedRegex(@"^corrections: \[(.+)\]$", RegexOptions.Multiline)]
-    private static partial Regex KeyLine();
 }

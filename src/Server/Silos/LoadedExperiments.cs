@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using Starling.Experiments.Setup.Data;
 
 namespace Starling.Server.Silos;
 
 /// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
 /// <param name="folder">Folder into which input files are copied.</param>
-internal sealed partial class LoadedExperiments(
+internal sealed class LoadedExperiments(
     ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, WriteGate gate,
     CancellationToken stopping)
 {
@@ -66,22 +65,15 @@ internal sealed partial class LoadedExperiments(
         var home = Path.Combine(folder, ExperimentId.Require(id));
         CopyInputs(id, submission, home);
         var experiment = ExperimentFile.ParseStored(submission.Text, home, _code.Open(submission, home, () => Forget(id), forgotten));
-
-        // The hash of its data tells with which reading of the files it began.
-        var hash = DataHash().Match(submission.Resolved);
-        if (hash.Success)
-            experiment = experiment with { Data = experiment.Data with { Sha256 = hash.Groups[1].Value } };
+        experiment = RecordedKeys.Restore(experiment, submission.Resolved);
 
         // A Python model stays on the kind of device on which it was submitted. Earlier versions ran it on the CPU, whatever it asked for.
         if (experiment.Catalogue.Models.Named(experiment.Model.Kind).IsInPython)
             experiment = experiment with { Device = submission.IsOnGpu ? "cuda" : "cpu" };
         experiment = experiment with { GpuBackend = submission.HasGpuWorkers ? GpuBackend.Python : GpuBackend.Libtorch };
-        experiment = BackendSetup.AsResolved(experiment, submission.Resolved);
-        experiment = TaskMethods.Restore(experiment, submission.Resolved);
-        experiment = CorrectionRecord.Restore(experiment, submission.Resolved);
         if (SiteStatistics.FindAwaited(experiment) is { } awaited && new SiteRecords(store.Records, id).FindStatistics() is { } merged)
             experiment = awaited.Apply(merged.Values);
-        var setup = ExperimentSetup.Load(WithSemantics(experiment, submission.Resolved), target);
+        var setup = ExperimentSetup.Load(experiment, target);
         store.CompareKernels(id, submission, setup);
         var loaded = new LoadedExperiment(id, setup, store, folder, stopping);
         forgotten.Register(loaded.Unload);
@@ -103,21 +95,6 @@ internal sealed partial class LoadedExperiments(
             file.Commit();
         }
     }
-
-    // How a Python model is trained was decided when the experiment was submitted, and only the resolved file records it.
-    private static Experiment WithSemantics(Experiment experiment, string resolved)
-    {
-        if (Semantics().Match(resolved) is not { Success: true, Groups: var groups })
-            return experiment;
-        var options = experiment.Model.Options.With(groups[1].Value, int.Parse(groups[2].Value));
-        return experiment with { Model = experiment.Model with { Options = options } };
-    }
-
-    [GeneratedRegex("^  (python_semantics): ([0-9])$", RegexOptions.Multiline)]
-    private static partial Regex Semantics();
-
-    [GeneratedRegex("^  sha256: \"?([0-9a-f]{64})", RegexOptions.Multiline)]
-    private static partial Regex DataHash();
 
     // The token exists before the experiment does, so that a cancellation also stops the loading.
     private sealed class Entry(Func<CancellationToken, LoadedExperiment> load, CancellationTokenSource forgotten)

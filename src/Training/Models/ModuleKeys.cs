@@ -20,6 +20,7 @@ internal static class ModuleKeys
         "python_semantics", OptionKind.Integer, "Set by Starling for a module that has BatchNorm, needs whole batches or has a mean loss.")
     {
         IsLater = true,
+        IsRecorded = true,
         Min = Corrected,
         Max = ForBatchNorm,
     };

@@ -26,6 +26,7 @@ internal static class ResNetModel
             Required = false,
             DefaultText = Native,
             IsLater = true,
+            IsRecorded = true,
             SubmissionVersion = 8,
         };
 

@@ -19,7 +19,7 @@ public sealed class CorrectedCombinationTests
         var today = ExperimentSetup.Load(experiment);
         var stored = experiment with { LaterRules = LaterRules.OfStored() };
         var earlier = ExperimentSetup.Load(stored);
-        var resumed = ExperimentSetup.Load(CorrectionRecord.Restore(stored, today.File.Text));
+        var resumed = ExperimentSetup.Load(RecordedKeys.Restore(stored, today.File.Text));
 
         Assert.Contains($"corrections: [{correction}]", today.File.Text);
         Assert.Equal(today.File.Hash, resumed.File.Hash);
