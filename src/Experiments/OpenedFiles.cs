@@ -76,6 +76,17 @@ internal sealed class OpenedFiles(string plugInFolder)
             _written.Add(name);
     }
 
+    /// <summary>Lists the files that have been read or written, in ordinal order.</summary>
+    public OpenedFile[] ListOpened()
+    {
+        lock (_lock)
+        {
+            var names = _read.Union(_written).Order(StringComparer.Ordinal);
+            return [.. names.Select(name => new OpenedFile(
+                name, _written.Contains(name) ? null : _versions[name], _readOnImport.Contains(name)))];
+        }
+    }
+
     /// <summary>Returns the entries for a run's manifest.</summary>
     /// <param name="earlier">The entries from before the run was resumed, or null.</param>
     public SortedDictionary<string, string> CreateRecord(IReadOnlyDictionary<string, string>? earlier)

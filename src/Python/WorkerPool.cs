@@ -1,10 +1,12 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace Starling.Python;
 
 /// <summary>All processes of one Python plug-in. Each imports the source code that the first one imported.</summary>
-internal sealed class WorkerPool : IPlugInWorkers
+internal sealed class WorkerPool : IPlugInWorkers, IReportsOpenedFiles
 {
     // The next experiment of a study or command is usually loaded within this time, and then needs no new worker.
     private static readonly TimeSpan _idleTime = TimeSpan.FromSeconds(3);
@@ -12,6 +14,8 @@ internal sealed class WorkerPool : IPlugInWorkers
     private readonly Lock _lock = new();
     private readonly List<PythonProcess> _started = [];
     private readonly List<PythonProcess> _idle = [];
+    private readonly ConditionalWeakTable<PythonProcess, WorkerFiles> _workerFiles = [];
+    private readonly ConcurrentDictionary<CancellationToken, Action<IReadOnlyList<OpenedFile>>> _fileWatchers = [];
     private readonly PlugInOrigin _origin;
     private readonly Timer _idleTimer;
     private PlugInCode? _code;
@@ -48,7 +52,7 @@ internal sealed class WorkerPool : IPlugInWorkers
     /// <summary>What the workers have imported. A server records none, because submitters can download a run's files.</summary>
     public ImportedFiles Imported { get; } = new();
 
-    /// <summary>The other files that the workers have read, or null on a server.</summary>
+    /// <summary>The other files that the workers have read. Null on a server, which uses <see cref="WatchFiles"/>.</summary>
     public OpenedFiles? Opened { get; }
 
     /// <summary>The workers that hold a task or use a GPU.</summary>
@@ -79,6 +83,12 @@ internal sealed class WorkerPool : IPlugInWorkers
 
     public IPlugInWorkers CreateSeparate() => new WorkerPool(Path, _origin, _code) { Loaders = Loaders };
 
+    public void WatchFiles(Action<IReadOnlyList<OpenedFile>> report, CancellationToken experiment)
+    {
+        _fileWatchers[experiment] = report;
+        experiment.Register(() => _fileWatchers.TryRemove(experiment, out _));
+    }
+
     /// <summary>Waits for a worker that nobody else uses until the lease is disposed.</summary>
     /// <param name="model">The model that the work needs, if any. A worker that has it is preferred.</param>
     /// <param name="cancellation">The token of the experiment.</param>
@@ -86,8 +96,8 @@ internal sealed class WorkerPool : IPlugInWorkers
     {
         cancellation.ThrowIfCancellationRequested();
         return model is { IsTask: true } or { Gpus.Count: > 0 }
-            ? new(Limited.Take(model, cancellation), Limited.Return, cancellation)
-            : new(TakeUnlimited(model), ReturnUnlimited, cancellation);
+            ? CreateLease(Limited.Take(model, cancellation), Limited.Return, cancellation)
+            : CreateLease(TakeUnlimited(model), ReturnUnlimited, cancellation);
     }
 
     /// <summary>Ends the workers that are not used in the next seconds, because a translated module needs none.</summary>
@@ -127,6 +137,22 @@ internal sealed class WorkerPool : IPlugInWorkers
         RetireWorkers();
         lock (_lock)
             _started.ForEach(process => process.Kill());
+    }
+
+    private WorkerLease CreateLease(PythonProcess process, Action<PythonProcess> giveBack, CancellationToken experiment)
+    {
+        if (!_fileWatchers.TryGetValue(experiment, out var report) || !_workerFiles.TryGetValue(process, out var files))
+            return new(process, giveBack, experiment);
+        var earlier = files.TakeNew(report);
+        return new(process, ReturnAndReport, experiment);
+
+        // The report may wait for storage, so the worker is returned first.
+        void ReturnAndReport(PythonProcess returned)
+        {
+            OpenedFile[] opened = [.. earlier, .. files.TakeNew(report)];
+            giveBack(returned);
+            report(opened);
+        }
     }
 
     private void EndIdleWorkers()
@@ -173,12 +199,15 @@ internal sealed class WorkerPool : IPlugInWorkers
             if (_isDisposed)
                 throw new OperationCanceledException("The plug-in has been unloaded.");
             var preamble = WorkerStart.CreatePreamble(_code, Imported, _origin, hasGpu: gpu is not null);
+            var files = Opened is null ? new WorkerFiles(System.IO.Path.GetDirectoryName(Path)!) : null;
             var process = new PythonProcess(new(WorkerStart.Run(Path, gpu, _origin, isPortable), preamble), gpu)
             {
-                OnFindings = _origin == PlugInOrigin.Command ? findings => FileFindings.Record(findings, Imported, Opened!) : null,
+                OnFindings = files is null ? findings => FileFindings.Record(findings, Imported, Opened!) : files.Record,
                 OnVectorsLost = experiment => VectorsLost?.Invoke(this, experiment),
                 OnOverdue = gpu is null ? null : () => KillingGpuWorker?.Invoke(this, EventArgs.Empty),
             };
+            if (files is not null)
+                _workerFiles.Add(process, files);
             _started.RemoveAll(other => other.IsDisposed);
             _started.Add(process);
             return process;
