@@ -18,6 +18,8 @@ internal static class SubmitMessages
     {
         var program = file.NeedsProgram || IsWelcome(file.Program, server) ? file.Program : null;
         var header = new SubmitHeader { Experiment = file.Text, ProgramSha256 = program?.CodeHash ?? "" };
+        if (file.NeedsProgram)
+            header.OpenedFiles.Add(ListImportHashes(program));
         var archive = PackCode(program, server);
         if (archive.Length > 0)
         {
@@ -38,6 +40,12 @@ internal static class SubmitMessages
                 yield return new() { Chunk = ByteString.CopyFrom(chunk, 0, read) };
         }
     }
+
+    // Only hashes are sent, because the files may hold secrets.
+    private static Dictionary<string, string> ListImportHashes(ProgramSource? program) => (program?.Opened?.ListOpened() ?? [])
+        .Where(file => file.IsReadOnImport && OpenedFile.IsSubmittable(file.Name, file.Version))
+        .Take(OpenedFile.MaxSubmitted)
+        .ToDictionary(file => file.Name, file => file.Version!);
 
     // A translated module needs no code on the server, but with it the run directory is complete, and `run.model()` finds the class.
     private static bool IsWelcome(ProgramSource? program, GetPlugInResponse? server)

@@ -112,6 +112,7 @@ internal sealed class Submissions(
             ProgramName = program?.Name,
             WorkerVersion = program?.WorkerVersion,
             ProgramArchive = archive,
+            OpenedFiles = files.PlugIn?.OpenedFiles,
             HasGpuWorkers = loaded.HasGpuWorkers,
             Submitter = files.Submitter,
             Sites = experiment.Federation.Sites,

@@ -47,6 +47,10 @@ internal sealed partial record Submission(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ProgramArchive { get; init; }
 
+    /// <summary>The hashes of the files that the submitter's import of that plug-in has read. Earlier versions ignore them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? OpenedFiles { get; init; }
+
     /// <summary>The version of the behaviour of that plug-in's Python workers. Null for version 2, and without such workers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WorkerVersion { get; init; }
