@@ -230,7 +230,8 @@ internal sealed class ExperimentControl(
         var done = status.IsActive ? store.RoundsFinished(id) : store.RoundsDone(id);
         try
         {
-            return AddKernelNote(new(id, submission, status, done, done > 0 && store.FinishedRound(id, done)?.MixedKernels == true));
+            var isMixed = done > 0 && store.FinishedRound(id, done)?.MixedKernels == true;
+            return AddSiloWarnings(AddKernelNote(new(id, submission, status, done, isMixed)));
         }
         catch (Exception e) when (e is StorageException or NewerVersionException)
         {
@@ -249,6 +250,20 @@ internal sealed class ExperimentControl(
             MixedKernels = true,
             Submission = info.Submission with { Notes = [.. info.Submission.Notes, note] },
             Status = isComplete ? info.Status with { Message = $"{info.Status.Message} {note}".TrimStart() } : info.Status,
+        };
+    }
+
+    // They are not part of the stored status, which external clients receive. The message of an active experiment says why it waits.
+    private ExperimentInfo AddSiloWarnings(ExperimentInfo info)
+    {
+        var warnings = SiloComparison.ReadInputs(store, info.Id, info.Submission).Warnings;
+        if (warnings.Count == 0)
+            return info;
+        var message = string.Join(' ', [info.Status.Message, .. warnings]).TrimStart();
+        return info with
+        {
+            Submission = info.Submission with { Notes = [.. info.Submission.Notes, .. warnings] },
+            Status = info.Status.IsActive ? info.Status : info.Status with { Message = message },
         };
     }
 

@@ -61,12 +61,14 @@ internal static class RunPublisher
     {
         var (soFar, timings) = Replay(store, run);
         var setup = soFar.Setup;
+        var submission = store.Submission(run.Experiment.Id);
         var files = new RunFiles(folder, setup)
         {
             Notes = [.. store.DescribeOtherCode(run.Experiment.Id), .. SiteSummary.ListNotes(run)],
             ClientColumns = [.. SiteSummary.ListColumns(run)],
             Sites = setup.HasExternalClients ? SiteSummary.ListSites(run) : null,
-            SubmittedCommit = store.Submission(run.Experiment.Id)?.SourceCommit ?? BuildIdentity.UnknownCommit,
+            Silos = SiloComparison.ReadInputs(store, run.Experiment.Id, submission),
+            SubmittedCommit = submission?.SourceCommit ?? BuildIdentity.UnknownCommit,
         };
         files.Begin();
         if (setup is { Time: not null, IsGossip: false })

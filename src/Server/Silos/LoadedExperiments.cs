@@ -4,8 +4,9 @@ namespace Starling.Server.Silos;
 
 /// <summary>The experiments in this silo's memory, each loaded once per device, when it is first needed.</summary>
 /// <param name="folder">Folder into which input files are copied.</param>
+/// <param name="silo">This silo's name for messages.</param>
 internal sealed class LoadedExperiments(
-    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, WriteGate gate,
+    ExperimentStore store, FileChunks files, string folder, Catalogue catalogue, PlugInCache plugIns, WriteGate gate, string silo,
     CancellationToken stopping)
 {
     private readonly ConcurrentDictionary<(string Id, string Device), Entry> _loaded = [];
@@ -64,7 +65,9 @@ internal sealed class LoadedExperiments(
         var submission = store.Submission(id)!;
         var home = Path.Combine(folder, ExperimentId.Require(id));
         CopyInputs(id, submission, home);
-        var experiment = ExperimentFile.ParseStored(submission.Text, home, _code.Open(submission, home, () => Forget(id), forgotten));
+        var reporter = new SiloReporter(store, id, silo);
+        var components = _code.Open(submission, home, reporter, () => Forget(id), forgotten);
+        var experiment = ExperimentFile.ParseStored(submission.Text, home, components);
         experiment = RecordedKeys.Restore(experiment, submission.Resolved);
 
         // A Python model stays on the kind of device on which it was submitted. Earlier versions ran it on the CPU, whatever it asked for.
@@ -75,6 +78,7 @@ internal sealed class LoadedExperiments(
             experiment = awaited.Apply(merged.Values);
         var setup = ExperimentSetup.Load(experiment, target);
         store.CompareKernels(id, submission, setup);
+        reporter.ReportSetup(submission, setup);
         var loaded = new LoadedExperiment(id, setup, store, folder, stopping);
         forgotten.Register(loaded.Unload);
         return loaded;

@@ -29,6 +29,9 @@ internal sealed class PlugInLease : IDisposable
     /// <exception cref="InputException">The plug-in cannot be imported.</exception>
     public Catalogue OpenCatalogue() => _workers.OpenCatalogue(Cancellation);
 
+    /// <summary>Reports the files that the workers open for this experiment. Call it before <see cref="OpenCatalogue"/>.</summary>
+    public void WatchFiles(Action<IReadOnlyList<OpenedFile>> report) => (_workers as IReportsOpenedFiles)?.WatchFiles(report, Cancellation);
+
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) == 1)

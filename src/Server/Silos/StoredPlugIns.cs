@@ -9,10 +9,11 @@ internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
 
     /// <summary>Returns the catalogue of an experiment.</summary>
     /// <param name="home">The directory that contains its <c>inputs</c>.</param>
+    /// <param name="reporter">Receives the files that the plug-in opens.</param>
     /// <param name="unload">Unloads it, because its vectors on the GPU are lost.</param>
     /// <param name="unloaded">Releases its workers.</param>
     /// <exception cref="OtherProgramException">This silo lacks the code, or another plug-in uses the GPUs.</exception>
-    public Catalogue Open(Submission submission, string home, Action unload, CancellationToken unloaded)
+    public Catalogue Open(Submission submission, string home, SiloReporter reporter, Action unload, CancellationToken unloaded)
     {
         // An application may extend the catalogue without a plug-in file.
         if (submission.Program is null)
@@ -30,6 +31,7 @@ internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
         // Earlier versions did not record whether the GPU is that of a Python worker.
         var usesGpus = submission.ProgramName is null ? submission.IsOnGpu : submission.HasGpuWorkers;
         Hold(lease, usesGpus, unload, unloaded);
+        lease.WatchFiles(reporter.ReportFiles);
         return PlugInChecks.LimitVersion(lease.OpenCatalogue(), submission.WorkerVersion);
     }
 

@@ -47,7 +47,7 @@ internal static class SiloServices
         services.AddSingleton(provider => new LoadedExperiments(
             provider.GetRequiredService<ExperimentStore>(), provider.GetRequiredService<FileChunks>(), Path.Combine(folder, "inputs"),
             catalogue ?? Catalogue.BuiltIn, provider.GetRequiredService<PlugInCache>(), provider.GetRequiredService<WriteGate>(),
-            provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
+            NameSilo(provider), provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping));
         services.AddSingleton(_ => new DeviceTrainers(DeviceSetup.OfServer(devices, catalogue ?? Catalogue.BuiltIn)));
         services.AddSingleton(_ => new ReplyFiles(Path.Combine(folder, "spool")));
         services.AddSingleton<ClusterView>();
@@ -73,6 +73,11 @@ internal static class SiloServices
         silo.Configure<StatelessWorkerOptions>(workers => workers.RemoveIdleWorkers = false);
         return silo;
     }
+
+    // A single server has another silo port after each restart.
+    private static string NameSilo(IServiceProvider provider) => provider.GetService<ServerOptions>()?.Cluster is null
+        ? Environment.MachineName
+        : $"{Environment.MachineName} ({provider.GetRequiredService<ILocalSiloDetails>().SiloAddress.Endpoint})";
 
     private static IRecordStore CreateRecordStore(IServiceProvider provider, string folder)
     {

@@ -156,7 +156,7 @@ internal enum Table
     /// <summary>The empty tombstone of a recently deleted experiment: <see cref="DeletedRecords"/>.</summary>
     Deletion,
 
-    /// <summary>A silo's kernel signature that differs from the submitted one: <see cref="KernelMismatch"/>.</summary>
+    /// <summary>What silos have loaded: <see cref="KernelMismatch"/> for owner 0, and <see cref="SiloReport"/> for owner 1.</summary>
     OtherKernels = 16,
 
     /// <summary>The hash of an external client's plug-in, if it is not the server's. The round is the client's id.</summary>

@@ -1,0 +1,93 @@
+"""A server warns if a plug-in reads other files there than on the submitter's machine, or earlier in the experiment."""
+
+import hashlib
+import json
+from pathlib import Path
+
+from test_served_code import server, succeed, wait_for, waiting_workers  # noqa: F401
+
+PLUG_IN = '''
+import os
+import time
+from pathlib import Path
+
+import numpy as np
+
+import starling
+
+SCALE = float(Path("scale.txt").read_text())
+
+
+class Steps(starling.Client):
+    def data(self, train):
+        return [0]
+
+    def parameters(self):
+        return [np.zeros(1)]
+
+    def fit(self, parameters, samples, config):
+        while parameters[0][0] > 0 and os.path.exists("hold"):
+            Path(f"waiting-{os.getpid()}").touch()
+            time.sleep(0.05)
+        return [parameters[0] + SCALE * float(Path("step.txt").read_text())], 1, {}
+
+    def evaluate(self, parameters, samples, config):
+        return 0.0, 1, {"value": parameters[0][0]}
+'''
+STEPS = "rounds: 2\nparallelism: 1\ndata: { source: Steps, clients: 1 }\nmodel: { kind: Steps }\nalgorithm: { name: fedavg }\n"
+WAITING = STEPS.replace("clients: 1", "clients: 1, external_clients: 1")
+BUILT_IN = """rounds: 1
+data: { source: digits, clients: 2 }
+model: { kind: linear }
+local: { steps: 1, batch_size: 8, learning_rate: 0.1 }
+algorithm: { name: fedavg }
+"""
+
+
+def write_project():
+    for name, text in {"steps.py": PLUG_IN, "steps.yaml": STEPS, "built-in.yaml": BUILT_IN, "scale.txt": "1", "step.txt": "1"}.items():
+        Path(name).write_text(text)
+
+
+def read_manifest(server, name):
+    server.finish(name)
+    return json.loads(server.request(f"/{name}/files/manifest.json"))
+
+
+def hash_text(text):
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_round(server, monkeypatch):
+    write_project()
+    server.start("steps.py")
+    with monkeypatch.context() as patch:
+        patch.chdir("new")
+        write_project()
+        Path("scale.txt").write_text("2")
+        output = succeed("run", "steps.py", "steps.yaml", *server.options)
+        manifest = json.loads(next(Path("runs").glob("*/*/manifest.json")).read_text())
+        unused = server.submit("steps.py", "built-in.yaml")
+    warning = manifest["observations"][0]
+    assert "did not read the submitter's version of scale.txt on silo " in warning
+    assert f"note:          {warning}" in output and not manifest["mixed_kernels"]
+    assert manifest["program"]["opened_files"] == {"scale.txt": hash_text("1"), "step.txt": hash_text("1")}
+    assert server.finish(unused)["message"] == ""
+
+    # An experiment that waits for an external client keeps the workers alive between the following ones.
+    Path("scale.txt").write_text("3")
+    server.post(WAITING)
+    first = server.submit("steps.py", "steps.yaml")
+    assert server.finish(first)["message"] == ""
+    Path("step.txt").write_text("5")
+    for name in server.post(STEPS), server.post(STEPS):
+        assert read_manifest(server, name)["program"]["opened_files"] == {"scale.txt": hash_text("3"), "step.txt": hash_text("5")}
+        assert server.final_value(name) == 30 and server.status(name)["message"] == ""
+
+    Path("hold").touch()
+    edited = server.post(STEPS)
+    wait_for(waiting_workers)
+    Path("step.txt").write_text("7")
+    Path("hold").unlink()
+    assert "more than one version of step.txt on silo " in server.finish(edited)["message"]
+    assert server.status(first)["message"] == ""

@@ -1,0 +1,81 @@
+namespace Starling.Server.Rounds;
+
+/// <summary>Compares the reports of an experiment's silos with its submission and with each other.</summary>
+internal static class SiloComparison
+{
+    private const int MaxNamedFiles = 5;
+
+    /// <summary>Reads the stored reports of an experiment, and compares them.</summary>
+    public static SiloInputs ReadInputs(ExperimentStore store, string id, Submission? submission) =>
+        Compare(SiloReport.ReadAll(store.Records, id), submission?.OpenedFiles);
+
+    /// <summary>Merges reports, and describes their differences. The order of the reports has no effect.</summary>
+    /// <param name="submitted">The hashes of the files that the submitter's import has read, or null.</param>
+    public static SiloInputs Compare(IReadOnlyList<SiloReport> reports, IReadOnlyDictionary<string, string>? submitted)
+    {
+        SiloReport[] sorted = [.. reports.OrderBy(report => report.Silo, StringComparer.Ordinal)];
+        var withFiles = Array.FindAll(sorted, report => report.Files is not null);
+        var signatures = sorted.Select(report => report.PythonSignature).OfType<string>().Distinct().Order(StringComparer.Ordinal);
+        return new(
+            withFiles.Length == 0 ? null : MergeFiles(withFiles).CreateRecord(earlier: null),
+            [.. signatures],
+            [.. DescribeKeys(sorted), .. DescribeFiles(withFiles, submitted ?? new Dictionary<string, string>())]);
+    }
+
+    private static IEnumerable<string> DescribeKeys(SiloReport[] reports) =>
+        from report in reports
+        from key in report.DifferingKeys
+        group report.Silo by key into silos
+        let meaning = silos.Key == "model.base_sha256" ? ", the hash of the frozen tensors," : ""
+        select $"The value of {silos.Key}{meaning} on {NameSilos(silos)} differs from that at submission, so the result may not be "
+            + "reproducible.";
+
+    private static List<string> DescribeFiles(SiloReport[] reports, IReadOnlyDictionary<string, string> submitted)
+    {
+        var all = MergeFiles(reports).ListOpened();
+        var written = all.Where(file => file.Version is null).Select(file => file.Name);
+        var names = all.Select(file => file.Name).Union(submitted.Keys).Except(written).Order(StringComparer.Ordinal);
+        SiloFiles[] silos =
+            [.. reports.GroupBy(report => report.Silo).Select(silo => new SiloFiles(silo.Key, MergeFiles(silo).CreateRecord(null)))];
+        var warnings = names.Select(name => DescribeFile(name, silos, submitted.GetValueOrDefault(name))).OfType<string>().ToList();
+        if (warnings.Count <= MaxNamedFiles + 1)
+            return warnings;
+        return [.. warnings.Take(MaxNamedFiles), $"{warnings.Count - MaxNamedFiles} more files that the plug-in reads differ too."];
+    }
+
+    private static string? DescribeFile(string name, SiloFiles[] silos, string? submitted)
+    {
+        var file = OpenedFiles.ShortenName(name);
+        var versions = silos.Where(silo => silo.Versions.ContainsKey(name)).ToLookup(silo => silo.Versions[name], silo => silo.Name);
+        if (versions.Contains(OpenedFile.Mixed))
+            return $"The plug-in read more than one version of {file} on {NameSilos(versions[OpenedFile.Mixed])} during the experiment.";
+        string[] differing = [.. silos.Where(silo => submitted is not null && !silo.Matches(name, submitted)).Select(silo => silo.Name)];
+        if (differing.Length > 0)
+            return $"The plug-in did not read the submitter's version of {file} on {NameSilos(differing)}, so a local run may differ.";
+        if (versions.Count > 1)
+            return $"The plug-in read different versions of {file}: one on {string.Join(", another on ", versions.Select(NameSilos))}.";
+        return null;
+    }
+
+    private static OpenedFiles MergeFiles(IEnumerable<SiloReport> reports)
+    {
+        var merged = new OpenedFiles(plugInFolder: "");
+        foreach (var file in reports.SelectMany(report => report.Files!))
+            file.AddTo(merged);
+        return merged;
+    }
+
+    private static string NameSilos(IEnumerable<string> silos) => string.Join(" and ", silos.Distinct().Select(silo => $"silo {silo}"));
+
+    private sealed record SiloFiles(string Name, SortedDictionary<string, string> Versions)
+    {
+        public bool Matches(string file, string submitted)
+        {
+            if (Versions.TryGetValue(file, out var version))
+                return version == submitted;
+
+            // The name of an absolute path depends on the working directory and on the plug-in's directory, so look for the content.
+            return submitted == OpenedFile.Missing || Versions.ContainsValue(submitted);
+        }
+    }
+}

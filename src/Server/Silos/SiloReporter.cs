@@ -1,0 +1,62 @@
+using Starling.Runs.Keys;
+
+namespace Starling.Server.Silos;
+
+/// <summary>Keeps the <see cref="SiloReport"/> of one loaded experiment up to date. Thread-safe.</summary>
+/// <param name="silo">This silo's name for messages.</param>
+internal sealed class SiloReporter(ExperimentStore store, string id, string silo)
+{
+    private readonly Lock _lock = new();
+    private OpenedFiles? _opened;
+    private SiloReport? _report;
+    private RecordKey? _key;
+    private bool _isOutdated;
+
+    /// <summary>Stores the report once the experiment is loaded. Without Python and without a differing key, there is none.</summary>
+    public void ReportSetup(Submission submission, RunSetup setup)
+    {
+        var keys = SetupKeys.ListDiffering(submission.Resolved, setup.File.Text);
+        var signature = setup.File.NeedsProgram ? setup.File.Program?.PythonSignature : null;
+        if (keys.Count == 0 && signature is null)
+            return;
+        lock (_lock)
+        {
+            _report = new(silo, keys, signature, Files: null);
+            _isOutdated = true;
+            Save();
+        }
+    }
+
+    /// <summary>Adds what a worker has opened. The record is written before the result of that worker's call can be committed.</summary>
+    public void ReportFiles(IReadOnlyList<OpenedFile> files)
+    {
+        lock (_lock)
+        {
+            _isOutdated |= _opened is null || files.Count > 0;
+            _opened ??= new(plugInFolder: "");
+            foreach (var file in files)
+                file.AddTo(_opened);
+            try
+            {
+                Save();
+            }
+            catch (Exception e) when (e is OperationCanceledException || StorageException.IsUnavailable(e))
+            {
+                // The call has succeeded, and the next one tries again.
+            }
+        }
+    }
+
+    private void Save()
+    {
+        // A stopped experiment is also loaded to fetch its files, which must not change what is known about its rounds.
+        if (_report is null || !_isOutdated || !store.ReadStatusOrDeleted(id).IsActive)
+            return;
+        var report = _report with { Files = _report.PythonSignature is null ? null : _opened?.ListOpened() };
+        if (_key is { } key)
+            report.Replace(store.Records, key);
+        else
+            _key = report.Add(store.Records, id);
+        _isOutdated = false;
+    }
+}

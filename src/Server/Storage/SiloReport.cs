@@ -1,0 +1,47 @@
+namespace Starling.Server.Storage;
+
+/// <summary>What a silo has found when it loaded an experiment, and in its rounds since. Each loading has its own JSON record.</summary>
+/// <param name="Silo">The silo's name for messages.</param>
+/// <param name="DifferingKeys">The keys of its set-up that differ from the submission's resolved file.</param>
+/// <param name="PythonSignature">See <see cref="ProgramSource.PythonSignature"/>. Null if the experiment needs no Python plug-in.</param>
+/// <param name="Files">The files that its workers have opened. Null if the experiment has used no worker there.</param>
+internal sealed record SiloReport(
+    string Silo, IReadOnlyList<string> DifferingKeys, string? PythonSignature, IReadOnlyList<OpenedFile>? Files)
+{
+    // Earlier silos refuse to delete, clean up or roll back an experiment with an unknown table, but ignore an unknown owner.
+    private const int Owner = 1;
+
+    /// <summary>Reads the reports of an experiment. No result depends on them, so one that cannot be read is left out.</summary>
+    public static SiloReport[] ReadAll(IRecordStore records, string id) =>
+        [.. records.Rounds(id, Table.OtherKernels, Owner).Select(number => Read(records, CreateKey(id, number))).OfType<SiloReport>()];
+
+    /// <summary>Stores the report in a new record, and returns its key.</summary>
+    public RecordKey Add(IRecordStore records, string id)
+    {
+        var content = JsonSerializer.SerializeToUtf8Bytes(this);
+        var number = records.Rounds(id, Table.OtherKernels, Owner).Count;
+
+        // Another silo may take the number first.
+        while (!records.Add(CreateKey(id, number), content))
+            number++;
+        return CreateKey(id, number);
+    }
+
+    /// <summary>Replaces a record that <see cref="Add"/> has stored.</summary>
+    public void Replace(IRecordStore records, RecordKey key) => records.Write(key, JsonSerializer.SerializeToUtf8Bytes(this));
+
+    private static RecordKey CreateKey(string id, int number) => new(id, Table.OtherKernels, Owner, number);
+
+    private static SiloReport? Read(IRecordStore records, RecordKey key)
+    {
+        try
+        {
+            var record = records.Read(key);
+            return record is null || DocumentVersion.IsNewer(record.Bytes) ? null : JsonSerializer.Deserialize<SiloReport>(record.Bytes);
+        }
+        catch (Exception e) when (e is StorageException or NewerVersionException or JsonException)
+        {
+            return null;
+        }
+    }
+}
