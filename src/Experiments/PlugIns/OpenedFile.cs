@@ -39,7 +39,7 @@ internal sealed record OpenedFile(string Name, string? Version, bool IsReadOnImp
 internal interface IReportsOpenedFiles
 {
     /// <summary>Reports the files of the workers that an experiment uses, until its token is cancelled.</summary>
-    /// <param name="report">Called after each use of a worker, with the files that are new to the experiment. It must be thread-safe.</param>
+    /// <param name="report">Called after each use of a worker, with the files that are new to the experiment, from any thread.</param>
     /// <param name="experiment">The token that is passed to <see cref="IPlugInWorkers.OpenCatalogue"/>.</param>
     void WatchFiles(Action<IReadOnlyList<OpenedFile>> report, CancellationToken experiment);
 }

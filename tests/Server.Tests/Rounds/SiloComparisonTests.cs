@@ -17,7 +17,8 @@ public sealed class SiloComparisonTests
     [InlineData("missing", "b:other=2", null, null)]
     [InlineData("1", "a:s b:s=2", null, null)]
     [InlineData(null, "b:s=2", "2", null)]
-    [InlineData(null, "c:s=1 b:s=2 a:s=1", "mixed", "The plug-in read different versions of s: one on silo a and silo c, another on silo b.")]
+    [InlineData(
+        null, "c:s=1 b:s=2 a:s=1", "mixed", "The plug-in read different versions of s: one on silo a and silo c, another on silo b.")]
     [InlineData(null, "a:s=1 a:s=2", "mixed", "The plug-in read more than one version of s on silo a during the experiment.")]
     public void Compare_NamesTheFileAndTheSilo(string? submitted, string reports, string? recorded, string? warning)
     {

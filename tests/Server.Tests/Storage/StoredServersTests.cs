@@ -23,7 +23,10 @@ public sealed class StoredServersTests : IDisposable
         _folder.Copy(Path.Combine(stored, data));
         await using var silo = await TestSilo.Start(_folder.Path);
         foreach (var cells in File.ReadLines(Path.Combine(stored, "final-hashes.csv")).Skip(1).Select(line => line.Split(',')))
+        {
             Assert.Equal(cells[1], (await silo.End(cells[0])).FinalHash);
+            Assert.Empty(SiloReport.ReadAll(silo.Store.Records, cells[0]));
+        }
     }
 
     // Its folder has 40 of 160 rounds, the client's token and the state that the client remembers.

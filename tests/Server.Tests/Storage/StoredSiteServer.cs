@@ -81,6 +81,7 @@ public abstract class StoredSiteServer(string version) : IDisposable
         await Wait.Until(() => !store.Status(id).IsActive, $"{name} ends");
         var status = store.Status(id);
         Assert.True(status.Phase == ExperimentPhase.Complete, $"{name}: {status}");
+        Assert.Empty(SiloComparison.ReadInputs(store, id, store.Submission(id)).Warnings);
         return status;
     }
 
