@@ -41,6 +41,33 @@ internal static class SiteSummary
         return sites;
     }
 
+    /// <summary>Returns the aggregated and the missed updates of each external client that was selected.</summary>
+    public static List<ManifestSiteUpdates> CountUpdates(CommittedRun run)
+    {
+        var setup = run.Experiment.Setup;
+        var aggregated = run.Commits.SelectMany(commit => commit.Participants).CountBy(client => client).ToDictionary();
+        var dropped = run.Commits.SelectMany(commit => commit.Dropped).CountBy(one => one.Client).ToDictionary();
+
+        // An asynchronous schedule records its own losses. Those in simulated time follow from the experiment, and not from the sites.
+        var times = setup.Time is { IsReal: true, TakesAll: false } ? run.Engine.Schedule?.Times : null;
+        List<ManifestSiteUpdates> sites = [];
+        for (var client = setup.SimulatedClients; client < setup.Clients; client++)
+        {
+            var site = new ManifestSiteUpdates(client, aggregated.GetValueOrDefault(client), dropped.GetValueOrDefault(client));
+            if (times?[client] is { } time)
+            {
+                // The run may end while it still waits for the site's first update.
+                var isAwaited = site.Aggregated == 0 && time.Work > 0;
+                site = site with { Missed = Math.Max(time.Lost, isAwaited ? 1 : 0) };
+            }
+
+            if (site.Aggregated + site.Missed > 0)
+                sites.Add(site);
+        }
+
+        return sites;
+    }
+
     /// <summary>Returns the columns of clients.csv with each client's last evaluation, or none if no client has evaluated.</summary>
     public static IEnumerable<ClientColumn> ListColumns(CommittedRun run)
     {
