@@ -112,6 +112,11 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ManifestSite>? Sites { get; init; }
 
+    /// <summary>The external clients that were selected. Null without external clients, and in manifests of earlier versions.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<ManifestSiteUpdates>? SiteUpdates { get; init; }
+
     /// <summary>Findings and suggested next steps for the user, one sentence each, the most important first.</summary>
     public IReadOnlyList<string> Observations { get; init; } = [];
 

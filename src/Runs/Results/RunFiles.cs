@@ -23,6 +23,9 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     /// <summary>The external clients that joined, or null.</summary>
     internal IReadOnlyList<ManifestSite>? Sites { get; init; }
 
+    /// <inheritdoc cref="Manifest.SiteUpdates"/>
+    internal IReadOnlyList<ManifestSiteUpdates>? SiteUpdates { get; init; }
+
     /// <summary>What the silos have recorded, or null for a local run.</summary>
     internal SiloInputs? Silos { get; init; }
 
@@ -176,6 +179,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         LabelDistance = status is "complete" or "diverged" ? Heterogeneity.LabelDistance(setup.Data) : null,
         SpectralGap = status is "complete" or "diverged" ? Heterogeneity.SpectralGap(setup) : null,
         Sites = Sites,
+        SiteUpdates = SiteUpdates,
         Packages = Packages(),
         Classes = setup.Data.ClassNames,
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }

@@ -69,6 +69,7 @@ internal static class RunPublisher
             Sites = setup.HasExternalClients ? SiteSummary.ListSites(run) : null,
             Silos = SiloComparison.ReadInputs(store, run.Experiment.Id, submission),
             SubmittedCommit = submission?.SourceCommit ?? BuildIdentity.UnknownCommit,
+            SiteUpdates = setup.HasExternalClients ? SiteSummary.CountUpdates(run) : null,
         };
         files.Begin();
         if (setup is { Time: not null, IsGossip: false })
