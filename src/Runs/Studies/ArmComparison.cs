@@ -68,6 +68,7 @@ internal sealed class ArmComparison
         Target = options.Target ?? CommonStop ?? DefaultTarget();
         var differences = Differences(options.At, Cheapest);
         Rows = [.. Arms.Select((arm, i) => RowOf(arm, i == 0 ? null : differences[i - 1]))];
+        Rows = [.. Rows.Select(row => row.AddUntestedDifference(Rows[0]))];
         if (CommonStop is not null && Seeds.Count > 0)
             Rows = RoundsRatio.AddRatios([.. Rows.Select(row => (row, row.IsBaseline ? null : Rows[0]))], Level);
     }
@@ -215,11 +216,12 @@ internal sealed class ArmComparison
         if (arm == Arms[0] || Seeds.Count == 0 || Options.AsFormat1)
             return null;
         string[] tuned = [.. arm.Origin?.TunedKeys ?? [], .. Arms[0].Origin?.TunedKeys ?? []];
-        return RunsOf(arm).Zip(RunsOf(Arms[0]), (run, baseline) => Comparability.Between(Measure, run, baseline, tuned)
+        var found = RunsOf(arm).Zip(RunsOf(Arms[0]), (run, baseline) => Comparability.Between(Measure, run, baseline, tuned)
             ?? Comparability.FindUnusedModel(Measure, Options, run, baseline) ?? ArmObjectives.FindObstacle(Measure, Options, run, baseline)
             ?? (Scored(run) is { } one && Scored(baseline) is { } other
                 ? Comparability.Between(one, other, Limit(budget, whose, run.Seed)) ?? SiteScores.FindObstacle(Measure, one, other)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);
+        return SiteTraining.AddObstacle(found, RunsOf(arm), RunsOf(Arms[0]));
 
         RunScore? Scored(StudyRun run) => HasDiverged(run) ? null : ScoreOf(run, Options.Result, budget, whose);
     }

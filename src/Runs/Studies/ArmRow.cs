@@ -5,7 +5,7 @@ namespace Starling.Runs.Studies;
 /// <param name="Seeds">The number of its runs.</param>
 /// <param name="Diverged">How many of them diverged.</param>
 /// <param name="Results">The result of each run, by ascending seed; null if one is missing.</param>
-/// <param name="Difference">Its difference from the baseline; null for the baseline, or if they cannot be compared.</param>
+/// <param name="Difference">Its difference from the baseline; null for the baseline, or if an obstacle hides it.</param>
 internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Results, PairedDifference? Difference)
 {
     /// <summary>Whether the others are compared with it.</summary>
@@ -63,6 +63,14 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
 
     /// <summary>The verdict as people read it.</summary>
     public string Wording => Obstacle?.Reason ?? (Verdict == "open" ? WordingOf(Difference) : Verdict);
+
+    /// <summary>Returns the row with its difference from a baseline, if its obstacle prevents only the verdict.</summary>
+    public ArmRow AddUntestedDifference(ArmRow? baseline)
+    {
+        if (Obstacle is not { ShowsDifference: true } || Results is null || baseline?.Results is not { } others)
+            return this;
+        return this with { Difference = PairedDifference.SkipTest([.. Results.Zip(others, (own, other) => own - other)]) };
+    }
 
     /// <summary>The verdict on another difference of this arm, as people read it.</summary>
     public string WordingOf(PairedDifference? difference) => VerdictOn(difference) is var verdict && verdict != "open" ? verdict

@@ -3,7 +3,11 @@ namespace Starling.Runs.Studies;
 /// <summary>Why two results cannot be compared.</summary>
 /// <param name="Reason">A few words, which take the place of the verdict.</param>
 /// <param name="Explanation">The cause and the remedy, without a full stop.</param>
-internal sealed record Obstacle(string Reason, string Explanation);
+internal sealed record Obstacle(string Reason, string Explanation)
+{
+    /// <summary>Whether both results measure the same quantity, so that their difference is shown, but not tested.</summary>
+    public bool ShowsDifference { get; init; }
+}
 
 /// <summary>
 /// The one rule for studies, tuning, <c>compare</c> and the dashboard: two results are comparable if they measure the same quantity, on the

@@ -40,6 +40,9 @@ internal sealed record PairedDifference(double Mean, double Deviation, double? P
         return found;
     }
 
+    /// <summary>Returns a difference that has neither a p-value nor an interval.</summary>
+    public static PairedDifference SkipTest(double[] differences) => Untested(differences) with { P = null };
+
     private static PairedDifference Untested(double[] differences)
     {
         var (mean, deviation) = (differences.Average(), DeviationOf(differences));

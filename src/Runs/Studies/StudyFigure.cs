@@ -87,7 +87,7 @@ internal static class StudyFigure
             shapes.AddRange(Legend.Entry(LegendLeft, y, names[i], pen with { Thickness = 1.6 }));
             if (row.DrawnInterval is var (low, high))
                 shapes.AddRange(ErrorBar(plot.XAt(low), plot.XAt(high), y, new(pen.Colour, 1.2)));
-            if (row.Difference is { Mean: var mean })
+            if (row is { Obstacle: null, Difference.Mean: var mean })
                 shapes.Add(new Dot(new(plot.XAt(mean), y), 2.6, pen.Colour));
             else if ((row.Diverged > 0 ? "diverged" : row.Obstacle?.Reason) is { } reason)
                 shapes.Add(new Label(Width - 4, y + Legend.Baseline, reason, Anchor.End, Palette.Faint));

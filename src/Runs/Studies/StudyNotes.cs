@@ -33,6 +33,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     [
         .. StudyNote.RankAll(NoteRank.Invalid, [.. Caveats(), .. Doubts()]),
         .. DescribeOtherData(),
+        .. StudyNote.RankAll(NoteRank.Confounded, SiteTraining.DescribeMissedUpdates(comparison)),
         .. _verdicts.Collect(),
         .. StudyNote.RankAll(NoteRank.Detail, DescribeMethod()),
     ];

@@ -126,6 +126,7 @@ internal sealed class StudyTable : IStudyTable
         (1, var result) when isBest && row.Verdict == "better" => $"\\textbf{{{result}}}",
         (2, "") when row.Obstacle is { } obstacle => obstacle.Reason,
         (2, var difference) when row.HasTooFewSeeds(row.Difference) => $"{difference} ({row.Wording})",
+        (2, var difference) when row is { Obstacle: not null, Difference: not null } => $"{difference} ({row.Wording})",
         (_, var cell) => cell,
     };
 

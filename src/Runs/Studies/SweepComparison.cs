@@ -142,6 +142,7 @@ internal sealed class SweepComparison
         var tests = PairedDifference.HolmTest(Array.ConvertAll(pairs, pair => pair.Differences), Family, Level);
         foreach (var ((i, _), difference) in pairs.Zip(tests))
             results[i] = results[i] with { Row = results[i].Row with { Difference = difference } };
+        results = [.. results.Select(result => result with { Row = result.Row.AddUntestedDifference(BaselineOf(result)?.Row) })];
         if (!HasCommonStop)
             return results;
         var rows = RoundsRatio.AddRatios([.. results.Select(result => (result.Row, BaselineOf(result)?.Row))], Level);
@@ -156,11 +157,12 @@ internal sealed class SweepComparison
     private Obstacle? ObstacleBetween(ArmResult result, ArmResult baseline)
     {
         var (tuned, kind) = (result.Arm.Origin?.TunedKeys ?? [], result.Comparison.Options.Result);
-        return result.Arm.Runs.Zip(baseline.Arm.Runs, (run, other) => Comparability.Between(Measure, run, other, tuned)
+        var found = result.Arm.Runs.Zip(baseline.Arm.Runs, (run, other) => Comparability.Between(Measure, run, other, tuned)
             ?? Comparability.FindUnusedModel(Measure, result.Comparison.Options, run, other)
             ?? ArmObjectives.FindObstacle(Measure, result.Comparison.Options, run, other)
             ?? (result.Comparison.ScoreOf(run, kind) is { } one && baseline.Comparison.ScoreOf(other, kind) is { } two
                 ? Comparability.Between(one, two, budget: 0)
                 : null)).FirstOrDefault(obstacle => obstacle is not null);
+        return SiteTraining.AddObstacle(found, result.Arm.Runs, baseline.Arm.Runs);
     }
 }

@@ -88,8 +88,9 @@ internal sealed class SweepFigure(SweepComparison sweep)
         return new(mean, row.Measure.ClipInterval(mean, halfWidth));
     }
 
-    private static Estimate? Difference(ArmResult result) =>
-        result.Row is { Difference: { } difference } row ? new(difference.Mean, row.DrawnInterval, row.HasTooFewSeeds(difference)) : null;
+    private static Estimate? Difference(ArmResult result) => result.Row is { Obstacle: null, Difference: { } difference } row
+        ? new(difference.Mean, row.DrawnInterval, row.HasTooFewSeeds(difference))
+        : null;
 
     private static Estimate? OtherAccuracy(ArmResult result) =>
         result.Comparison.OtherAccuracies(result.Arm) is { } others ? new(others.Average()) : null;

@@ -129,6 +129,7 @@ internal sealed class SweepTable : IStudyTable
 
     private string? Difference(ArmResult result) => result.Row switch
     {
+        { Obstacle: { } obstacle, Difference: { } untested } => $"{_numbers.Signed(untested.Mean)} ({obstacle.Reason})",
         { Verdict: "baseline" or "incomparable" or "same" } row => row.Wording,
         { Difference: { } difference } row => row.Verdict switch { "better" => "▲ ", "worse" => "▼ ", _ => "" }
             + _numbers.Signed(difference.Mean)

@@ -17,6 +17,26 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
         // With the absent node's zeros, the intercept would be 10 instead of 15.
         Assert.Equal(0, ReadRound(id).Extra!["rmse"], 0.1);
         Assert.Equal(0, ReadRound(id).ConsensusDistance!.Value, 0.01);
+        Assert.Equal([new(0, 3, 0), new(1, 3, 0), new(2, 0, 3)], ReadManifest(id).SiteUpdates!);
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task ASiteThatNeverJoins_MissesAnUpdate_WithAnAsynchronousSchedule()
+    {
+        var id = await RunRegression(3, 0.3, "algorithm: { name: fedavg, weighting: uniform }\nschedule: { kind: buffered, size: 2, concurrency: 3 }");
+
+        var manifest = ReadManifest(id);
+        Assert.Equal(new(2, 0, 1), manifest.SiteUpdates![^1]);
+        Assert.Equal(6, manifest.SiteUpdates.Sum(site => site.Aggregated));
+        Assert.DoesNotContain(manifest.Sites!, site => site.Client == 2);
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task ASiteThatIsNeverSelected_MissesNothing()
+    {
+        var id = await RunRegression(3, 0.3, $"{FedAvg}\nparticipation: {{ kind: bernoulli, probabilities: [1, 1, 1e-9] }}");
+
+        Assert.Equal([new(0, 3, 0), new(1, 3, 0)], ReadManifest(id).SiteUpdates!);
     }
 
     [Theory(Timeout = 120_000)]
@@ -74,6 +94,17 @@ public sealed class SiteRunTests(SiteFixture sites) : SiteProject(sites)
         Assert.DoesNotContain("arm1 cannot", table);
         Assert.Contains("arm2 cannot be compared with arm0: client 1 evaluated only one of them", table);
         Assert.Contains("arm3 cannot be compared with arm0: client 1 evaluated them on different samples", table);
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task Runs_GetNoVerdict_AfterASiteHasEditedItsTrainingSamples()
+    {
+        var edited = WriteFile((await File.ReadAllTextAsync(Sites["train-0.csv"])).Replace("ill", "well"));
+        var ids = await Task.WhenAll(Submit(2), Submit(2));
+        foreach (var (id, train) in ids.Zip([Sites["train-0.csv"], edited]))
+            await Task.WhenAll(SiteFixture.Join(CreateRequest(id, 0) with { DataFile = train }), SiteFixture.Join(CreateRequest(id, 1)));
+
+        Assert.Contains("arm1 cannot be compared with arm0: client 0 trained them on different samples", await Compare(ids));
     }
 
     [Fact(Timeout = 120_000)]
