@@ -10,6 +10,8 @@ public sealed class EffectiveWeightsTests : IDisposable
 
     private readonly Workbench _bench = new();
 
+    public EffectiveWeightsTests() => _bench.Write(EffectiveWeights.File, EffectiveWeights.WriteCsv());
+
     public void Dispose() => _bench.Dispose();
 
     [Fact]

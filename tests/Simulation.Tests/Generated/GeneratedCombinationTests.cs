@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Starling.Simulation.Tests.Generated;
 
 /// <summary>
@@ -12,8 +10,7 @@ public sealed class GeneratedCombinationTests : IDisposable
     private const string Corrected = "scaffold feddyn fedspeed mifa fedvarp ef21 econtrol gradient_tracking beer";
     private const string Uncorrected = "fedavg fedau dsgd";
 
-    private static readonly int _count = ReadVariable("STARLING_TEST_COMBINATIONS", 100);
-    private static readonly int _first = ReadVariable("STARLING_TEST_FIRST_SEED", 0);
+    private static readonly int[] _seeds = Workbench.ListSeeds(usualCount: 100);
 
     private static readonly Lazy<ConvexProblem[]> _exact = new(() =>
     {
@@ -27,10 +24,10 @@ public sealed class GeneratedCombinationTests : IDisposable
 
     [Fact]
     public void AcceptedCombinations_FinishWithRightResults() =>
-        Workbench.AssertNoFindings(Enumerable.Range(_first, _count), number => Trial.Check(_bench, _bench.Draw(number)));
+        Workbench.AssertNoFindings(_seeds, number => Trial.Check(_bench, _bench.Draw(number)));
 
     [Fact]
-    public void ExactAlgorithms_ReachTheOptimumWithRandomFeatures() => Workbench.AssertNoFindings(Enumerable.Range(_first, _count / 10), number =>
+    public void ExactAlgorithms_ReachTheOptimumWithRandomFeatures() => Workbench.AssertNoFindings(_seeds.Take(_seeds.Length / 10), number =>
     {
         var problem = _exact.Value[number % _exact.Value.Length];
         var plain = problem.Plain.With($"seed={number}");
@@ -85,9 +82,6 @@ public sealed class GeneratedCombinationTests : IDisposable
         key => AlgorithmCatalogue.All.Any(entry => key.Any(feature => _bench.TryAdd(new(entry, []), feature, _ => true) is not null))
             ? []
             : [$"{key.Key} is always rejected; give it a value in values.txt"]);
-
-    private static int ReadVariable(string name, int usual) =>
-        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
     private void CheckEachKey(IEnumerable<ConvexProblem> problems, IEnumerable<Feature> features)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 
 namespace Starling.Simulation.Tests.Generated;
 
@@ -34,11 +35,28 @@ internal sealed class Workbench : IDisposable
 
     public Workbench()
     {
+        ExperimentPath = _folder.Write("generated.yaml", Text);
         _folder.Write("train.csv", Samples.WriteCsv(Samples.Train));
         _folder.Write("test.csv", Samples.WriteCsv(Samples.Test));
-        _folder.Write(EffectiveWeights.File, EffectiveWeights.WriteCsv());
         _folder.Write("edges.csv", string.Concat(Enumerable.Range(0, 8).Select(i => $"{i},{(i + 1) % 8}\n")) + "0,3\n0,5\n");
         _folder.Write("sequence.csv", string.Concat(Enumerable.Range(0, 8).Select(i => $"{i % 2},{i},{(i + 1) % 8}\n")));
+    }
+
+    /// <summary>The experiment file to which the overrides of a combination apply.</summary>
+    public string ExperimentPath { get; }
+
+    /// <summary>The types that combinations may name.</summary>
+    public Catalogue Catalogue { get; set; } = Catalogue.BuiltIn;
+
+    /// <summary>Returns the seeds that STARLING_TEST_FIRST_SEED and STARLING_TEST_COMBINATIONS select.</summary>
+    public static int[] ListSeeds(int usualCount) =>
+        [.. Enumerable.Range(ReadVariable("STARLING_TEST_FIRST_SEED", 0), ReadVariable("STARLING_TEST_COMBINATIONS", usualCount))];
+
+    /// <summary>Returns the algorithm of the combination with this number. Every third is a core algorithm, and the others take turns.</summary>
+    public static AlgorithmEntry ChooseAlgorithm(int number)
+    {
+        var all = AlgorithmCatalogue.All;
+        return number % 3 == 2 ? all.Named(CoreAlgorithms[number / 3 % 6]) : all[(number - (number / 3)) % all.Count];
     }
 
     public static IEnumerable<(string Name, string Text)> ReadTable(string file, string separator) =>
@@ -58,19 +76,22 @@ internal sealed class Workbench : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    public Experiment Parse(Combination combination) => ExperimentFile.Parse(Text, _folder["generated.yaml"], combination.Sets);
+    /// <summary>Writes a file beside the experiment file, and returns its path.</summary>
+    public string Write(string name, string text) => _folder.Write(name, text);
+
+    public Experiment Parse(Combination combination) => ExperimentFile.Parse(Text, ExperimentPath, combination.Sets, Catalogue);
 
     /// <summary>Returns the loaded experiment, or null if it is rejected before round 1.</summary>
     public RunSetup? TryLoad(Combination combination) => TryLoad(combination, out _);
 
-    /// <summary>Returns the accepted combination with this number. Every third one has a core algorithm, and the others take turns.</summary>
-    public Combination Draw(int number)
+    /// <summary>Returns the accepted combination with this number.</summary>
+    public Combination Draw(int number) => Draw(number, new(ChooseAlgorithm(number), []));
+
+    /// <summary>Gives an algorithm and its problem the seed and the random features of this number.</summary>
+    public Combination Draw(int number, Combination plain)
     {
-        var all = AlgorithmCatalogue.All;
-        var entry = number % 3 == 2 ? all.Named(CoreAlgorithms[number / 3 % 6]) : all[(number - (number / 3)) % all.Count];
         var random = new Random(number);
-        var plain = new Combination(entry, [$"seed={number}", $"name=c{number}"]);
-        return AddRandomFeatures(plain, random, random.Next(2, 5), _ => true);
+        return AddRandomFeatures(plain.With($"seed={number}", $"name=c{number}"), random, random.Next(2, 5), _ => true);
     }
 
     /// <summary>Adds accepted features. It draws a section, then a key, then a value, so that large sections do not dominate.</summary>
@@ -109,6 +130,9 @@ internal sealed class Workbench : IDisposable
 
         return null;
     }
+
+    private static int ReadVariable(string name, int usual) =>
+        Environment.GetEnvironmentVariable(name) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
     private RunSetup? TryLoad(Combination combination, out string reason)
     {
