@@ -17,8 +17,12 @@ public sealed class ServedFolder : IAsyncLifetime
 
     internal CommitHold Hold { get; } = new(int.MaxValue);
 
+    /// <summary>What the server's experiments may name. Set it before the server starts.</summary>
+    internal Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
+
     public async Task InitializeAsync() => _server = await StarlingServer.StartAsync(new()
     {
+        Catalogue = Catalogue,
         Data = Data,
         GrpcUrl = new("http://127.0.0.1:0"),
         HttpUrl = new("http://127.0.0.1:0"),

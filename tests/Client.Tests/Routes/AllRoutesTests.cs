@@ -1,0 +1,27 @@
+using Starling.Simulation.Tests.Generated;
+
+namespace Starling.Client.Tests.Routes;
+
+/// <summary>
+/// Runs generated experiments in every way that the command line offers. Each seed is a test of its own, so a long sweep reports every
+/// failure, and each experiment has its own time limit.
+/// </summary>
+public sealed class AllRoutesTests(RouteFixture fixture) : IClassFixture<RouteFixture>
+{
+    private const int UsualCount = 25;
+
+    public static TheoryData<int> Seeds =>
+        [.. Workbench.ListSeeds(UsualCount).Where(seed => !TestPython.IsSecondPass || RouteExperiments.UsesPlugIn(seed))];
+
+    [PyTorchTheory]
+    [MemberData(nameof(Seeds))]
+    public async Task AllRoutes_GiveTheSameHashesAndMetrics(int seed)
+    {
+        var experiment = await fixture.Experiments.DrawAsync(seed);
+        using var routes = new RouteRunner(experiment, fixture.ServerOptions);
+
+        var findings = await routes.CompareAsync();
+
+        Assert.True(findings.Count == 0, $"Seed {seed}: {experiment}\n{string.Join('\n', findings)}");
+    }
+}
