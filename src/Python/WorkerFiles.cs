@@ -44,12 +44,9 @@ internal sealed class WorkerFiles(string plugInFolder)
 
     private DateTime? ReadWriteTime(string name)
     {
-        var shortName = OpenedFiles.ShortenName(name);
-        var path = shortName == name ? name : Path.Combine(plugInFolder, shortName);
         try
         {
-            var file = new FileInfo(path);
-            return (file.ResolveLinkTarget(returnFinalTarget: true) ?? file).LastWriteTimeUtc;
+            return FileHashes.Describe(OpenedFiles.Locate(name, plugInFolder)).LastWriteTimeUtc;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {

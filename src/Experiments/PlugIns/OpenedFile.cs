@@ -2,16 +2,10 @@ namespace Starling.Experiments.PlugIns;
 
 /// <summary>A file that a Python plug-in has opened. Silos store this record as JSON.</summary>
 /// <param name="Name">Its name, as in <see cref="OpenedFiles"/>.</param>
-/// <param name="Version">Its SHA-256, <see cref="Missing"/> or <see cref="Mixed"/>. Null if the plug-in writes the file.</param>
+/// <param name="Version">Its SHA-256, <c>missing</c> or <c>mixed</c>. Null if the plug-in writes the file.</param>
 /// <param name="IsReadOnImport">Whether the import of the plug-in has read it.</param>
 internal sealed record OpenedFile(string Name, string? Version, bool IsReadOnImport)
 {
-    /// <summary>The version of a file that does not exist.</summary>
-    public const string Missing = "missing";
-
-    /// <summary>The version of a file that was read with more than one content.</summary>
-    public const string Mixed = "mixed";
-
     /// <summary>The maximum number of files in the header of a submission.</summary>
     public const int MaxSubmitted = 256;
 
@@ -23,7 +17,7 @@ internal sealed record OpenedFile(string Name, string? Version, bool IsReadOnImp
         name.Length is > 0 and <= MaxNameLength
         && !name.Any(char.IsControl)
         && version is not null
-        && (version == Missing || PlugInCode.IsHash(version));
+        && (version == OpenedFiles.Missing || PlugInCode.IsHash(version));
 
     /// <summary>Adds the file to a collection.</summary>
     public void AddTo(OpenedFiles files)

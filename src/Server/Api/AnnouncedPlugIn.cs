@@ -42,7 +42,7 @@ internal sealed record AnnouncedPlugIn(string Sha256, string? Archive)
         {
             throw new InputException(
                 $"opened_files: a name must have 1 to {OpenedFile.MaxNameLength} printable characters, and its value must be 64 "
-                + $"lower-case hexadecimal digits or '{OpenedFile.Missing}'.");
+                + "lower-case hexadecimal digits or 'missing'.");
         }
 
         return files.Count == 0 ? null : files.ToDictionary();

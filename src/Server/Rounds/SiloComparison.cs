@@ -47,8 +47,8 @@ internal static class SiloComparison
     {
         var file = OpenedFiles.ShortenName(name);
         var versions = silos.Where(silo => silo.Versions.ContainsKey(name)).ToLookup(silo => silo.Versions[name], silo => silo.Name);
-        if (versions.Contains(OpenedFile.Mixed))
-            return $"The plug-in read more than one version of {file} on {NameSilos(versions[OpenedFile.Mixed])} during the experiment.";
+        if (versions.Contains(OpenedFiles.Mixed))
+            return $"The plug-in read more than one version of {file} on {NameSilos(versions[OpenedFiles.Mixed])} during the experiment.";
         string[] differing = [.. silos.Where(silo => submitted is not null && !silo.Matches(name, submitted)).Select(silo => silo.Name)];
         if (differing.Length > 0)
             return $"The plug-in did not read the submitter's version of {file} on {NameSilos(differing)}, so a local run may differ.";
@@ -75,7 +75,7 @@ internal static class SiloComparison
                 return version == submitted;
 
             // The name of an absolute path depends on the working directory and on the plug-in's directory, so look for the content.
-            return submitted == OpenedFile.Missing || Versions.ContainsValue(submitted);
+            return submitted == OpenedFiles.Missing || Versions.ContainsValue(submitted);
         }
     }
 }
