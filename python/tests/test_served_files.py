@@ -91,3 +91,26 @@ def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_
     Path("hold").unlink()
     assert "more than one version of step.txt on silo " in server.finish(edited)["message"]
     assert server.status(first)["message"] == ""
+
+
+def test_a_study_on_a_server_follows_the_submitters_files(server, monkeypatch):
+    def run_study():
+        output = succeed("run", "steps.py", "steps.yaml", "--seeds", "1", "--out", "study", *server.options)
+        return next(line for line in output.splitlines() if line.startswith("1 run: ")), output
+
+    write_project()
+    server.start("steps.py")
+    assert "warning" not in run_study()[1]
+    Path("scale.txt").write_text("2")
+    Path("step.txt").write_text("2")
+    plan, output = run_study()
+    assert plan == "1 run: 0 kept, 1 to train (scale.txt changed; step.txt changed)" and "warning" not in output
+
+    # In another directory, the submitter's files differ from the server's on purpose.
+    monkeypatch.chdir("new")
+    write_project()
+    for kept in 0, 1:
+        plan, output = run_study()
+        assert plan.startswith(f"1 run: {kept} kept")
+        assert "warning: steps: The plug-in did not read the submitter's version of scale.txt on silo " in output
+        assert "warning: steps: the server has other versions of step.txt than this machine" in output

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Starling.Runs.Keys;
 
 namespace Starling.Client.Remote;

@@ -145,7 +145,7 @@ internal sealed class RunInputs
         ? ModelDescription.SettingsOf(_origin.Text).GetValueOrDefault("model.base_sha256")
         : null;
 
-    private RunInput? FindChange(RunInput entry, RunInputs other)
+    private static RunInput? FindChange(RunInput entry, RunInputs other)
     {
         if (other._byName.GetValueOrDefault(Identify(entry)) is not { } now || now.Hash == entry.Hash)
             return null;

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Reflection;
-using Starling.Runs.Results;
 
 namespace Starling.Reports.Results;
 

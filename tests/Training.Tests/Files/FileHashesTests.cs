@@ -1,5 +1,3 @@
-using Starling.Files;
-
 namespace Starling.Training.Tests.Files;
 
 public sealed class FileHashesTests : IDisposable
