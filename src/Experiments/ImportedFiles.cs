@@ -6,7 +6,9 @@ namespace Starling.Experiments;
 /// The user's modules that the workers of a command have imported so far. Unlike <see cref="PlugInCode"/>, they include modules outside
 /// the plug-in's directory and those imported by a computed name. They are recorded, but not sent to a server. Thread-safe.
 /// </summary>
-/// <remarks>A module's place begins with <c>&lt;sys.path&gt;/</c> if Python's search finds it, and else is a name of an opened file.</remarks>
+/// <remarks>
+/// A module's place begins with <c>&lt;sys.path&gt;/</c> if Python's search finds it. Others are named as opened files are.
+/// </remarks>
 internal sealed class ImportedFiles
 {
     private const string SearchPrefix = "<sys.path>/";

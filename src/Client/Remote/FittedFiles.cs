@@ -22,7 +22,7 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
         return await CreateSubmission(await Task.Run(() => InputAlignment.ForServer(adapted), cancellation), model, cancellation);
     }
 
-    /// <summary>The same for an experiment that was adapted to the server and loaded, without reading or translating anything again.</summary>
+    /// <summary>The same for an experiment that is adapted to the server and loaded. Nothing is read or translated again.</summary>
     public Task<ResolvedFile> Resolve(RunSetup setup, CancellationToken cancellation) =>
         CreateSubmission(setup.Requested! with { Data = setup.AlignedData! }, setup.Architecture, cancellation);
 

@@ -15,7 +15,7 @@ namespace Starling.Runs.Page;
 internal sealed record ListedRun(
     string Id, string Folder, string Name, string Seed, string Algorithm, string State, int RoundsDone, int Rounds)
 {
-    /// <summary>The same for runs that differ by their seed alone. A later version of their code or data has a suffix after a dot.</summary>
+    /// <summary>The same for runs that differ by their seed alone. Later versions of the inputs add a dot and a suffix.</summary>
     public string Group { get; init; } = "";
 
     /// <summary>

@@ -140,7 +140,7 @@ internal sealed class InputRecorder(RunFolder folder, RunSetup setup, SiloInputs
 
     private ManifestInputs DescribeEarlier(Manifest manifest)
     {
-        var copied = ManifestInputs.FromCopies(folder, manifest.Program);
+        var copied = InputDescription.FromCopies(folder, manifest.Program);
 
         // A run that is resumed without its plug-in has never needed it in a round.
         return copied with { NeedsPlugIn = setup.File.NeedsProgram, CallsPlugIn = copied.CallsPlugIn && Program is not null };
@@ -164,7 +164,7 @@ internal sealed class InputRecorder(RunFolder folder, RunSetup setup, SiloInputs
 
     private RecordedInputs CreateCurrent()
     {
-        var inputs = ManifestInputs.From(setup);
+        var inputs = InputDescription.From(setup);
         if (silos is not null)
         {
             var python = silos.PythonSignatures.Count > 1 ? OpenedFiles.Mixed : inputs.Python;

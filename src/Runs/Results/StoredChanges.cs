@@ -39,5 +39,5 @@ internal static class StoredChanges
     /// <summary>Whether Python computed a part of the run, and nothing records with which PyTorch version and processor.</summary>
     public static bool HasUnknownPython(Manifest manifest, RunSetup setup) =>
         manifest.Inputs?.Python is null && manifest.KernelSignature.Torch is null
-        && setup.File.Program?.PythonSignature is not null && ManifestInputs.IsPlugInCalled(setup);
+        && setup.File.Program?.PythonSignature is not null && InputDescription.IsPlugInCalled(setup);
 }

@@ -25,7 +25,8 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
     /// <summary>Compares bit by bit where the kernels are the same, else the training loss within a tolerance.</summary>
     public VerificationResult Compare(Manifest manifest, string finalHash)
     {
-        var sameKernels = setup.Kernels == manifest.KernelSignature && !manifest.MixedKernels && !StoredChanges.HasOtherPython(manifest, setup);
+        var sameKernels = setup.Kernels == manifest.KernelSignature && !manifest.MixedKernels
+            && !StoredChanges.HasOtherPython(manifest, setup);
         var differing = Enumerable.Range(0, Math.Max(_records.Count, recorded.Count))
             .FirstOrDefault(i => i >= _records.Count || i >= recorded.Count || !Agree(_records[i], recorded[i], sameKernels), -1);
         var identical = sameKernels && differing < 0 && finalHash == manifest.Hashes.Final;

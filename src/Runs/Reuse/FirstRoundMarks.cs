@@ -1,6 +1,6 @@
 namespace Starling.Runs.Reuse;
 
-/// <summary>The files that mark runs whose round 1 a <see cref="FirstRoundCheck"/> could not reproduce. Each has the name of its cell.</summary>
+/// <summary>The files that mark runs whose round 1 a study could not reproduce. Each contains the name of the run's cell.</summary>
 internal static class FirstRoundMarks
 {
     /// <summary>The subdirectory of a study that holds the tuning runs.</summary>
@@ -11,7 +11,7 @@ internal static class FirstRoundMarks
 
     public static void Add(StoredRun run, string cell) => AtomicFile.Write(run.Folder.In(Name), $"{cell}\n");
 
-    /// <summary>Removes the marks of a cell from the runs that have the same files as one of its runs. Returns whether it had any.</summary>
+    /// <summary>Removes a cell's marks from the runs with the same files as one of its runs. Returns whether it had any.</summary>
     public static bool Remove(string study, StoredRun run, string cell)
     {
         var marks = ListMarks(study, run.Manifest.Name, [run.Inputs]).Where(mark => mark.Cell == cell).ToList();
@@ -19,7 +19,7 @@ internal static class FirstRoundMarks
         return marks.Count > 0;
     }
 
-    /// <summary>Returns a warning if an arm has marked runs, and otherwise null. A run whose code was edited since does not count.</summary>
+    /// <summary>Returns a warning if an arm has marked runs, and otherwise null. Runs of other code do not count.</summary>
     /// <param name="name">The name of the arm's experiment, and so of its directories.</param>
     /// <param name="used">The inputs of the arm's runs that the study uses.</param>
     public static string? Describe(string study, string name, IReadOnlyList<RunInputs> used)

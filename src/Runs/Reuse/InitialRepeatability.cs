@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Starling.Runs.Reuse;
 
-/// <summary>Tells new weights from a model that draws from an unseeded generator, by creating it again in a new worker. Thread-safe.</summary>
+/// <summary>Tells new weights from unseeded ones, by creating a model again in a new worker. Thread-safe.</summary>
 internal static class InitialRepeatability
 {
     // A new worker takes seconds, so each model of a plug-in is created again only once.

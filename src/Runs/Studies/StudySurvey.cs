@@ -37,7 +37,7 @@ internal sealed class StudySurvey
     public IReadOnlyList<string?> ListKeptRuns(IReadOnlyList<Experiment> chosen) =>
         [.. _reported.Select((need, i) => ReferenceEquals(chosen[i % chosen.Count], _choices[i % chosen.Count]) ? need.Kept : null)];
 
-    /// <summary>Repeats round 1 of some stored runs if the study will train, and says what is known about the runs that it reuses.</summary>
+    /// <summary>Repeats round 1 of some stored runs if the study will train, and returns the findings on reused runs.</summary>
     /// <param name="folder">The study's directory.</param>
     /// <param name="program">The plug-in, or null if there is none or a server trains.</param>
     public StoredRunFindings CheckStoredRuns(string folder, ProgramSource? program, TimeProvider time, CancellationToken cancellation)

@@ -1,4 +1,4 @@
-using Starling.Experiments.RunDirectory;
+using Starling.Experiments.Inputs;
 using Starling.Runs.Page;
 using Starling.Runs.Studies;
 

@@ -1,4 +1,4 @@
-namespace Starling.Experiments.RunDirectory;
+namespace Starling.Experiments.Inputs;
 
 /// <summary>A kind of thing that a run depends on. Changes are listed in this order.</summary>
 internal enum InputKind

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Starling.Algorithms.Vectors;
 
-namespace Starling.Experiments.RunDirectory;
+namespace Starling.Experiments.Inputs;
 
 /// <summary>
 /// Everything that a run is known to depend on, and the one comparison that decides whether two runs are the same. An entry that either
@@ -40,7 +40,7 @@ internal sealed class RunInputs
             IsCurrent = true,
             Source = program,
         };
-        return new(origin, ManifestInputs.From(setup));
+        return new(origin, InputDescription.From(setup));
     }
 
     /// <summary>Returns the inputs of a stored run.</summary>
@@ -56,7 +56,7 @@ internal sealed class RunInputs
             WorkerVersion = program is null ? null : manifest.Packages.GetValueOrDefault(PlugInSetup.WorkerPackage),
             IsEarlier = manifest.Inputs is null,
         };
-        return new(origin, manifest.Inputs ?? ManifestInputs.FromCopies(folder, manifest.Program, maxBytes));
+        return new(origin, manifest.Inputs ?? InputDescription.FromCopies(folder, manifest.Program, maxBytes));
     }
 
     /// <summary>Returns the hashes that a manifest records for an experiment before its first round.</summary>

@@ -1,4 +1,4 @@
-namespace Starling.Runs.Reuse;
+namespace Starling.Runs.Studies;
 
 /// <summary>
 /// Repeats round 1 of stored runs before a study adds to them. That reveals inputs that no record has, such as a database or an

@@ -1,4 +1,6 @@
-namespace Starling.Simulation.Tests.Runs.Reuse;
+using Starling.Simulation.Tests.Runs.Reuse;
+
+namespace Starling.Simulation.Tests.Runs.Studies;
 
 [Integration]
 public sealed class FirstRoundCheckTests : IDisposable

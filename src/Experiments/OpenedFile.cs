@@ -1,4 +1,4 @@
-namespace Starling.Experiments.PlugIns;
+namespace Starling.Experiments;
 
 /// <summary>A file that a Python plug-in has opened. Silos store this record as JSON.</summary>
 /// <param name="Name">Its name, as in <see cref="OpenedFiles"/>.</param>
