@@ -34,6 +34,16 @@ class Steps(starling.Client):
     def evaluate(self, parameters, samples, config):
         return 0.0, 1, {"value": parameters[0][0]}
 '''
+NET = """
+from torch import nn
+
+WIDTH = int(open("width.txt").read())
+
+
+class Net(nn.Sequential):
+    def __init__(self):
+        super().__init__(nn.Flatten(), nn.Linear(64, WIDTH), nn.Linear(WIDTH, 10))
+"""
 STEPS = "rounds: 2\nparallelism: 1\ndata: { source: Steps, clients: 1 }\nmodel: { kind: Steps }\nalgorithm: { name: fedavg }\n"
 WAITING = STEPS.replace("clients: 1", "clients: 1, external_clients: 1")
 BUILT_IN = """rounds: 1
@@ -70,7 +80,7 @@ def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_
         unused = server.submit("steps.py", "built-in.yaml")
     warning = manifest["observations"][0]
     assert "did not read the submitter's version of scale.txt on silo " in warning
-    assert f"note:          {warning}" in output and not manifest["mixed_kernels"]
+    assert f"note:          {warning}" in output and not manifest.get("mixed_kernels")
     assert manifest["program"]["opened_files"] == {"scale.txt": hash_text("1"), "step.txt": hash_text("1")}
     assert server.finish(unused)["message"] == ""
 
@@ -114,3 +124,18 @@ def test_a_study_on_a_server_follows_the_submitters_files(server, monkeypatch):
         assert plan.startswith(f"1 run: {kept} kept")
         assert "warning: steps: The plug-in did not read the submitter's version of scale.txt on silo " in output
         assert "warning: steps: the server has other versions of step.txt than this machine" in output
+
+
+def test_the_files_of_a_translated_module_are_not_compared(server, monkeypatch):
+    Path("net.py").write_text(NET)
+    Path("width.txt").write_text("4")
+    server.start("net.py")
+    monkeypatch.chdir("new")
+    Path("net.py").write_text(NET)
+    Path("width.txt").write_text("8")
+    Path("net.yaml").write_text(BUILT_IN.replace("linear", "Net"))
+
+    name = server.submit("net.py", "net.yaml")
+
+    assert server.finish(name)["message"] == ""
+    assert "opened_files" not in read_manifest(server, name)["program"]
