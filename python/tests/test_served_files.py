@@ -139,3 +139,5 @@ def test_the_files_of_a_translated_module_are_not_compared(server, monkeypatch):
 
     assert server.finish(name)["message"] == ""
     assert "opened_files" not in read_manifest(server, name)["program"]
+    tables = {table.name for table in Path("../served/experiments", name).iterdir()}
+    assert "otherkernels" not in tables
