@@ -10,8 +10,10 @@ public sealed class AllRoutesTests(RouteFixture fixture) : IClassFixture<RouteFi
 {
     private const int UsualCount = 25;
 
-    public static TheoryData<int> Seeds =>
-        [.. Workbench.ListSeeds(UsualCount).Where(seed => !TestPython.IsSecondPass || RouteExperiments.UsesPlugIn(seed))];
+    // The pass with the second Python repeats only two experiments with the plug-in, because each starts many workers.
+    public static TheoryData<int> Seeds => TestPython.IsSecondPass
+        ? [.. Workbench.ListSeeds(UsualCount).Where(RouteExperiments.UsesPlugIn).Take(2)]
+        : [.. Workbench.ListSeeds(UsualCount)];
 
     [PyTorchTheory]
     [MemberData(nameof(Seeds))]

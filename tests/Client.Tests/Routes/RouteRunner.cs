@@ -35,6 +35,9 @@ internal sealed partial class RouteRunner(RouteExperiment experiment, string[] s
         List<string> findings = [];
         foreach (var (name, run) in routes)
         {
+            // A server has nothing to fetch of a run that diverges in round 1.
+            if (name == "submitted" && alone.Rounds == 0)
+                continue;
             try
             {
                 await run(_folder[name]);
