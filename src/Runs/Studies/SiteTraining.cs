@@ -59,15 +59,13 @@ internal static class SiteTraining
         return new("different sites", $"{sites} trained only one of them with {seeds}. Connect all sites, and {remedy}");
     }
 
-    // A study fetches a deleted run directory again as long as the server has the experiment, whose ID is the directory's name.
     private static string DescribeRepetition(StudyRun[] runs)
     {
         const string StartOver = "repeat the study with a new --out";
         if (runs.Length > MaxListed)
             return StartOver;
-        var ids = string.Join(' ', runs.Select(run => Path.GetFileName(run.Folder)));
-        return $"{StartOver}. To repeat only the affected runs, run `starling delete {ids} --server URL`, delete the study's run "
-            + "directories with these names, and run the study again";
+        var names = string.Join(' ', runs.Select(run => Path.GetFileName(run.Folder)));
+        return $"{StartOver}. To repeat only the affected runs, delete the run directories {names}, and run the study again";
     }
 
     private static Obstacle? FindChangedSamples(RunPair[] pairs)

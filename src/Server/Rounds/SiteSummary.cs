@@ -1,3 +1,4 @@
+using Starling.Experiments.RunDirectory;
 using Starling.Training.Evaluation;
 
 namespace Starling.Server.Rounds;

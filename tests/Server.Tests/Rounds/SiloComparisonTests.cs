@@ -1,4 +1,3 @@
-using Starling.Experiments.PlugIns;
 using Xunit;
 
 namespace Starling.Server.Tests.Rounds;
@@ -13,7 +12,7 @@ public sealed class SiloComparisonTests
     [InlineData("1", "a:s=1 b:s=2", "mixed", NotSubmitted)]
     [InlineData("1", "b:s=missing", "missing", NotSubmitted)]
     [InlineData("1", "a:s=1 b:other=2", "1", NotSubmitted)]
-    [InlineData("1", "b:/home/s=1", null, null)]
+    [InlineData("1", "b:elsewhere/s=1", null, null)]
     [InlineData("missing", "b:other=2", null, null)]
     [InlineData("1", "a:s b:s=2", null, null)]
     [InlineData(null, "b:s=2", "2", null)]

@@ -1,3 +1,5 @@
+using Starling.Experiments.RunDirectory;
+
 namespace Starling.Simulation.Tests.Runs.Studies;
 
 public sealed class SiteTrainingTests : IDisposable
@@ -27,7 +29,7 @@ public sealed class SiteTrainingTests : IDisposable
         Assert.Contains(table.Figure().Shapes, shape => shape is Label { Text: "different sites" });
         var note = StudyNote.SelectLeading(table.RankedNotes)[0];
         Assert.StartsWith("b cannot be compared with a: client 1 (south) trained only one of them with seeds 0, 1, 2.", note);
-        Assert.Contains($"`starling delete {repeated} --server URL`", note);
+        Assert.Contains($"delete the run directories {repeated}, and run", note);
     }
 
     [Theory]

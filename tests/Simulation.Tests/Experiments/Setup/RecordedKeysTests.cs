@@ -1,4 +1,4 @@
-namespace Starling.Simulation.Tests.Experiments;
+namespace Starling.Simulation.Tests.Experiments.Setup;
 
 public sealed class RecordedKeysTests
 {
