@@ -35,8 +35,8 @@ internal sealed class SubmittedRuns(ReuseCheck check)
     public bool IsOutdated(string id) => ReadInputs(id) is { } inputs && !check.IsUnchanged(inputs);
 
     /// <summary>Returns the newest fetched run that was submitted with the current inputs, or null.</summary>
-    public StoredRun? FindFetched() =>
-        ListIds().Where(id => !IsOutdated(id)).Select(id => StoredRun.Read(LocateRun(id))).FirstOrDefault(run => run is { HasEnded: true });
+    public StoredRun? FindFetched() => ListIds().Where(id => !IsOutdated(id)).Select(id => StoredRun.Read(LocateRun(id)))
+        .FirstOrDefault(run => run is { HasEnded: true } && HasCurrentRules(run));
 
     /// <summary>Says what has changed since the most similar fetched run was submitted. It is empty if there is none.</summary>
     public IReadOnlyList<string> ListReasons()
@@ -50,6 +50,10 @@ internal sealed class SubmittedRuns(ReuseCheck check)
 
     /// <summary>Returns the directory into which a run is fetched.</summary>
     public RunFolder LocateRun(string id) => new(Path.Combine(_output, check.Setup.Experiment.Name, FetchedRun.FileName(id)));
+
+    // An earlier server lacks some corrections. With external clients, this machine cannot tell which of them apply.
+    private bool HasCurrentRules(StoredRun run) =>
+        check.Setup.HasExternalClients || run.ListChangedKeys(check.Setup).All(change => change.Key != Configuration.Corrections);
 
     private IEnumerable<string> ListIds()
     {

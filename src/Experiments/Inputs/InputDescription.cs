@@ -3,6 +3,8 @@ namespace Starling.Experiments.Inputs;
 /// <summary>Finds the <see cref="ManifestInputs"/> of a loaded experiment, or of a run whose manifest lacks them.</summary>
 internal static class InputDescription
 {
+    private const long LargeBytes = 4L << 20;
+
     /// <summary>Describes the inputs of a loaded experiment, as far as its workers have reported them.</summary>
     public static ManifestInputs From(RunSetup setup)
     {
@@ -38,7 +40,7 @@ internal static class InputDescription
             else if (copy.Extension == ".py")
                 modules[name] = ModuleVersion.From(copy.Length == 0 ? [] : SharedFile.ReadAllBytes(copy.FullName));
             else if (copy.Extension != ".pyc" && name != program?.Name && copy.Length > 0)
-                files[name] = FileHashes.Compute(copy.FullName).Sha256;
+                files[name] = HashCopy(folder, copy);
         }
 
         var usesPlugIn = program is null ? modules.Count > 0 : !program.IsUnused;
@@ -80,6 +82,10 @@ internal static class InputDescription
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         return inputs.Exists ? inputs.GetFiles("*", options) : [];
     }
+
+    // All runs of a study link to the same dataset, which would otherwise be read once for each of them.
+    private static string HashCopy(RunFolder folder, FileInfo copy) =>
+        (copy.Length > LargeBytes ? SharedInputs.FindHash(folder, copy) : null) ?? FileHashes.Compute(copy.FullName).Sha256;
 
     private static (string Nodes, string Constants) HashGraph(string path)
     {

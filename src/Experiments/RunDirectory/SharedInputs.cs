@@ -9,7 +9,9 @@ namespace Starling.Experiments.RunDirectory;
 /// <param name="output">The output directory; null: nothing is shared, every run has copies of its own.</param>
 internal sealed partial class SharedInputs(string? output)
 {
-    private readonly string? _folder = output is null ? null : Path.Combine(output, ".data");
+    private const string Name = ".data";
+
+    private readonly string? _folder = output is null ? null : Path.Combine(output, Name);
 
     /// <summary>Gives a run its file, and returns the hash of the content.</summary>
     /// <param name="write">Writes the content, and may be called several times.</param>
@@ -39,6 +41,15 @@ internal sealed partial class SharedInputs(string? output)
         var shared = Path.Combine(_folder, hash.Sha256);
         File.Delete(target);
         return IsWhole(shared, hash.Length) && TryLink(shared, target);
+    }
+
+    /// <summary>Returns the hash of a run's file without reading it, or null unless it is a link to a shared file.</summary>
+    public static string? FindHash(RunFolder run, FileInfo copy)
+    {
+        var folder = new DirectoryInfo(Path.Combine(run.Path, "..", "..", Name));
+        FileInfo[] shared = folder.Exists ? folder.GetFiles() : [];
+        var same = Array.FindAll(shared, file => file.Length == copy.Length && file.LastWriteTimeUtc == copy.LastWriteTimeUtc);
+        return same is [var only] && PlugInCode.IsHash(only.Name) ? only.Name : null;
     }
 
     private static FileHash ComputeHash(Action<Stream> write, Stream? copy)

@@ -101,7 +101,9 @@ internal static class ArmDifferences
     private static IEnumerable<ArmDifference> Files(IReadOnlyList<Arm> arms)
     {
         RunInputs[] inputs = [.. arms.Select(arm => arm.Runs[0].Inputs)];
-        var differences = RunVersions.ListDifferences(inputs).Where(input => input.IsFile).ToList();
+        var plugIns = arms.Select(arm => arm.Runs[0].Manifest.Program?.Name).OfType<string>().Distinct().Count();
+        var differences = RunVersions.ListDifferences(inputs)
+            .Where(input => input.IsFile && (input.Kind != InputKind.PlugIn || plugIns == 1)).ToList();
 
         // What set-up computes follows from the keys too, so it is shown only between versions of one experiment.
         if (differences.Count == 0)
