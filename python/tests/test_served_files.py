@@ -59,7 +59,7 @@ def write_project():
         Path(name).write_text(text)
 
 
-def read_manifest(server, name):
+def read_manifest(server, name):  # noqa: F811
     server.finish(name)
     return json.loads(server.request(f"/{name}/files/manifest.json"))
 
@@ -68,7 +68,7 @@ def hash_text(text):
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_round(server, monkeypatch):
+def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_round(server, monkeypatch):  # noqa: F811
     write_project()
     server.start("steps.py")
     with monkeypatch.context() as patch:
@@ -103,7 +103,7 @@ def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_
     assert server.status(first)["message"] == ""
 
 
-def test_a_study_on_a_server_follows_the_submitters_files(server, monkeypatch):
+def test_a_study_on_a_server_follows_the_submitters_files(server, monkeypatch):  # noqa: F811
     def run_study():
         output = succeed("run", "steps.py", "steps.yaml", "--seeds", "1", "--out", "study", *server.options)
         return next(line for line in output.splitlines() if line.startswith("1 run: ")), output
@@ -126,7 +126,7 @@ def test_a_study_on_a_server_follows_the_submitters_files(server, monkeypatch):
         assert "warning: steps: the server has other versions of step.txt than this machine" in output
 
 
-def test_the_files_of_a_translated_module_are_not_compared(server, monkeypatch):
+def test_the_files_of_a_translated_module_are_not_compared(server, monkeypatch):  # noqa: F811
     Path("net.py").write_text(NET)
     Path("width.txt").write_text("4")
     server.start("net.py")

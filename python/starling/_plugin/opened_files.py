@@ -74,8 +74,9 @@ class OpenedFiles:
 
     # These functions open their second argument in native code, which raises no audit event.
     def _watch_saving(self, module: ModuleType, name: str, argument: str) -> None:
-        if (save := getattr(module, name, None)) is None:
+        if not hasattr(module, name):
             return
+        save = getattr(module, name)
 
         @functools.wraps(save)
         def watched_save(*arguments: Any, **keywords: Any) -> Any:
