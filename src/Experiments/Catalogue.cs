@@ -164,9 +164,6 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The version of the behaviour of its Python workers, for the manifest. Null if there is none to record.</summary>
     internal int? WorkerVersion { get; init; }
 
-    /// <summary>The catalogue for stored runs whose manifest has no <see cref="WorkerVersion"/>. Null if they need no other.</summary>
-    internal Lazy<Catalogue>? Earlier { get; init; }
-
     /// <summary>Describes an exception from the plug-in, with its file and line.</summary>
     /// <param name="failure">An exception that is not a configuration error.</param>
     /// <returns>The description, or null if the plug-in is not in the stack trace.</returns>

@@ -70,15 +70,6 @@ public sealed record Experiment(
     /// </summary>
     public OptionValues? Fitted { get; init; }
 
-    /// <summary>Whether a new run uses only the listed <see cref="Corrections"/>, because it belongs to an earlier study.</summary>
-    internal bool SkipsCorrections { get; init; }
-
-    /// <summary>Whether a module without <c>cpu_backend</c> stays in Python, because the study or the server is an earlier one.</summary>
-    internal bool KeepsPython { get; init; }
-
-    /// <summary>Whether that applies to a module with its own loss or a Python algorithm, for an earlier study or server.</summary>
-    internal bool LimitsTranslation { get; init; }
-
     /// <summary>The rules and findings of its Python workers. Null without a Python plug-in, and until it is loaded.</summary>
     internal PlugInRun? PlugInRun { get; init; }
 
@@ -88,11 +79,14 @@ public sealed record Experiment(
     /// <summary>The catalogue in which the names in the file are looked up.</summary>
     public Catalogue Catalogue { get; init; } = Catalogue.BuiltIn;
 
-    /// <summary>Decides whether validation rules that were added later apply to this experiment.</summary>
-    internal LaterRules LaterRules { get; init; } = LaterRules.OfNew;
+    /// <summary>What <see cref="RunOrigins"/> has chosen for it. To decide anything, use <see cref="Rules"/>.</summary>
+    internal RunRules Origin { get; init; } = RunRules.Current;
 
-    /// <summary>Whether a server received the experiment. It must then run the text as it is, because it stores only that text.</summary>
-    internal bool IsSubmitted { get; init; }
+    /// <summary>The version of the behaviour of its Python workers, or null if it has none. Version 1 was not recorded.</summary>
+    internal int? WorkerVersion => Catalogue.Program is { Workers: not null } program ? program.WorkerVersion ?? 1 : null;
+
+    /// <summary>The rules that it follows.</summary>
+    internal RunRules Rules => RunOrigins.Complete(Origin, Corrections ?? new([]), WorkerVersion, Data.ExternalClients > 0);
 
     /// <summary>The data that the previous experiment loaded, if one process runs several; otherwise null.</summary>
     internal RecentSource? Recent { get; init; }
@@ -111,6 +105,9 @@ public sealed record Experiment(
 
     /// <summary>The metrics listed in <c>evaluation.metrics</c>, in catalogue order.</summary>
     public IEnumerable<Metric> Metrics => Catalogue.Metrics.Where(metric => Evaluation.Metrics?.Contains(metric.Name) == true);
+
+    /// <summary>Whether a loaded experiment both follows a correction and is affected by it.</summary>
+    internal bool Lists(Rule correction) => Corrections?.Contains(RunOrigins.CorrectionNames[correction]) == true;
 }
 
 /// <summary>The <c>evaluation</c> section: which metrics are computed, and how often.</summary>

@@ -55,7 +55,7 @@ internal static class MissingHeader
         var numbers = ParseNumbers(cells);
         if (AreNames(numbers) || (numbers.Length > 4 && (AreAscending(numbers) || AreAscending([.. numbers.Reverse()]))))
             return $"line {header.Start.Line} is read as the header. If it is a sample, {Remedy}";
-        rules.Text.LaterRules.Reject($"{table.Path}: the header is missing, because line {header.Start.Line} is a sample; {Remedy}.");
+        rules.Text.Run.Reject($"{table.Path}: the header is missing, because line {header.Start.Line} is a sample; {Remedy}.");
         return null;
     }
 

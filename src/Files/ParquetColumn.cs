@@ -33,14 +33,14 @@ internal sealed partial record ParquetColumn(string Name, string Holds, DataFiel
 
     /// <summary>The columns of a file.</summary>
     /// <param name="reader">The file.</param>
-    /// <param name="laterRules">Selects the reading: earlier versions used indexes and some time types as numbers.</param>
-    public static ParquetColumn[] AllOf(ParquetReader reader, LaterRules laterRules)
+    /// <param name="rules">Selects the reading: earlier versions used indexes and some time types as numbers.</param>
+    public static ParquetColumn[] AllOf(ParquetReader reader, RunRules rules)
     {
         ParquetColumn[] columns = [.. reader.Schema.Fields.Select(From)];
-        if (laterRules.IsStored)
+        if (!rules.Has(Rule.PandasColumns))
             return columns;
         var (indexes, spans) = PandasOf(reader.CustomMetadata.GetValueOrDefault("pandas") ?? "{}");
-        var times = laterRules.ReadsAsBefore ? [] : ParquetTimes.ColumnsOf(reader);
+        var times = rules.Has(Rule.ParquetTimes) ? ParquetTimes.ColumnsOf(reader) : [];
         return Array.ConvertAll(columns, column => column with
         {
             Holds = spans.Contains(column.Name) || IsTime(column.Leaf) || times.Contains(column.Name) ? Times : column.Holds,

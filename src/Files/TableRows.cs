@@ -155,7 +155,7 @@ internal sealed class TableRows(string path, TableReader reader, string label, c
         if (_kept == 0)
             throw new InputException($"{path}: there are no rows below the header.");
         if (_numbers.Doubt is { } doubt)
-            _rules.Text.LaterRules.Reject($"{path}: {doubt}");
+            _rules.Text.Run.Reject($"{path}: {doubt}");
     }
 
     private double ReadGap(FeatureColumn column, ReadOnlySpan<char> cell)

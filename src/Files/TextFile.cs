@@ -55,7 +55,7 @@ internal static class TextFile
         {
             if (rules.IsWindows)
                 return Read(Windows);
-            rules.LaterRules.Reject(Foreign(path, file, rules));
+            rules.Run.Reject(Foreign(path, file, rules));
             return Read(Encoding.UTF8);
         }
 
@@ -118,5 +118,5 @@ internal sealed record TextRules
     public bool HasKey { get; init; }
 
     /// <summary>Stored experiments have read what is no UTF-8 as U+FFFD, and go on doing so.</summary>
-    public LaterRules LaterRules { get; init; } = LaterRules.OfNew;
+    public RunRules Run { get; init; } = RunRules.Current;
 }

@@ -56,17 +56,18 @@ internal sealed record AlgorithmSignature
 
     public bool CallsSolver => Members.Contains("train");
 
-    /// <summary>Whether it uses only what silos before <see cref="PythonComponent.SubmissionVersion"/> provide.</summary>
+    /// <summary>Whether it uses only the first API: vectors of the model's shape, and their means.</summary>
     public bool IsBasic => this is { SendsModel: true, HasInit: false, Each: [], Personal: null }
         && !Members.Intersect(["train", "loss", "named", "samples", "layout", "phase"]).Any()
         && !RoundMembers.Intersect(["steps", "senders", "layout"]).Any();
 
-    /// <summary>The first submission version whose silos provide what it uses.</summary>
-    public int FindSubmissionVersion()
+    /// <inheritdoc cref="Kind.PythonFeatures"/>
+    public List<string> ListFeatures()
     {
-        if (Members.Contains("log") || RoundMembers.Intersect(["log", "samples", "model"]).Any() || InitTakesClients)
-            return PythonComponent.LoggingVersion;
-        return IsBasic ? 0 : PythonComponent.SubmissionVersion;
+        List<string> features = [.. Members.Select(name => $"f.{name}"), .. RoundMembers.Select(name => $"t.{name}")];
+        if (InitTakesClients)
+            features.Add("init(clients)");
+        return IsBasic ? features : [.. features, "extended signature"];
     }
 
     public static AlgorithmSignature Read(PythonDefinition kind) =>

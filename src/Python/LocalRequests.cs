@@ -6,11 +6,11 @@ namespace Starling.Python;
 /// <summary>The engine's side of a Python algorithm's argument <c>f</c>, during one call for a client or node.</summary>
 /// <param name="f">The objective.</param>
 /// <param name="ctx">The context of the call.</param>
-/// <param name="model">The module that the worker has, or null if the engine computes the model.</param>
+/// <param name="rule">The algorithm.</param>
 /// <param name="pack">Compresses the first message, or null if there is none to compress.</param>
-internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonModel? model, Func<Vector, Packet>? pack)
+internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule rule, Func<Vector, Packet>? pack)
 {
-    private readonly bool _computesInWorker = model is not null && f.SamplesOf(new Batch([], 0, 0)) is not null;
+    private readonly bool _computesInWorker = rule.Model is not null && f.SamplesOf(new Batch([], 0, 0)) is not null;
     private readonly OptimizerState? _firstOptimizer = ctx.Optimizer;
     private LocalSamples? _samples;
     private int _lastStep = -1;
@@ -24,7 +24,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonModel?
     /// <summary>The length of the changing buffers of the worker's module.</summary>
     public int BufferCount => Buffers.Length;
 
-    private float[] Buffers => model is null ? [] : ctx.Buffers?.Values ?? [];
+    private float[] Buffers => rule.Model is null ? [] : ctx.Buffers?.Values ?? [];
 
     /// <summary>Returns the values of <c>f</c>. The senders and their weights are given only for <c>mix</c>.</summary>
     public object DescribeObjective(IEnumerable<int>? senders = null, IEnumerable<float>? weights = null) => new
@@ -40,7 +40,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonModel?
         weights,
         are_frozen = ctx.Buffers?.AreFrozen == true,
         has_module = _computesInWorker,
-        keeps_lent_module = model is { Run.KeepsLentModule: true },
+        keeps_lent_module = rule is { Model: not null, Signature.MixesModelAndRequests: true } && rule.Run.Rules.Has(Rule.LentModule),
         may_pack = pack is not null,
         is_plain_sgd = !f.HasOwnTraining
             && ctx.Options is { Momentum: 0, WeightDecay: 0, ClipNorm: null, Optimizer: null, Groups: null, CountsSteps: false },

@@ -15,8 +15,9 @@ internal sealed class ModuleConstruction(JsonElement? found, ModuleContext conte
     public bool IsAffected => NeedsFirstBatch || NeedsSeed || (_fromFirstBatch.Length > 0 && context.HasExternalClients);
 
     /// <summary>The seed of the initial parameters if the constant buffers must have it too; otherwise null.</summary>
-    public long? Seed =>
-        NeedsSeed && context.CorrectsConstruction ? PythonComponent.DrawSeed(new(context.Seed), Purpose.Initialisation) : null;
+    public long? Seed => NeedsSeed && context.Rules.Has(Rule.ModuleConstruction)
+        ? PythonComponent.DrawSeed(new(context.Seed), Purpose.Initialisation)
+        : null;
 
     private bool NeedsFirstBatch => _fromFirstBatch.Length > 0 && context.FirstBatch.Length > 1;
 
@@ -26,7 +27,7 @@ internal sealed class ModuleConstruction(JsonElement? found, ModuleContext conte
     /// <summary>Returns the inputs of the module's first call as float32 in Base64, or null for artificial ones.</summary>
     public string? EncodeFirstBatch()
     {
-        if (!NeedsFirstBatch || !context.CorrectsConstruction)
+        if (!NeedsFirstBatch || !context.Rules.Has(Rule.ModuleConstruction))
             return null;
         var inputs = new float[context.FirstBatch.Length * context.Samples!.Features];
         context.Samples.Gather(context.FirstBatch.Span, inputs);
@@ -39,12 +40,12 @@ internal sealed class ModuleConstruction(JsonElement? found, ModuleContext conte
         if (_fromFirstBatch.Length > 0)
         {
             var subject = $"{name}: its first call sets {Names.List(_fromFirstBatch, "values")}";
-            yield return NeedsFirstBatch && context.CorrectsConstruction
+            yield return NeedsFirstBatch && context.Rules.Has(Rule.ModuleConstruction)
                 ? $"{subject}, so it gets a batch of client 0. A saved model repeats that, unless a buffer records that it is done."
                 : $"{subject}, but gets artificial samples in this run; set these values in the constructor.";
         }
 
-        if (NeedsSeed && !context.CorrectsConstruction)
+        if (NeedsSeed && !context.Rules.Has(Rule.ModuleConstruction))
         {
             yield return $"{name}: in this run, {Names.List(_fromParameters, "values")} will belong to other initial parameters than the "
                 + "trained ones; call torch.manual_seed in the constructor, or use a starling.Task.";

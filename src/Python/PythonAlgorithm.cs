@@ -36,7 +36,7 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
         if (LengthProbe.IsActive)
             return (state, CreateUpload([.. _names.Up.Select(name => CreateStandIn(name, ctx.Problem.X0))], packed: null, ctx));
 
-        var requests = new LocalRequests(f, ctx, rule.Model, tensors.HasModelShape(_names.Up[0]) ? ctx.Pack : null);
+        var requests = new LocalRequests(f, ctx, rule, tensors.HasModelShape(_names.Up[0]) ? ctx.Pack : null);
         var own = tensors.CreateArguments(_names.Own, states.ListTensors(state));
         var wanted = tensors.GetSpecs(_names.Up.Concat(_names.Own));
         ctx.Steps = requests.StepCount;

@@ -7,7 +7,7 @@ internal interface IRuntimeFactory
 }
 
 /// <summary>The catalogue entry of a <c>starling.Algorithm</c> or <c>starling.Gossip</c>.</summary>
-internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinition kind, bool isGossip, bool isEarlier)
+internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinition kind, bool isGossip)
 {
     private readonly AlgorithmSignature _names = AlgorithmSignature.Read(kind);
 
@@ -29,7 +29,7 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
         IsPushSum = _names.IsPushSum,
         SummedVectors = _names.Up.Length,
         Passes = _names.Passes,
-        SubmissionVersion = _names.FindSubmissionVersion(),
+        PythonFeatures = _names.ListFeatures(),
         Validate = kind.Fault is null ? Validate : null,
     };
 
@@ -75,7 +75,7 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
         if (settings.Local.ClipNorm is not null && !_names.CallsSolver)
             throw new InputException($"local.clip_norm: {kind.Name} has its own update rule, which does not use this key; remove it.");
         var run = settings.PlugInRun ?? new();
-        var rule = new PythonRule(program, kind.Name, kind.Arguments(options, run.SetsOptionsFirst), settings.Problem, isEarlier)
+        var rule = new PythonRule(program, kind.Name, kind.Arguments(options, run.Rules.Has(Rule.PythonOptions)), settings.Problem)
         {
             Signature = _names,
             Run = run,

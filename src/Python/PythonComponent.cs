@@ -5,12 +5,6 @@ namespace Starling.Python;
 /// <summary>A topology, compressor or participation scheme of the user's file, with its options. Any worker can run it.</summary>
 internal sealed class PythonComponent(PythonProgram program, PythonDefinition kind, OptionValues options)
 {
-    /// <summary>The submission version that these classes, <c>starling.Gossip</c> and tensors of any shape need.</summary>
-    public const int SubmissionVersion = 15;
-
-    /// <summary>The submission version that logging, a compressor's state, <c>t.samples</c> and <c>t.model</c> need.</summary>
-    public const int LoggingVersion = 17;
-
     public PythonProgram Program => program;
 
     /// <summary>The first argument of the calls in component_worker.py.</summary>

@@ -30,9 +30,7 @@ internal sealed class PythonCompressor : IStatefulCompressor, IReportsFindings
     public static Kind<ICompressor, ParameterLayout> CreateKind(PythonProgram program, PythonDefinition kind) =>
         new(kind.Name, kind.Summary, kind.Options, (options, layout) => new PythonCompressor(new(program, kind, options), layout))
         {
-            SubmissionVersion = kind.Fault is null && kind.Content.GetProperty("takes_keywords").GetBoolean()
-                ? PythonComponent.LoggingVersion
-                : PythonComponent.SubmissionVersion,
+            PythonFeatures = kind.Fault is null && kind.Content.GetProperty("takes_keywords").GetBoolean() ? ["compressor keywords"] : [],
             Place = kind.Place,
         };
 
@@ -74,7 +72,7 @@ internal sealed class PythonCompressor : IStatefulCompressor, IReportsFindings
         area.At(_dim).Write<int>(state);
         process.Run ??= Run;
         long? initSeed = HasState && state is null ? PythonComponent.DrawSeed(new(key.Seed), Purpose.Compression) : null;
-        process.Ask(WorkerCall.Compress(_component, _layout, DescribeOrigin(key), initSeed, Run is { IsNew: true }));
+        process.Ask(WorkerCall.Compress(_component, _layout, DescribeOrigin(key), initSeed, Run?.Rules.Has(Rule.CompressorChecks) == true));
         var next = new int[_stateLength];
         area.Read<float>(values);
         area.Read<int>(next);

@@ -26,7 +26,7 @@ internal sealed class PythonGossip<TNode, TMessage>(
     {
         if (LengthProbe.IsActive)
             return (node, CreateMessage(tensors.CreateInitial(_names.Up, ctx.Problem.X0), packed: null, ctx));
-        var requests = new LocalRequests(f, ctx, rule.Model, HasPacket ? v => Compress(v, ctx) : null);
+        var requests = new LocalRequests(f, ctx, rule, HasPacket ? v => Compress(v, ctx) : null);
         var results = rule.Call(new(WorkerCall.RunSend, ListState(node), [], tensors.GetSpecs(_names.Up.Concat(_names.Own)))
         {
             Details = requests.DescribeObjective(),
@@ -41,7 +41,7 @@ internal sealed class PythonGossip<TNode, TMessage>(
             return node;
         Inbound<Vector[]>[] opened = [.. inbox.Select(inbound => OpenMessage(inbound, ctx))];
         TensorArgument[] received = [.. _names.Up.Select((name, index) => CombineMessages(opened, name, index))];
-        var requests = new LocalRequests(f, ctx, rule.Model, pack: null);
+        var requests = new LocalRequests(f, ctx, rule, pack: null);
         var results = rule.Call(new(WorkerCall.RunMix, ListState(node), received, tensors.GetSpecs(_names.Own))
         {
             Details = requests.DescribeObjective(inbox.Select(inbound => inbound.From), inbox.Select(inbound => inbound.Weight)),

@@ -24,8 +24,8 @@ internal static class PythonGraphModel
         var options = new Dictionary<string, object?> { ["graph"] = GraphWriter.Write(graph) };
 
         // The notes and the version of a plug-in's workers do not apply to a built-in model.
-        var context = task.Context with { Run = new() { WorkerVersion = PythonProgram.WorkerVersion } };
-        var model = new PythonModel(Kind, options, task with { Context = context }, isEarlier: false).With(Describe(graph, context), []);
+        var context = task.Context with { Run = new() };
+        var model = new PythonModel(Kind, options, task with { Context = context }).With(Describe(graph, context), []);
         var dim = graph.ParameterDim;
         var architecture = new Architecture(graph.Layout, initial, "python", () => new PythonNetwork(program, model, dim));
         return program.OnDevices(model, architecture) with { CheckSaved = null };

@@ -5,8 +5,7 @@ namespace Starling.Python;
 /// <summary>The classes and functions of the user's file as entries of a catalogue.</summary>
 /// <param name="program">Lends the processes.</param>
 /// <param name="content">A worker's description of the file.</param>
-/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
-internal sealed class PythonKinds(PythonProgram program, JsonElement content, bool isEarlier)
+internal sealed class PythonKinds(PythonProgram program, JsonElement content)
 {
     private readonly PythonDefinition[] _models = Read(content, "models", typeof(ModelSection), [ModuleKeys.Semantics]);
     private readonly PythonDefinition[] _sources = Read(content, "sources", typeof(DataSection), PythonSource.CommonKeys);
@@ -46,7 +45,7 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
             Joined(
                 Joined(catalogue.Models, _clients, kind => new ClientModel(program, kind).Kind), _tasks,
                 kind => new TaskModel(program, kind).Kind),
-            _models, kind => new PythonModule(program, kind, isEarlier).Kind),
+            _models, kind => new PythonModule(program, kind).Kind),
         Algorithms = Joined(catalogue.Algorithms, [.. _algorithms, .. _gossip], CreateAlgorithm),
         Topologies = Joined(catalogue.Topologies, _topologies, kind => PythonTopology.CreateKind(program, kind)),
         Compressors = Joined(catalogue.Compressors, _compressors, kind => PythonCompressor.CreateKind(program, kind)),
@@ -90,5 +89,5 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content, bo
         where T : Kind => (T)((Kind)kind with { Fault = fault });
 
     private AlgorithmEntry CreateAlgorithm(PythonDefinition kind) =>
-        new PythonAlgorithmKind(program, kind, _gossip.Contains(kind), isEarlier).CreateEntry();
+        new PythonAlgorithmKind(program, kind, _gossip.Contains(kind)).CreateEntry();
 }

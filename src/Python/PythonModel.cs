@@ -8,8 +8,7 @@ namespace Starling.Python;
 /// <param name="kind">Its name.</param>
 /// <param name="options">Its options.</param>
 /// <param name="task">What the experiment asks of it.</param>
-/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
-internal sealed class PythonModel(string kind, Dictionary<string, object?> options, ModelTask task, bool isEarlier)
+internal sealed class PythonModel(string kind, Dictionary<string, object?> options, ModelTask task)
     : IEquatable<PythonModel>
 {
     /// <summary>The kind of class.</summary>
@@ -25,7 +24,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public bool KeepsVectorsOnGpu => Gpus.Count == 1 && !task.Context.NeedsHostVectors;
 
     /// <summary>Whether the GPU reduces those vectors for the state hash. Runs of earlier workers keep the hash of their bytes.</summary>
-    public bool HashesOnGpu => KeepsVectorsOnGpu && Run.WorkerVersion >= 4;
+    public bool HashesOnGpu => KeepsVectorsOnGpu && Run.Rules.Has(Rule.GpuChecksums);
 
     /// <summary>The experiment that uses it.</summary>
     public PlugInRun Run => task.Context.Run;
@@ -54,7 +53,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         has_label_indices = task.Input.Task?.HasLabelIndices == true,
         is_evaluated = task.Input.Task?.IsEvaluated != false,
         methods = task.Context.TaskMethods,
-        corrects_evaluation = task.Context.CorrectsEvaluation,
+        corrects_evaluation = task.Context.Rules.Has(Rule.TaskEvaluation),
         local = task.Context.Local is not { } local ? null : new
         {
             batch_size = local.BatchSize,
@@ -79,7 +78,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public string Text
     {
         get => field ??= $"{Describe(task.Input.Task?.Fingerprints).ToJsonString()}{Precision}{KeepsTies}{FirstBatch}"
-            + ClassWeights?.ToJsonString() + task.Context.CorrectsProbabilities;
+            + ClassWeights?.ToJsonString() + task.Context.Rules.Has(Rule.ProbabilityOutputs);
         private init;
     }
 
@@ -139,7 +138,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
 
     private JsonNode? ClassWeights => task.Context.Samples?.ClassWeights is { } weights ? JsonSerializer.SerializeToNode(weights) : null;
 
-    private bool KeepsTies => task.Context.CorrectsConstruction;
+    private bool KeepsTies => task.Context.Rules.Has(Rule.ModuleConstruction);
 
     // PyTorch takes seeds below 2⁶³.
     private long Seed => (long)(task.Context.Seed & long.MaxValue);
@@ -155,7 +154,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     public override int GetHashCode() => Text.GetHashCode(StringComparison.Ordinal);
 
     /// <summary>Returns the model with a worker's findings about it, and with the buffers of <c>model.init</c>.</summary>
-    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers) => new(kind, options, task, isEarlier)
+    public PythonModel With(JsonElement findings, IReadOnlyList<SafeTensor> buffers) => new(kind, options, task)
     {
         Text = Text + findings.GetProperty("traits").GetRawText()
             + string.Concat(buffers.Select(buffer => buffer.Name + Convert.ToHexString(SHA256.HashData(buffer.Raw!.Bytes.Value)))),
@@ -180,7 +179,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     private JsonNode AddWorkerSettings(JsonNode node)
     {
         node["keeps_ties"] = KeepsTies;
-        node["corrects_probabilities"] = task.Context.CorrectsProbabilities;
+        node["corrects_probabilities"] = task.Context.Rules.Has(Rule.ProbabilityOutputs);
         if (FirstBatch is not null)
             node["first_batch"] = FirstBatch;
         if (ClassWeights is { } weights)
@@ -218,7 +217,7 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
         },
         outputs = task.Outputs,
         version = Run.WorkerVersion,
-        is_earlier = isEarlier,
+        is_earlier = Form == ModelForm.Module && !Run.Rules.Has(Rule.SeededWorkers),
         buffers = task.Context.Buffers.ToString().ToLowerInvariant(),
         task = ofTask,
     };

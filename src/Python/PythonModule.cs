@@ -7,8 +7,7 @@ namespace Starling.Python;
 /// <summary>A class or function of the user's file that creates a module, as a kind of section <c>model</c>.</summary>
 /// <param name="program">Lends the processes.</param>
 /// <param name="definition">The class or function.</param>
-/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
-internal sealed class PythonModule(PythonProgram program, PythonDefinition definition, bool isEarlier)
+internal sealed class PythonModule(PythonProgram program, PythonDefinition definition)
 {
     // The experiments of a study ask for the same module many times.
     private readonly ConcurrentDictionary<(string Model, bool IsCorrected), Findings> _findings = [];
@@ -27,10 +26,10 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     private Architecture Create(OptionValues options, ModelTask task)
     {
         task.RequireBias(definition.Name);
-        var version = options.IntegerOrNull(Semantics.Name) ?? (task.Context.LaterRules.IsStored ? 1 : ForBatchNorm);
+        var version = options.IntegerOrNull(Semantics.Name) ?? (task.Context.Rules.Has(Rule.PyTorchSemantics) ? ForBatchNorm : 1);
         var arguments = definition.Arguments(options);
-        var construction = ProbeConstruction(new(definition.Name, arguments, task, isEarlier), version >= Corrected, task.Context);
-        var plain = new PythonModel(definition.Name, arguments, task, isEarlier)
+        var construction = ProbeConstruction(new(definition.Name, arguments, task), version >= Corrected, task.Context);
+        var plain = new PythonModel(definition.Name, arguments, task)
         {
             ConstantSeed = construction.Seed,
             FirstBatch = construction.EncodeFirstBatch(),
@@ -93,7 +92,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     private ModuleConstruction ProbeConstruction(PythonModel model, bool isCorrected, ModuleContext context)
     {
         // Further instances would change a stored run whose constructor draws from a generator of its own.
-        if (context is { LaterRules.AreEnforced: false, CorrectsConstruction: false, HasExternalClients: false })
+        if (!context.Rules.Has(Rule.LaterChecks) && !context.Rules.Has(Rule.ModuleConstruction) && !context.HasExternalClients)
             return new(found: null, context);
         var traits = Probe(model, isCorrected).Report.GetProperty("traits");
         var found = _constructions.GetOrAdd(

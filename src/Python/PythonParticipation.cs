@@ -32,7 +32,6 @@ internal class PythonParticipation : IParticipation
         var takesLosses = kind.Fault is null && kind.Content.GetProperty("takes_losses").GetBoolean();
         return new(kind.Name, kind.Summary, kind.Options, Create)
         {
-            SubmissionVersion = PythonComponent.SubmissionVersion,
             Place = kind.Place,
             Traits = takesLosses ? GuidedParticipation.LossTraits : [],
             Validate = takesLosses ? ValidateLosses : null,

@@ -8,15 +8,6 @@ namespace Starling.Python;
 /// </summary>
 internal sealed class PythonProgram : IDisposable
 {
-    /// <summary>
-    /// The version of the workers' behaviour, which a run's manifest records. Workers of version 1, which is not recorded, seeded only
-    /// PyTorch, left an algorithm's <c>server</c> unseeded, and did not follow parameters that user code had moved. Those of version 2
-    /// rejected no hidden state, evaluated a task in batches of 64, and did not unfreeze what a training loop had frozen.
-    /// Up to version 3, vectors on a GPU were copied to the host for the state hash.
-    /// Up to version 4, the check for hidden state missed objects such as slots, and the rules of device_rules.py did not apply.
-    /// </summary>
-    public const int WorkerVersion = 5;
-
     private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
     private readonly PythonKinds _kinds;
     private readonly CancellationToken _cancellation;
@@ -43,8 +34,8 @@ internal sealed class PythonProgram : IDisposable
         var content = description.Content;
         Signature = description.Signature;
         HasPortableFork = content.TryGetProperty("has_portable_fork", out var hasFork) && hasFork.GetBoolean();
-        _kinds = new(this, content, isEarlier: false);
-        var source = new ProgramSource(description.Code.Name, pool.Path, description.Sha256)
+        _kinds = new(this, content);
+        Source = new ProgramSource(description.Code.Name, pool.Path, description.Sha256)
         {
             Code = description.Code,
             Workers = pool,
@@ -56,11 +47,7 @@ internal sealed class PythonProgram : IDisposable
             ImportedAlgorithms = _kinds.ImportedAlgorithms,
             CreateGraphModel = (graph, task, initial) => PythonGraphModel.Create(this, graph, task, initial),
             RequireGpus = gpus => _gpus.Describe(gpus),
-        };
-        Source = source with
-        {
-            WorkerVersion = WorkerVersion,
-            Earlier = new(() => new PythonKinds(this, content, isEarlier: true).AddTo(Catalogue.BuiltIn) with { Program = source }),
+            WorkerVersion = PlugInRun.NewestVersion,
         };
     }
 

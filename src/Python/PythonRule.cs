@@ -7,11 +7,11 @@ namespace Starling.Python;
 /// <param name="kind">Name of the class.</param>
 /// <param name="options">Its options.</param>
 /// <param name="problem">The problem that it solves.</param>
-/// <param name="isEarlier">Whether workers behave as they did before <see cref="PythonProgram.WorkerVersion"/> was recorded.</param>
-internal sealed class PythonRule(PythonProgram program, string kind, Dictionary<string, object?> options, Problem problem, bool isEarlier)
+internal sealed class PythonRule(PythonProgram program, string kind, Dictionary<string, object?> options, Problem problem)
 {
     /// <summary>The call that creates it in a worker.</summary>
-    public WorkerCall Creation { get; } = WorkerCall.UseAlgorithm(kind, options, PythonComponent.DescribeLayout(problem.Layout), isEarlier);
+    public WorkerCall Creation => field ??=
+        WorkerCall.UseAlgorithm(kind, options, PythonComponent.DescribeLayout(problem.Layout), !Run.Rules.Has(Rule.SeededWorkers));
 
     public required AlgorithmSignature Signature { get; init; }
 

@@ -9,7 +9,6 @@ internal static class PythonTopology
     public static Kind<MixingSchedule, Nodes> CreateKind(PythonProgram program, PythonDefinition kind) =>
         new(kind.Name, kind.Summary, kind.Options, (options, nodes) => CreateSchedule(new(program, kind, options), nodes, kind.Place))
         {
-            SubmissionVersion = PythonComponent.SubmissionVersion,
             Place = kind.Place,
         };
 

@@ -9,9 +9,6 @@ internal static class RunFindings
     // A client's whole training is repeated only in the first call and from this one on, which costs at most 2 % in a longer run.
     private const int FirstCheapRepetition = 64;
 
-    // Earlier workers accepted state that a repetition would now reject. Their runs continue with a note.
-    private const int FirstRepeatingVersion = 5;
-
     /// <summary>Returns a call within a check for hidden state if one is due, and otherwise null.</summary>
     /// <param name="dim">The length of a vector in shared memory.</param>
     public static WorkerCall? WrapIfDue(this PlugInRun run, WorkerCall call, int dim)
@@ -25,7 +22,7 @@ internal static class RunFindings
         if (number != 2 && !isPowerOfFour)
             return null;
         var isCheap = call.Training == CallTraining.Step || number is 1 or >= FirstCheapRepetition;
-        var mayRepeat = isCheap && run is { RejectsFaults: true, WorkerVersion: >= FirstRepeatingVersion };
+        var mayRepeat = isCheap && run.Rules.Has(Rule.RepeatsCalls);
         return WorkerCall.CheckState(call, mayRepeat, dim);
     }
 
@@ -40,7 +37,7 @@ internal static class RunFindings
         {
             switch (finding)
             {
-                case ["fault", var fault] when run.RejectsFaults:
+                case ["fault", var fault] when run.Rules.Has(Rule.RejectsHiddenState):
                     run.Fault ??= fault;
                     break;
                 case ["fault" or "note", var note] when run.AddNote(note, note):

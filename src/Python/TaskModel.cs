@@ -51,8 +51,8 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
     private Architecture Create(OptionValues options, ModelTask task)
     {
         task.RequireBias(definition.Name);
-        var arguments = definition.Arguments(options, task.Context.Run.SetsOptionsFirst);
-        var (found, model) = Probe(new(definition.Name, arguments, task, isEarlier: false)
+        var arguments = definition.Arguments(options, task.Context.Rules.Has(Rule.PythonOptions));
+        var (found, model) = Probe(new(definition.Name, arguments, task)
         {
             Form = ModelForm.Task,
             GivenLoaders = program.Pool.Loaders,

@@ -43,8 +43,8 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
         if (context.OwnClient is not null)
             test = context.ReadsOwnTest ? train : [];
         var call = WorkerCall.DescribeTaskSamples(
-            definition.Name, definition.Arguments(context.Model, context.SetsOptionsFirst), train, test, task.LaterRules.ReadsAsBefore,
-            context.Methods, context.NeedsLabels, isOptional: clients == 0);
+            definition.Name, definition.Arguments(context.Model, task.Rules.Has(Rule.PythonOptions)), train, test,
+            !task.Rules.Has(Rule.PortableScalars), context.Methods, context.NeedsLabels, isOptional: clients == 0);
         var text = JsonSerializer.Serialize(call.Message);
         lock (_lock)
         {

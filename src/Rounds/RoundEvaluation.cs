@@ -70,7 +70,7 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
                 : results.Requested ?? record.Extra,
             EvaluationSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds,
         };
-        if (IsLast(evaluated) && setup.Experiment.PlugInRun is { RejectsFaults: true })
+        if (IsLast(evaluated) && setup.Experiment.PlugInRun?.Rules.Has(Rule.RejectsHiddenState) == true)
             TaskChecks.CheckSavedModel(setup, models.Model);
         return (evaluated, EvaluationFile.Row(record.Round, results.Matrix, results.Clients, results.Personal));
 

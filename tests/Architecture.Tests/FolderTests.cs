@@ -9,7 +9,7 @@ public sealed class FolderTests
     {
         ["Algorithms"] = 17,
         ["Client"] = 5,
-        ["Experiments"] = 3,
+        ["Experiments"] = 4,
         ["Rounds"] = 3,
         ["Runs"] = 7,
         ["Timing"] = 1,

@@ -28,8 +28,8 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary>The file, line and method of a topology, compressor or participation scheme in Python; otherwise null.</summary>
     internal string? Place { get; init; }
 
-    /// <summary>The lowest submission version whose servers can run it, or 0 if all can.</summary>
-    internal int SubmissionVersion { get; init; }
+    /// <summary>What a Python class uses of the API, such as <c>f.log</c>.</summary>
+    internal IReadOnlyList<string> PythonFeatures { get; init; } = [];
 
     /// <summary>The factor by which it multiplies the gradients of a local step.</summary>
     internal int GradientFactor { get; init; } = 1;

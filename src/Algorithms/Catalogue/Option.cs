@@ -194,9 +194,6 @@ public sealed record Option(string Name, OptionKind Kind, string Summary)
     /// <summary>Like <see cref="Catalogue.Kind.Validate"/>. It runs whenever <see cref="Traits"/> apply.</summary>
     internal Action<Validation>? Validate { get; init; }
 
-    /// <summary>Like <see cref="Catalogue.Kind.SubmissionVersion"/>, for a value other than the default.</summary>
-    internal int SubmissionVersion { get; init; }
-
     /// <summary>
     /// Whether the set-up decides the value, so that a silo takes it from the resolved file of a submission. Only top-level keys and those
     /// directly under <c>data</c> and <c>model</c> can have this mark.

@@ -29,7 +29,6 @@ internal sealed class OptEx(RuntimeSettings settings, Optimizer optimizer, int h
         NeedsRounds = true,
         HasOwnSteps = true,
         Traits = [Trait.SecureSum.RuledOut("needs the gradient at each worker's own point")],
-        SubmissionVersion = 7,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(OptEx),
         PaperTitles = ["OptEx: expediting first-order optimization with approximately parallelized iterations"],

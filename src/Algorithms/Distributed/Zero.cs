@@ -36,7 +36,6 @@ internal sealed class Zero(ZeroLayout layout, Optimizer optimizer, int microBatc
         ExchangeOf = (o, problem, steps) => ZeroLayout.From(o, problem).Exchange(steps),
         Traits = [Trait.SecureSum.RuledOut("rounds individual gradients, and has no server")],
         Validate = Validate,
-        SubmissionVersion = 7,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(Zero),
         PaperTitles =

@@ -16,7 +16,7 @@ internal sealed class FedVarp(double serverRate, double alpha)
             Option.ServerRate(1),
             Option.Positive("alpha", 1, "Rate α at which each memory y_i follows the client's updates. Values below 1 give Discover.") with
             {
-                Max = 1, IsLater = true, SubmissionVersion = 7,
+                Max = 1, IsLater = true,
             },
         ],
         (o, s) => FederatedRuntime.Of(new FedVarp(o.Number("server_learning_rate"), o.Number("alpha")), s))

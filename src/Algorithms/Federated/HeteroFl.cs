@@ -119,7 +119,6 @@ internal sealed class HeteroFl(Problem problem, Weighting weighting, bool scales
         NeedsRounds = true,
         Traits = SeveralModels.Traits,
         Validate = Validate,
-        SubmissionVersion = 5,
         Objective = GlobalObjective.ByWeighting,
         Implementation = typeof(HeteroFl),
         State = "the global model on the server; nothing on the clients",

@@ -19,7 +19,6 @@ internal sealed class Ifca(int clusters, Weighting weighting)
         HasWholeModel = true,
         Traits = [.. SeveralModels.Traits, Trait.LossValues.Needed],
         Validate = SeveralModels.Validate,
-        SubmissionVersion = 5,
         Objective = GlobalObjective.ByWeighting,
         Implementation = typeof(Ifca),
         PaperTitles = ["An efficient framework for clustered federated learning"],

@@ -15,7 +15,6 @@ internal sealed class Sgp(int gossipSteps) : IGossipAlgorithm<PushState, PushSta
         (o, s) => GossipRuntime.Of(new Sgp(o.Integer("gossip_steps")), s))
     {
         IsPushSum = true,
-        SubmissionVersion = 6,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(Sgp),
         PaperTitles = ["Stochastic gradient push for distributed deep learning"],

@@ -19,7 +19,7 @@ internal sealed class Oort(Population population, OptionValues options)
             Option.Count("pacer_rounds", 20, "Rounds W between adjustments of the percentile."),
         ],
         (o, population) => new Oort(population, o))
-    { Traits = [.. LossTraits, Trait.SampleLosses.Needed], Validate = Validate, SubmissionVersion = 5, IsMethod = true };
+    { Traits = [.. LossTraits, Trait.SampleLosses.Needed], Validate = Validate, IsMethod = true };
 
     public double Penalty { get; } = options.Number("penalty");
 

@@ -27,7 +27,6 @@ internal sealed class PowerOfChoice(Population population, int count, int candid
     {
         Traits = [.. LossTraits, Trait.MessageTimes.Imposed.Or("use another participation kind")],
         Validate = Validate,
-        SubmissionVersion = 5,
         IsMethod = true,
     };
 

@@ -35,7 +35,6 @@ internal sealed class ModelBuffers
     public static Option Key { get; } = new(
         "buffers", OptionKind.Section, "What happens to the buffers that training changes, such as BatchNorm statistics.")
     {
-        SubmissionVersion = 4,
         Nullable = true,
         IsLater = true,
         DefaultText = "{ kind: averaged }",

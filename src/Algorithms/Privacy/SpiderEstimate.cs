@@ -17,7 +17,7 @@ internal sealed class SpiderEstimate(OptionValues privacy)
             Option.Count("period", 5, "Number q of steps after which the estimate restarts from a DP-SGD gradient."),
             Option.Positive("smoothness", null, "Smoothness L₁: a per-sample difference is clipped to L₁ times the last step's length."),
         ])
-    { SubmissionVersion = 7, GradientFactor = 2 };
+    { GradientFactor = 2 };
 
     /// <summary>The previous estimate ∇_{k−1}, shape (d).</summary>
     public Vector Gradient => _gradient!;

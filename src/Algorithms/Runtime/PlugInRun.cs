@@ -5,26 +5,20 @@ namespace Starling.Algorithms.Runtime;
 /// <summary>How the Python workers of one loaded experiment behave, and what their checks have found. Thread-safe.</summary>
 internal sealed class PlugInRun
 {
-    /// <summary>The first <see cref="WorkerVersion"/> that rejects state which Starling would lose.</summary>
-    public const int CheckingVersion = 3;
+    /// <summary>
+    /// The version of the workers' behaviour, which a run's manifest records. Besides what <see cref="Rule"/> lists, workers of version 2
+    /// evaluated a task in batches of 64, and did not unfreeze what a training loop had frozen.
+    /// Up to version 4, the check for hidden state missed objects such as slots, and the rules of device_rules.py did not apply.
+    /// </summary>
+    public const int NewestVersion = 5;
 
     private readonly ConcurrentDictionary<string, long> _calls = [];
     private readonly OrderedDictionary<string, string> _notes = [];
 
     /// <summary>The version of the workers' behaviour with which the experiment started.</summary>
-    public int WorkerVersion { get; init; } = CheckingVersion;
+    public int WorkerVersion { get; init; } = NewestVersion;
 
-    /// <summary>Whether a fault ends the run. Otherwise it becomes a note, and no check repeats a call.</summary>
-    public bool RejectsFaults { get; init; } = true;
-
-    /// <summary>Whether the experiment is new. Checks that no <see cref="WorkerVersion"/> covers end only such a run.</summary>
-    public bool IsNew { get; init; }
-
-    /// <summary>Whether the other methods of <c>f</c> leave the module from <c>f.model</c> as it is.</summary>
-    public bool KeepsLentModule { get; init; }
-
-    /// <summary>Whether a class gets its options before its <c>__init__</c> runs.</summary>
-    public bool SetsOptionsFirst { get; init; } = true;
+    public RunRules Rules { get; init; } = RunRules.Current;
 
     /// <summary>Returns a note on parameters that got no gradient in a step, or null if that is harmless.</summary>
     public Func<IEnumerable<string>, string?> DescribeUnused { get; set; } = _ => null;

@@ -35,11 +35,7 @@ public sealed class Nodes
     /// <summary>Number of gossip steps Q per round.</summary>
     public int Mixings { get; }
 
-    /// <summary>Whether resampled Erdős–Rényi graphs are conditioned on being connected, as in runs of earlier versions.</summary>
-    internal bool RedrawsUntilConnected { get; init; }
-
-    /// <summary>Whether the columns of an edge list are taken by position whatever its header, as in runs of earlier versions.</summary>
-    internal bool IgnoresHeader { get; init; }
+    internal RunRules Rules { get; init; } = RunRules.Current;
 
     /// <summary>Creates a fixed topology from undirected edges, with Metropolis weights.</summary>
     /// <param name="edges">Pairs of distinct nodes, 0-based. Duplicates are ignored.</param>

@@ -16,7 +16,7 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     public async Task<ResolvedFile> Resolve(Experiment experiment, CancellationToken cancellation)
     {
         var adapted = await SubmittedModule.AdaptAsync(experiment, server, cancellation);
-        if (adapted.KeepsPython && !experiment.KeepsPython)
+        if (experiment.Rules.Has(Rule.TranslatesModules) && !adapted.Rules.Has(Rule.TranslatesModules))
             Report($"{experiment.Model.Kind} runs in Python, because {server.Address} runs an earlier version.");
         var model = await Task.Run(() => SubmittedModule.Translate(adapted, Report), cancellation);
         return await CreateSubmission(await Task.Run(() => InputAlignment.ForServer(adapted), cancellation), model, cancellation);
@@ -42,7 +42,7 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     {
         if (model?.Graph is { } graph)
             return new(experiment with { Model = experiment.Model with { Options = model.Module!.Options } }, graph);
-        experiment = experiment with { KeepsPython = true };
+        experiment = experiment with { Origin = RunOrigins.WithoutGraphs(experiment.Origin) };
         if (!ModelForServer.MayBeUnknown(experiment) || (!ModelForServer.IsInFile(experiment) && await Knows(experiment, cancellation)))
             return new(experiment);
         var folder = Path.Combine(_folder.FullName, $"{_number++}");

@@ -80,8 +80,8 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
     }
 
     // A server would also record the spectral gap of a cycle by another definition.
-    private static bool NeedsEarlierRules(RunSetup setup) => setup.Experiment.SkipsCorrections
-        && (EarlierStudyNotes.DescribeRun(setup).Any() || setup.Mixing?.Period.Count > 1);
+    private static bool NeedsEarlierRules(RunSetup setup) =>
+        EarlierStudyNotes.DescribeRun(setup).Any() || (setup.Mixing?.Period.Count > 1 && !setup.Experiment.Rules.Has(Rule.CycleGap));
 
     // Returns the fetched directory, or null if the run diverged.
     private async Task<string?> RunAsync(ReuseCheck check, Rounds display, CancellationToken cancellation)

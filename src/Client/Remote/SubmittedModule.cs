@@ -10,7 +10,7 @@ internal static class SubmittedModule
         if (!BackendSetup.HasModuleBackend(experiment) || await server.ReadsAllGraphs(cancellation))
             return experiment;
         if (await server.ReadsGraphs(cancellation))
-            return experiment with { LimitsTranslation = true };
+            return experiment with { Origin = RunOrigins.WithFirstGraphs(experiment.Origin) };
         if (BackendSetup.FindModuleBackend(experiment) == ModuleKeys.Native)
         {
             throw new InputException(
@@ -18,7 +18,7 @@ internal static class SubmittedModule
                 + "update the server, or remove this key.");
         }
 
-        return BackendSetup.WithoutBackend(experiment) with { KeepsPython = true };
+        return BackendSetup.WithoutBackend(experiment) with { Origin = RunOrigins.WithoutGraphs(experiment.Origin) };
     }
 
     /// <summary>Returns the module, translated if possible, or null if it is known to stay in Python.</summary>
@@ -28,7 +28,8 @@ internal static class SubmittedModule
     public static Architecture? Translate(Experiment experiment, Action<string> report)
     {
         var backend = BackendSetup.FindModuleBackend(experiment);
-        if (!BackendSetup.HasModuleBackend(experiment) || backend == ModuleKeys.Python || (backend is null && experiment.KeepsPython))
+        var keepsPython = backend is null && !experiment.Rules.Has(Rule.TranslatesModules);
+        if (!BackendSetup.HasModuleBackend(experiment) || backend == ModuleKeys.Python || keepsPython)
             return null;
         var name = experiment.Model.Kind;
         if (backend is null && experiment.Device is not ("auto" or "cpu"))

@@ -6,7 +6,6 @@ internal static class GraphFiles
     private static readonly Option _directed = Option.Flag("directed", false, "Whether an edge `a,b` means only that a sends to b.") with
     {
         IsLater = true,
-        SubmissionVersion = 6,
         Traits = [Trait.UndirectedGraph.RuledOut("makes them one-way")],
     };
 
@@ -20,8 +19,7 @@ internal static class GraphFiles
         "sequence",
         "A cycle of graphs read from an edge list, one for each gossip step.",
         [Option.File("path", "The edge list file, with lines `graph,a,b`.", FileFormat.GraphSequence), _directed],
-        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: true, o["directed"] is true)))
-    { SubmissionVersion = 6 };
+        (o, nodes) => Naming(o.Text("path"), path => ReadGraphs(path, nodes, isSequence: true, o["directed"] is true)));
 
     public static Kind<MixingSchedule, Nodes> Matrix { get; } = new(
         "matrix",

@@ -4,32 +4,19 @@ namespace Starling.Experiments.PlugIns;
 internal static class PlugInChecks
 {
     /// <summary>Returns the experiment with a new <see cref="PlugInRun"/> if it has a Python plug-in.</summary>
-    /// <param name="isExternal">
-    /// Whether this is an external client. It gets notes instead of errors, because it cannot tell which version started the experiment.
-    /// </param>
-    public static Experiment StartRun(Experiment experiment, bool isExternal = false)
+    public static Experiment StartRun(Experiment experiment)
     {
-        if (experiment.Catalogue.Program is not { Workers: not null })
-            return experiment;
-        if (experiment.SkipsCorrections && !isExternal)
+        if (!experiment.Rules.Has(Rule.CurrentWorkers))
             experiment = experiment with { Catalogue = LimitVersion(experiment.Catalogue, null) };
-        var version = experiment.Catalogue.Program!.WorkerVersion ?? 1;
-        var run = new PlugInRun
-        {
-            WorkerVersion = version,
-            RejectsFaults = version >= PlugInRun.CheckingVersion && !isExternal,
-            KeepsLentModule = FindAlgorithm(experiment) is { MixesModelAndRequests: true }
-                && (isExternal || experiment.Uses(Corrections.LentModule)),
-            IsNew = experiment.LaterRules.AreEnforced && !isExternal,
-            SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions),
-        };
-        return experiment with { PlugInRun = run };
+        if (experiment.WorkerVersion is not { } version)
+            return experiment;
+        return experiment with { PlugInRun = new() { WorkerVersion = version, Rules = experiment.Rules } };
     }
 
     /// <summary>Returns the catalogue for an experiment that started with a worker version. Null means version 2.</summary>
     public static Catalogue LimitVersion(Catalogue catalogue, int? version)
     {
-        version ??= PlugInRun.CheckingVersion - 1;
+        version ??= RunOrigins.UncheckedWorkers;
         return catalogue.Program?.WorkerVersion > version
             ? catalogue with { Program = catalogue.Program with { WorkerVersion = version } }
             : catalogue;

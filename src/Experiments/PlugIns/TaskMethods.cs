@@ -21,5 +21,5 @@ internal static class TaskMethods
 
     /// <summary>Returns the methods that workers must use, or null if the task's code decides.</summary>
     public static IReadOnlyList<string>? GetFixed(Experiment experiment) =>
-        GetListed(experiment) ?? (experiment.LaterRules.IsStored || experiment.SkipsCorrections ? [] : null);
+        GetListed(experiment) ?? (experiment.Rules.Has(Rule.TaskMethods) ? null : []);
 }

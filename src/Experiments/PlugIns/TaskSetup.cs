@@ -9,7 +9,6 @@ internal static class TaskSetup
     public static TaskContext CreateContext(Experiment experiment) => new(experiment.Model.Options, experiment.Data.ExternalClients)
     {
         Methods = TaskMethods.GetFixed(experiment),
-        SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions),
 
         // Labels are part of the data's hash, so they are read from the samples only where their absence would be an error.
         NeedsLabels = experiment.Data.Partition?.Kind is "dirichlet" or "dirichlet-per-client" or "pathological" or "shards"
@@ -43,9 +42,8 @@ internal static class TaskSetup
         {
             Methods = TaskMethods.GetListed(experiment) ?? [],
             ReadsOwnTest = readsTest,
-            SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions),
         };
-        var task = new DataTask(default, new(DataFolders.Default)) { Context = context };
+        var task = new DataTask(default, new(DataFolders.Default)) { Context = context, Rules = experiment.Rules };
         return experiment.Catalogue.Sources.Named(experiment.Model.Kind).Create(OptionValues.None, task);
     }
 

@@ -19,7 +19,7 @@ internal static class InputAlignment
     public static (Experiment Experiment, FederatedData Data) Align(Experiment experiment, StoredModel? stored)
     {
         var (data, notes) = (PartitionedDataLoader.Read(experiment), new List<string>());
-        if (stored is null || experiment.LaterRules.IsStored || experiment.IsSubmitted)
+        if (stored is null || !experiment.Rules.Has(Rule.AlignsInputs))
             return (experiment, data);
         var trained = stored.Description;
         if (ColumnsOf(trained, experiment.Data, data) is { } columns)

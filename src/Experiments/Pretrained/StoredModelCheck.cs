@@ -56,7 +56,7 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
 
         if (Differing(ModelDescription.ModuleHash) is not null || Differing(ModelDescription.ProgramHash) is not null)
             Note("the file that defines the model has changed since it was trained; check that it still computes the same function.");
-        if (!experiment.LaterRules.IsStored && experiment.Model.Kind != ExternalModel.Kind.Name)
+        if (experiment.Rules.Has(Rule.NotesUnknownInputs) && experiment.Model.Kind != ExternalModel.Kind.Name)
             NoteWhatIsUnknown();
     }
 
@@ -215,5 +215,5 @@ internal sealed class StoredModelCheck(StoredModel stored, ModelDescription curr
 
     private void Note(string text) => _notes.Add($"model.init: {stored.Path}: {text}");
 
-    private void Reject(string text) => experiment.LaterRules.Reject($"model.init: {stored.Path}: {text}");
+    private void Reject(string text) => experiment.Rules.Reject($"model.init: {stored.Path}: {text}");
 }

@@ -9,7 +9,8 @@ internal sealed class ExperimentFacts
 
     private ExperimentFacts(Experiment experiment) => AddSection(ExperimentSchema.Root(experiment.Catalogue), experiment, "");
 
-    public int SubmissionVersion { get; private set; }
+    /// <summary>The dotted keys that differ from their defaults, and each chosen kind as <c>key=name</c>.</summary>
+    public HashSet<string> Keys { get; } = [];
 
     public int GradientFactor { get; private set; } = 1;
 
@@ -44,7 +45,10 @@ internal sealed class ExperimentFacts
             var kind = option.Name == section.Selector ? section.Kinds.Named((string)value!) : null;
             if (kind is null && (value is null || value.Equals(option.Default)))
                 continue;
-            SubmissionVersion = Math.Max(SubmissionVersion, kind?.SubmissionVersion ?? option.SubmissionVersion);
+
+            // Of a kind's options, only later ones count, because those of a plug-in can have any name.
+            if (kind is not null || option.IsLater || section.Keys.Any(common => common.Name == option.Name))
+                Keys.Add(kind is null ? key : $"{key}={kind.Name}");
             GradientFactor *= kind?.GradientFactor ?? option.GradientFactor;
             if (option.Kind == OptionKind.Section)
                 AddSection(option.Section!, value!, key);

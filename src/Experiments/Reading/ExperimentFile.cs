@@ -24,7 +24,7 @@ public static class ExperimentFile
     /// <param name="catalogue">The components that the text can use, or null for the built-in ones.</param>
     /// <exception cref="InputException">The text is invalid. All errors are reported together.</exception>
     public static Experiment Parse(string text, string path, IReadOnlyList<string>? overrides = null, Catalogue? catalogue = null) =>
-        Parse(text, path, LaterRules.OfNew, overrides ?? [], catalogue ?? Catalogue.BuiltIn);
+        Parse(text, path, RunRules.Current, overrides ?? [], catalogue ?? Catalogue.BuiltIn);
 
     /// <summary>Reads the hyperparameter grid from the file's <c>tune</c> section.</summary>
     /// <exception cref="InputException">The file cannot be read, or the section is wrong.</exception>
@@ -40,12 +40,12 @@ public static class ExperimentFile
     {
         var text = ReadText(path);
         catalogue = TranslatedModel.AddStored(catalogue ?? Catalogue.BuiltIn, Path.GetDirectoryName(Path.GetFullPath(path))!);
-        return Parse(text, path, LaterRules.OfStored(), [], catalogue);
+        return Parse(text, path, RunOrigins.ForStoredRun(), [], catalogue);
     }
 
     /// <summary>Like <see cref="Load"/>, but for a study of format 1 to 3, which uses no later correction or validation rule.</summary>
     internal static Experiment LoadForEarlierStudy(string path, IReadOnlyList<string> overrides, Catalogue catalogue) =>
-        Parse(ReadText(path), path, LaterRules.OfEarlierStudy(), overrides, catalogue) with { SkipsCorrections = true };
+        Parse(ReadText(path), path, RunOrigins.ForStudyBeforeFormat4(), overrides, catalogue);
 
     /// <summary>Parses an experiment that was submitted to a server. It can refer only to files named inputs/NAME.</summary>
     /// <param name="text">The YAML text.</param>
@@ -53,7 +53,7 @@ public static class ExperimentFile
     /// <param name="catalogue">The components that the text can use.</param>
     /// <exception cref="InputException">The text is invalid or refers to another file. All errors are reported together.</exception>
     public static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue) =>
-        ParseSubmitted(text, folder, catalogue, LaterRules.OfNew);
+        ParseSubmitted(text, folder, catalogue, RunRules.Current);
 
     /// <summary>
     /// Like <see cref="ParseSubmitted(string, string, Catalogue)"/>, but for an experiment that a server has already stored. Validation
@@ -64,14 +64,14 @@ public static class ExperimentFile
     /// <param name="catalogue">The components that the text can use.</param>
     /// <exception cref="InputException">The text is invalid or refers to another file. All errors are reported together.</exception>
     public static Experiment ParseStored(string text, string folder, Catalogue catalogue) =>
-        ParseSubmitted(text, folder, catalogue, LaterRules.OfStored());
+        ParseSubmitted(text, folder, catalogue, RunOrigins.ForStoredRun());
 
     /// <summary>Validates an experiment that was built in code, with the same rules as for a file.</summary>
     /// <param name="experiment">The experiment.</param>
     /// <exception cref="InputException">A value is not allowed. All errors are reported together.</exception>
     internal static void Check(Experiment experiment)
     {
-        var (faults, place) = (new ErrorList(experiment.LaterRules), new Place("experiment", 0));
+        var (faults, place) = (new ErrorList(experiment.Origin), new Place("experiment", 0));
         // A program may allow less memory than a file, whose smallest unit is a megabyte.
         var text = ResolvedExperimentWriter.Write(experiment with { MaxMemory = null }, path => path);
         var file = YamlReader.Read(text, _ => place, faults);
@@ -108,19 +108,16 @@ public static class ExperimentFile
         return Overrides.Put(map, ["model"], model with { Entries = [.. model.Entries.Where(entry => entry.Key != key)] });
     }
 
-    private static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue, LaterRules laterRules)
+    private static Experiment ParseSubmitted(string text, string folder, Catalogue catalogue, RunRules rules)
     {
-        var faults = new ErrorList(laterRules);
+        var faults = new ErrorList(RunOrigins.ForSubmission(rules));
         catalogue = TranslatedModel.AddStored(catalogue, folder);
-        return Parse(text, "experiment.yaml", new(folder, faults) { TakesInputsOnly = true }, faults, [], catalogue) with
-        {
-            IsSubmitted = true,
-        };
+        return Parse(text, "experiment.yaml", new(folder, faults) { TakesInputsOnly = true }, faults, [], catalogue);
     }
 
-    private static Experiment Parse(string text, string path, LaterRules laterRules, IReadOnlyList<string> overrides, Catalogue catalogue)
+    private static Experiment Parse(string text, string path, RunRules rules, IReadOnlyList<string> overrides, Catalogue catalogue)
     {
-        var faults = new ErrorList(laterRules);
+        var faults = new ErrorList(rules);
         var values = new ValueReader(Path.GetDirectoryName(Path.GetFullPath(path))!, faults);
         return Parse(text, path, values, faults, overrides, catalogue);
     }
@@ -135,7 +132,7 @@ public static class ExperimentFile
             faults.Add(root.Place, "", "an experiment must be a mapping with keys such as rounds, data and model");
         if (root is not MapNode map)
             throw new InputException(faults.Messages);
-        if (!faults.LaterRules.IsStored && !values.TakesInputsOnly)
+        if (faults.Rules.Has(Rule.ChoosesBackend))
             map = WithoutRecordedBackend(map, catalogue);
         map = SearchedKey.Without(overrides.Aggregate(map, (node, set) => Overrides.Apply(node, set, faults)), faults);
         map = WithClientsOfGraph(map, values, catalogue);
@@ -143,7 +140,7 @@ public static class ExperimentFile
         var experiment = (Experiment)RecordBinder.Bind(typeof(Experiment), file) with
         {
             Catalogue = catalogue,
-            LaterRules = faults.LaterRules,
+            Origin = faults.Rules,
         };
         if (catalogue.Models.Named(experiment.Model.Kind).HasOwnStart && !file.Has("model.init"))
             experiment = experiment with { Model = experiment.Model with { Init = new(ModelSection.Stored, null) } };

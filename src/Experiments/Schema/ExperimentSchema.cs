@@ -21,14 +21,10 @@ internal static class ExperimentSchema
         {
             Traits = [Trait.IndividualUpdates.Needed.WithRemedy("use secure_aggregation.range to bound their elements")],
         },
-        Option.Flag("share_model", false, "Send the final model to the external clients that have joined.") with
-        {
-            IsLater = true, SubmissionVersion = 14,
-        },
+        Option.Flag("share_model", false, "Send the final model to the external clients that have joined.") with { IsLater = true },
         new("sites", OptionKind.Words, "The name of each external client's token, in order. Other client tokens cannot join.")
         {
             IsLater = true,
-            SubmissionVersion = 17,
             DefaultText = "any token for that client",
             Validate = v =>
             {
@@ -47,10 +43,10 @@ internal static class ExperimentSchema
         {
             Default = "runs",
         },
-        Option.Flag("trajectory", false, "Save the parameters after every round in trajectory.npz.") with { SubmissionVersion = 3 },
+        Option.Flag("trajectory", false, "Save the parameters after every round in trajectory.npz."),
         Option.Flag("state", false, "Save the algorithm's state other than the parameters after every round in state.npz.") with
         {
-            IsLater = true, SubmissionVersion = 3,
+            IsLater = true,
         },
         Option.Flag("tensorboard", false, "Also write the metrics as a TensorBoard event file.") with { IsLater = true },
         Option.Flag("mlflow", false, "Also write the run to the MLflow file store mlruns in the output directory.") with
@@ -89,7 +85,6 @@ internal static class ExperimentSchema
             Words = ["float32", "tf32", "bfloat16"],
             DefaultText = "the backend's own",
             IsLater = true,
-            SubmissionVersion = 13,
         },
         new(
             "parallelism", OptionKind.Integer,
@@ -125,7 +120,7 @@ internal static class ExperimentSchema
             with { DefinesProblem = true },
         Optional(
             "secure_aggregation", "Secure aggregation: the server learns only the sum of a round's updates.",
-            SecureAggregationSchema.Keys, SecureAggregationSchema.Validate) with { SubmissionVersion = 2 },
+            SecureAggregationSchema.Keys, SecureAggregationSchema.Validate),
         new("federation", OptionKind.Section, "Deadlines and limits for external clients.") { Section = Federation },
         new("topology", OptionKind.Section, "The communication graph, for decentralised algorithms and random walks.")
         {
@@ -133,7 +128,7 @@ internal static class ExperimentSchema
         },
         Optional(
             "hierarchy", "Client-edge-cloud aggregation: edge servers between the clients and the cloud.", HierarchySchema.Keys,
-            HierarchySchema.Validate) with { SubmissionVersion = 6 },
+            HierarchySchema.Validate),
         Optional(
             "devices", "Computation speed of the clients (stragglers), in simulated time.",
             Kinds(catalogue.Devices, "kind", TimeSchema.DeviceKeys), TimeSchema.CheckDevices) with { DefinesProblem = true },
@@ -158,11 +153,11 @@ internal static class ExperimentSchema
         },
         new("fitted", OptionKind.Mapping, "Set by Starling in a resolved file: the keys whose values it fitted, as you wrote them.")
         {
-            DefaultText = "none", IsLater = true, SubmissionVersion = TableOptions.SubmissionVersion,
+            DefaultText = "none", IsLater = true,
         },
         new("corrections", OptionKind.Words, "Set by Starling in a resolved file: the corrected rules that affect the run.")
         {
-            DefaultText = "none", IsLater = true, IsRecorded = true, SubmissionVersion = 10,
+            DefaultText = "none", IsLater = true, IsRecorded = true,
         },
     ]);
 

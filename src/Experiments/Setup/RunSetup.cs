@@ -47,7 +47,7 @@ public sealed record RunSetup
         Data.Test is null && Experiment.Metrics.Any() ? new([.. Experiment.Metrics], Data.Train.Classes) : null;
 
     /// <summary>The nodes that the mean model and the metrics of a decentralised run cover, in ascending order: the honest ones.</summary>
-    internal int[] EvaluatedNodes => Attack is { } attack && Experiment.Uses(Corrections.HonestNodes)
+    internal int[] EvaluatedNodes => Attack is { } attack && Experiment.Rules.Has(Rule.HonestNodes)
         ? [.. Enumerable.Range(0, Clients).Except(attack.Clients)]
         : [.. Enumerable.Range(0, Clients)];
 
@@ -98,7 +98,7 @@ public sealed record RunSetup
     public IReadOnlyList<string> Notes =>
     [
         .. InputNotes,
-        .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.LaterRules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
+        .. MixedKernels ? (string[])[Mixed] : [], .. Experiment.Rules.Notes, .. Data.Notes, .. KeyNotes.Collect(this),
         .. IdleKeys.Notes(this), .. Privacy?.Notes ?? [], .. MatMul.Notes, .. GpuChoice.NotesHere, .. DeviceNotes,
         .. Time?.Times?.Network?.Edges?.Notes ?? [], .. CorrectionRecord.DescribeMissing(this),
         .. BookkeepingNotes.CollectNotes(this), .. AggregationNotes.Collect(this), .. ConvergenceNotes.Collect(this), .. GraphConversions,

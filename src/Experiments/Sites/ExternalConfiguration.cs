@@ -98,7 +98,7 @@ public static partial class ExternalConfiguration
         MaxMemory = null,
         Federation = setup.Experiment.Federation with { ShareModel = false, Sites = null },
         Compression = BookkeepingSetup.ResolveFeedback(setup.Experiment),
-        Corrections = setup.Experiment.Lists(Corrections.PythonOptions) ? new([Corrections.PythonOptions.Name]) : null,
+        Corrections = setup.Experiment.Lists(Rule.PythonOptions) ? new([RunOrigins.CorrectionNames[Rule.PythonOptions]]) : null,
     };
 
     // They are sent x₀; a word must stand there all the same.

@@ -48,15 +48,15 @@ public sealed record ExternalSetup(
         string? serverKernels = null)
     {
         experiment = BackendSetup.ForKernels(experiment, serverKernels);
-        experiment = PlugInChecks.StartRun(experiment, isExternal: true);
+        experiment = PlugInChecks.StartRun(experiment);
         target = DeviceSetup.TargetOf(experiment with { Device = device ?? experiment.Device }, target);
         var (train, test) = data.Load(experiment, client);
 
         // The configuration omits these corrections, because training does not need them.
         if (test?.Task is not null)
-            experiment = AddCorrection(experiment, Corrections.TaskEvaluation);
+            experiment = AddCorrection(experiment, Rule.TaskEvaluation);
         if (test is not null)
-            experiment = AddCorrection(experiment, Corrections.ProbabilityOutputs);
+            experiment = AddCorrection(experiment, Rule.ProbabilityOutputs);
 
         var loaded = DataStage.RunAtSite(experiment, train, test, data.Reader);
         var model = ModelStage.RunAtSite(loaded, target);
@@ -89,15 +89,14 @@ public sealed record ExternalSetup(
                 $"{Origin}: it is not configured for external clients, or it refers to files on this machine; update the server.");
     }
 
-    private static Experiment AddCorrection(Experiment experiment, Correction correction) =>
-        experiment with { Corrections = new([.. experiment.Corrections ?? new([]), correction.Name]) };
+    private static Experiment AddCorrection(Experiment experiment, Rule correction) =>
+        experiment with { Corrections = new([.. experiment.Corrections ?? new([]), RunOrigins.CorrectionNames[correction]]) };
 
     private static Experiment Parse(string configuration, Catalogue catalogue)
     {
         try
         {
-            // The server has already applied its corrections to the configuration.
-            return ExperimentFile.Parse(configuration, Origin, catalogue: catalogue) with { SkipsCorrections = true };
+            return ExperimentFile.Parse(configuration, Origin, catalogue: catalogue) with { Origin = RunOrigins.ForSite() };
         }
         catch (InputException e)
         {

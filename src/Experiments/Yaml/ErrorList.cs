@@ -1,14 +1,14 @@
 namespace Starling.Experiments.Yaml;
 
 /// <summary>Collects what is wrong with one experiment file, so that all of it is reported at once.</summary>
-/// <param name="laterRules">Whether refusals that came later hold; null: they do.</param>
-internal sealed class ErrorList(LaterRules? laterRules = null)
+/// <param name="rules">The rules of the experiment, or null for a new one.</param>
+internal sealed class ErrorList(RunRules? rules = null)
 {
     private readonly List<(Place Place, string Message)> _faults = [];
 
     public bool IsEmpty => _faults.Count == 0;
 
-    public LaterRules LaterRules { get; } = laterRules ?? LaterRules.OfNew;
+    public RunRules Rules { get; } = rules ?? RunRules.Current;
 
     /// <summary>The messages <c>place: key: problem</c>: those of the file by line, then those of the command line.</summary>
     public IReadOnlyList<string> Messages =>
@@ -21,8 +21,8 @@ internal sealed class ErrorList(LaterRules? laterRules = null)
     /// <summary>As <see cref="Add"/>, for a refusal that came after experiments had been stored: it leaves those alone.</summary>
     public void AddLater(Place place, string key, string problem)
     {
-        if (!LaterRules.AreEnforced)
-            LaterRules.Reject($"{key}: {problem}");
+        if (!Rules.Has(Rule.LaterChecks))
+            Rules.Reject($"{key}: {problem}");
         else
             Add(place, key, problem);
     }

@@ -87,7 +87,7 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
             GrowingError = Instabilities.DescribeGrowingErrors(setup.Experiment, setup.Problem.Layout.Dim).FirstOrDefault(),
             FindRemedy = setup.Runtime.Settings.FindRemedy,
             SampledGossip = ConvergenceNotes.CheckSampledGossip(setup),
-            DeclaredGradients = CorrectionScope.Find(Corrections.CountedGradients).Affects(setup) ? CountDeclared(setup, totals) : null,
+            DeclaredGradients = CorrectionScope.Find(Rule.CountedGradients).Affects(setup) ? CountDeclared(setup, totals) : null,
         };
 
     private static long CountDeclared(RunSetup setup, ClientTotals totals)

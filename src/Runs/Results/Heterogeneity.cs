@@ -38,7 +38,7 @@ internal static class Heterogeneity
         var report = TopologyReport.Of(mixing);
 
         // Studies before format 4 record 1 − λ^(1/P), which is the same for a single graph.
-        if (report.PeriodLength > 1 && !setup.Experiment.SkipsCorrections)
+        if (report.PeriodLength > 1 && setup.Experiment.Rules.Has(Rule.CycleGap))
             return Math.Max(0, report.SpectralGap);
 
         // A root magnifies rounding errors, such as those of a cycle that averages exactly.

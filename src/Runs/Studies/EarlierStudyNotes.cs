@@ -28,7 +28,7 @@ internal static class EarlierStudyNotes
 
     /// <summary>Returns one sentence for each correction or validation rule that a run of such a study goes without.</summary>
     public static IEnumerable<string> DescribeRun(RunSetup setup) =>
-        [.. setup.Experiment.LaterRules.Notes, .. CorrectionRecord.DescribeMissing(setup)];
+        [.. setup.Experiment.Rules.Notes, .. CorrectionRecord.DescribeMissing(setup)];
 
     private static bool HasGapOfCycle(Arm arm) =>
         arm.SpectralGap is not null && arm.Keys.GetValueOrDefault("topology.kind") is "one-peer-exponential" or "sequence";

@@ -106,7 +106,7 @@ internal sealed class Submissions(
         return new(files.Text, experiment.Name, experiment.Rounds, time.GetUtcNow(), [])
         {
             Resolved = loaded.Resolved,
-            Version = ChooseVersion(loaded, hasCode: archive is not null),
+            Version = new SubmissionVersions(setup, hasCode: archive is not null, loaded.HasGpuWorkers).Choose(),
             Algorithm = experiment.Algorithm.Name,
             Program = program?.CodeHash,
             ProgramName = program?.Name,
@@ -125,15 +125,6 @@ internal sealed class Submissions(
             Notes = loaded.Notes,
             ChanceAccuracy = ChanceLevel.FindAccuracy(setup),
         };
-    }
-
-    private static int? ChooseVersion(LoadedSubmission loaded, bool hasCode)
-    {
-        var experiment = loaded.Setup.Experiment;
-        var version = Submission.VersionFor(loaded.Setup);
-        if (loaded.HasGpuWorkers && experiment.Catalogue.Models.Named(experiment.Model.Kind).IsBuiltInGraph)
-            return Math.Max(version ?? 1, Submission.VersionWithGraphWorkers);
-        return hasCode ? Math.Max(version ?? 1, Submission.VersionWithCode) : version;
     }
 
     private List<string> Store(IReadOnlyList<CheckedExperiment> all)

@@ -106,7 +106,7 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
 
     private void UpdateAbsent(IEnumerable<int> participants, IEnumerable<DroppedClient> dropped)
     {
-        if (!Setup.Experiment.Lists(Corrections.AbsentNodes))
+        if (!Setup.Experiment.Lists(Rule.AbsentNodes))
             return;
         _absent.ExceptWith(participants);
         _absent.UnionWith(dropped.Select(node => node.Client));

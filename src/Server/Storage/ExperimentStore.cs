@@ -230,7 +230,7 @@ internal sealed class ExperimentStore(IRecordStore rows)
             return null;
         try
         {
-            return DocumentVersion.IsNewer(row.Bytes, key.Table == Table.Submission ? Storage.Submission.Newest : 1)
+            return DocumentVersion.IsNewer(row.Bytes, key.Table == Table.Submission ? SubmissionVersions.Newest : 1)
                 ? throw new NewerVersionException(key)
                 : JsonSerializer.Deserialize<T>(row.Bytes, _json);
         }

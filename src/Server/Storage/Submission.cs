@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using Starling.Algorithms.Gossip;
-using Starling.Experiments.Setup.Data;
 
 namespace Starling.Server.Storage;
 
@@ -10,15 +8,6 @@ namespace Starling.Server.Storage;
 internal sealed partial record Submission(
     string Text, string Name, int Rounds, DateTimeOffset SubmittedAt, IReadOnlyList<StoredFile> Inputs)
 {
-    /// <summary>The newest <see cref="Version"/> that this server reads.</summary>
-    public const int Newest = 18;
-
-    /// <summary>The <see cref="Version"/> of a submission whose built-in model is computed by Python workers.</summary>
-    public const int VersionWithGraphWorkers = 12;
-
-    /// <summary>The <see cref="Version"/> of a submission with a <see cref="ProgramArchive"/>.</summary>
-    public const int VersionWithCode = 9;
-
     /// <summary>Version of the document; null, and not written, for 1.</summary>
     [JsonPropertyOrder(-1)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -97,46 +86,6 @@ internal sealed partial record Submission(
 
     /// <summary>How the data were read where that is a choice, such as which labels became which classes; a sentence each.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
-
-    /// <summary>
-    /// Returns the lowest <see cref="Version"/> whose servers run an experiment correctly. Earlier servers in the cluster leave it alone.
-    /// </summary>
-    public static int? VersionFor(RunSetup setup)
-    {
-        var experiment = setup.Experiment;
-        var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
-
-        // These versions depend on a value, on a combination or on what was loaded, so no kind or option can declare them.
-        (bool Applies, int Version)[] versions =
-        [
-            (experiment.Evaluation.Personalised && (algorithm.HasPersonalModels || setup is { HasPersonalPart: true, IsGossip: false }), 3),
-            (algorithm.IsAsynchronous || setup.SelectsByReports, 3),
-            (setup.Architecture.HasBatchNorm, 4),
-            (setup.IsGossip && experiment.Availability is not null, 6),
-            (experiment.Topology is { Kind: "matrix" } && setup.Mixing is { IsFixed: false }, 6),
-            (TaskChecks.NeedsRecentSilos(setup), 10),
-            (algorithm.AllReduce is not null && experiment.UsesCollectives, 10),
-            (setup.Attack is not null && (!algorithm.TakesAggregation || experiment.Bilevel is not null), 10),
-            (setup.Attack is not null && experiment.Algorithm.Options["fragments"] is > 1, 10),
-            (algorithm == DFedSam.Entry && setup.Runtime.Settings is not { Attack: null, Aggregation: null }, 10),
-            (algorithm == DFedSam.Entry && setup.Local is not { Optimizer: null, CountsSteps: false }, 10),
-            (experiment.Model.Init.Word == ResNetModel.TorchvisionInit, 10),
-            (setup.Conversions.Count > 0, 16),
-            (experiment.Participation.Kind == "oort" && setup.Time is { TakesAll: false }, 16),
-            (experiment.Model.Parts is not null && PlugInChecks.HasPythonAlgorithm(experiment), 15),
-            .. CorrectionScope.All.Select(scope => (experiment.Lists(scope.Correction), scope.Correction.SubmissionVersion)),
-            (setup.Data.NeedsLaterReader, 17),
-            (setup.HasClientWithoutFullBatch, 17),
-            (SiteStatistics.FindAwaited(experiment) is not null || setup.SiteMetrics is not null, 17),
-            (setup is { HasExternalClients: true, Problem.Parts.Layout.Shared.Dim: 0 }, 17),
-            (experiment.Metrics.Any(metric => metric.Name == "balanced_accuracy"), 17),
-            (experiment.Metrics.Any(metric => metric.Name == "auc") && setup.Data.Train.Classes > 2, 17),
-            (setup.Architecture.Graph?.ReadGraph().Loss is not null, 17),
-            (setup.Architecture.Graph is not null && PlugInChecks.HasPythonAlgorithm(experiment), 17),
-        ];
-        var version = Math.Max(ExperimentFacts.Collect(experiment).SubmissionVersion, versions.Max(one => one.Applies ? one.Version : 1));
-        return version > 1 ? version : null;
-    }
 
     /// <summary>Returns <see cref="ExternalClients"/>, from the experiment file if an earlier version did not store it.</summary>
     public int CountExternalClients() => ExternalClients == 0 && ExternalClientsKey().Match(ResolvedOrText) is { Success: true } key

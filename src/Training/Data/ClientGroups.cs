@@ -12,7 +12,6 @@ internal sealed record ClientGroups(int Count, bool Rotates, int FromRound)
     public static Option Key { get; } = new(
         "groups", OptionKind.Section, "Clustered data and concept drift: each client belongs to a group, which changes its samples.")
     {
-        SubmissionVersion = 5,
         Traits = [Trait.ContinuousFeatures.Needed, Trait.ClientData.Needed],
         Validate = Validate,
         Nullable = true,

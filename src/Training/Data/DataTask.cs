@@ -39,9 +39,6 @@ public sealed record DataTask(RandomKey Key, DataStore Store)
     /// <summary>Whether the features will be normalised. If so, sources keep the digits that float32 would lose.</summary>
     internal bool Normalises { get; init; }
 
-    /// <summary>Whether a test file in the directory of training files is left out of training. By default, it is.</summary>
-    internal bool ExcludesTestFiles { get; init; } = true;
-
     /// <summary>Whether the loss is for exactly two classes.</summary>
     internal bool NeedsTwoClasses { get; init; }
 
@@ -57,6 +54,5 @@ public sealed record DataTask(RandomKey Key, DataStore Store)
     /// <summary>A cache of the data that the previous experiment loaded, or null to load the data for every experiment.</summary>
     internal RecentSource? Recent { get; init; }
 
-    /// <summary>Whether validation rules added in later versions apply. By default, they do.</summary>
-    internal LaterRules LaterRules { get; init; } = LaterRules.OfNew;
+    internal RunRules Rules { get; init; } = RunRules.Current;
 }

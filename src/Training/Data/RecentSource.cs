@@ -31,7 +31,7 @@ internal sealed class RecentSource
         var read = new OptionValues(options.Where(option => !_dealing.Contains(option.Name)));
         string?[] paths = [file, .. read.Select(option => option.Value as string)];
         var stamps = string.Concat(paths.Select(StampOf));
-        var reading = (task.LaterRules.IsStored, task.LaterRules.ReadsAsBefore, task.Normalises, task.ExcludesTestFiles);
+        var reading = (task.Rules.ReadingKey, task.Normalises);
         var needs = (task.NeedsImages, task.NeedsTwoClasses, task.NeedsClientTests);
         var key = new Key(source, read, column, file, task.Labels, needs, reading, stamps);
         lock (_lock)
@@ -62,6 +62,6 @@ internal sealed class RecentSource
         string? Partition,
         LabelUse Labels,
         (bool Images, bool TwoClasses, bool ClientTests) Needs,
-        (bool IsStored, bool AsBefore, bool Normalises, bool ExcludesTestFiles) Reading,
+        (UInt128 Rules, bool Normalises) Reading,
         string Files);
 }

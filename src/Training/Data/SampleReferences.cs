@@ -90,7 +90,4 @@ internal sealed record TaskContext(OptionValues Model, int ExternalClients, int?
 
     /// <summary>Whether the experiment cannot run without the class of every sample.</summary>
     public bool NeedsLabels { get; init; }
-
-    /// <summary>Whether the task gets its options before its <c>__init__</c> runs.</summary>
-    public bool SetsOptionsFirst { get; init; }
 }

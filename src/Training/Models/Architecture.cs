@@ -193,7 +193,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
     public int Outputs => Networks.Loss.Outputs(Loss, Input.Classes);
 
     /// <summary>What a module from a plug-in needs to know about the experiment. The default is a new experiment.</summary>
-    internal ModuleContext Context { get; init; } = new(LaterRules.OfNew, InitialFile: null, HasExternalClients: false);
+    internal ModuleContext Context { get; init; } = new(RunRules.Current, InitialFile: null, HasExternalClients: false);
 
     /// <summary>Creates the model if it is a layer graph that Python workers compute. Otherwise null.</summary>
     internal GraphModelFactory? CreateInWorkers { get; init; }

@@ -73,7 +73,8 @@ internal static class GraphModel
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static Architecture CreateOnLibtorch(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
     {
-        var usesCudnn = task.Context.MayUseCudnn && task.Target.Gpus.Count > 0 && Cudnn.TryMakeDeterministic();
+        var mayUseCudnn = task.Context.IsBuiltInCnn && task.Context.Rules.Has(Rule.CudnnConvolutions);
+        var usesCudnn = mayUseCudnn && task.Target.Gpus.Count > 0 && Cudnn.TryMakeDeterministic();
         var model = task.ByTorch(graph.Layout, initial, device => TorchGraph.CreateModel(graph, CreateMode(task), device, usesCudnn));
         return model with { UsesCudnn = usesCudnn };
     }

@@ -31,7 +31,6 @@ internal static class ModuleKeys
         Words = [Native, Python],
         DefaultText = "native if the module can be translated",
         IsLater = true,
-        SubmissionVersion = 11,
     };
 
     /// <summary>Whether a kind has <see cref="CpuBackend"/>, and not an option of its own with that name.</summary>

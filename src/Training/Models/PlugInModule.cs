@@ -92,10 +92,9 @@ internal sealed record PlugInModule(
 }
 
 /// <summary>What a module from a plug-in needs to know about its experiment.</summary>
-/// <param name="LaterRules">Whether the experiment is new or stored.</param>
 /// <param name="InitialFile">The file of <c>model.init</c>, or null.</param>
 /// <param name="HasExternalClients">Whether other machines create the module, too.</param>
-internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile, bool HasExternalClients)
+internal sealed record ModuleContext(RunRules Rules, string? InitialFile, bool HasExternalClients)
 {
     /// <summary>How the module treats the buffers that training would change.</summary>
     public BufferMode Buffers { get; init; }
@@ -105,12 +104,6 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 
     /// <summary>An upper bound for the number of samples in a training batch.</summary>
     public int LargestBatch { get; init; } = 1;
-
-    /// <summary>Whether a module stays in Python unless <c>cpu_backend</c> says otherwise.</summary>
-    public bool KeepsPython { get; init; }
-
-    /// <summary>Whether a server has received the experiment. Servers translate nothing.</summary>
-    public bool IsSubmitted { get; init; }
 
     /// <summary>Why the experiment cannot use a translated module, or null. It completes "Net runs in Python, because".</summary>
     public string? PythonReason { get; init; }
@@ -132,15 +125,6 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
 
     /// <summary>At an external client that has the module's code, the graph file that the server has sent; otherwise null.</summary>
     public GraphFile? OfferedGraph { get; init; }
-
-    /// <summary>Whether the run has the correction <c>module-construction</c>, which external clients cannot follow.</summary>
-    public bool CorrectsConstruction { get; init; }
-
-    /// <summary>Whether the run has the correction <c>task-dropout</c>.</summary>
-    public bool CorrectsTaskDropout { get; init; }
-
-    /// <summary>Whether the run has the correction <c>probability-outputs</c>.</summary>
-    public bool CorrectsProbabilities { get; init; }
 
     /// <summary>The value of <c>model.init</c>, or null if it names a file.</summary>
     public string? Initialisation { get; init; }
@@ -169,11 +153,8 @@ internal sealed record ModuleContext(LaterRules LaterRules, string? InitialFile,
     /// <summary>The optional methods of a task that are used, or null if its code decides.</summary>
     public IReadOnlyList<string>? TaskMethods { get; init; }
 
-    /// <summary>Whether the model is a built-in CNN, and the run has the correction <c>cudnn-convolutions</c>.</summary>
-    public bool MayUseCudnn { get; init; }
-
-    /// <summary>Whether the run has the correction <c>task-evaluation</c>.</summary>
-    public bool CorrectsEvaluation { get; init; } = true;
+    /// <summary>Whether the model is a built-in CNN.</summary>
+    public bool IsBuiltInCnn { get; init; }
 }
 
 /// <summary>How a module treats the buffers that training would change.</summary>

@@ -27,7 +27,6 @@ internal static class ResNetModel
             DefaultText = Native,
             IsLater = true,
             IsRecorded = true,
-            SubmissionVersion = 8,
         };
 
     /// <summary>With GroupNorm, whose result for a sample does not depend on the rest of its batch.</summary>
@@ -43,7 +42,6 @@ internal static class ResNetModel
         "resnet18", "ResNet-18 for small images, with BatchNorm.", [_stem],
         (o, task) => Create("resnet18", o, task, hasBatchNorm: true, usesTorch: task.Target.UsesAutograd))
     {
-        SubmissionVersion = 8,
         NeedsImages = true,
         IsBuiltInGraph = true,
         Validate = v => v.Forbid("the BatchNorm layers of resnet18 do not support bilevel problems; use resnet18-gn", "bilevel"),
@@ -52,7 +50,7 @@ internal static class ResNetModel
     private static Architecture CreateWithGroupNorm(OptionValues o, ModelTask task)
     {
         var isNative = !task.Target.UsesAutograd
-            && (o[CpuBackend.Name] ?? (task.Context.LaterRules.IsStored ? Libtorch : Native)) is Native;
+            && (o[CpuBackend.Name] ?? (task.Context.Rules.Has(Rule.NativeResNet) ? Native : Libtorch)) is Native;
         var model = Create("resnet18-gn", o, task, hasBatchNorm: false, usesTorch: !isNative);
         return isNative ? model with { ResolvedOptions = o.With(CpuBackend.Name, Native) } : model;
     }

@@ -20,7 +20,7 @@ internal sealed class ProjectedTargets(IReadOnlyList<Dense> layers, int classes,
         "targets", "none",
         "How hidden layers learn: by backpropagation (none), or by tpSGD with an L2 or L1 loss towards a random projection of the label.",
         "none", "l2", "l1") with
-    { IsLater = true, SubmissionVersion = 7, Validate = Validate };
+    { IsLater = true, Validate = Validate };
 
     /// <summary>Writes scale·e, or scale·sign(e) for the L1 loss, where e = y_l − P_l y*.</summary>
     /// <param name="layer">Hidden layer l, 0-based.</param>

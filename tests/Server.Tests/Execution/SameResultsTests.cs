@@ -51,7 +51,7 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
 
         await AssertSameFiles(shared.Silo, await shared.Silo.Begin(yaml), yaml);
 
-        Assert.Equal(16, Submission.VersionFor(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host)));
+        Assert.Equal(16, new SubmissionVersions(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host)).Choose());
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
         Assert.All(SixExperiments.Of(rounds: 2), yaml => Assert.Null(VersionOf(yaml)));
         Assert.All(_topologies, yaml => Assert.Equal(6, VersionOf(yaml)));
 
-        static int? VersionOf(string yaml) => Submission.VersionFor(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host));
+        static int? VersionOf(string yaml) => new SubmissionVersions(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host)).Choose();
     }
 
     private static string Named(string name, int rounds) =>

@@ -17,7 +17,7 @@ public sealed class CorrectedCombinationTests
     {
         var experiment = Digits.Of(algorithm, sets);
         var today = ExperimentSetup.Load(experiment);
-        var stored = experiment with { LaterRules = LaterRules.OfStored() };
+        var stored = experiment with { Origin = RunOrigins.ForStoredRun() };
         var earlier = ExperimentSetup.Load(stored);
         var resumed = ExperimentSetup.Load(RecordedKeys.Restore(stored, today.File.Text));
 

@@ -11,9 +11,9 @@ internal static class BookkeepingSetup
     public static CompressionSection ResolveFeedback(Experiment experiment)
     {
         var section = experiment.Compression;
-        if (HasRedundantFeedback(experiment) && experiment.Uses(Corrections.UplinkFeedback))
+        if (HasRedundantFeedback(experiment) && experiment.Rules.Has(Rule.UplinkFeedback))
             section = section with { Up = section.Up with { ErrorFeedback = false } };
-        if (experiment.Uses(Corrections.DownlinkFeedback))
+        if (experiment.Rules.Has(Rule.DownlinkFeedback))
             section = section with { Down = section.Down with { ErrorFeedback = false } };
         return section;
     }

@@ -64,7 +64,7 @@ public sealed class PrivacyAccount
             return null;
         if (data.Partition.IsShared && privacy.Text("accounting") != "none")
         {
-            experiment.LaterRules.Reject(
+            experiment.Rules.Reject(
                 "data.partition: several clients may hold the same sample, but epsilon accounts for only one client's messages; "
                 + "use a disjoint partition such as iid, or local.privacy.accounting: none.");
         }

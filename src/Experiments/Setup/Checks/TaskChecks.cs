@@ -13,16 +13,4 @@ internal static class TaskChecks
         if (data.Count > 0 && setup.Architecture is { Levels: null, CheckSaved: { } check })
             check(model, data);
     }
-
-    /// <summary>Whether the experiment's local training or task needs submission version 10.</summary>
-    public static bool NeedsRecentSilos(RunSetup setup)
-    {
-        var experiment = setup.Experiment;
-        return experiment.Local is not { Groups: null, DropLast: false, Shuffle: true }
-            || (experiment.Local.Optimizer is not null && setup.Problem.Parts is { HasPersonal: true })
-            || TaskMethods.GetListed(experiment) is not null
-            || experiment.Task is { HasLoss: false } or { HasState: true }
-            || setup.Data.Train.Task is { IsLater: true }
-            || (setup.Architecture.HasOwnTraining && OwnTraining.LaterAlgorithms.Contains(experiment.Algorithm.Name));
-    }
 }

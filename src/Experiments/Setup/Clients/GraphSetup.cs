@@ -9,11 +9,7 @@ internal static class GraphSetup
     public static MixingSchedule MixingOf(Experiment experiment, int clients, int mixings)
     {
         var (entry, (kind, options)) = (AlgorithmFacts.EntryOf(experiment), experiment.Topology!);
-        var nodes = new Nodes(clients, new(experiment.Seed), mixings)
-        {
-            RedrawsUntilConnected = !experiment.Uses(Corrections.EdgeProbability),
-            IgnoresHeader = !experiment.Uses(Corrections.GraphHeader),
-        };
+        var nodes = new Nodes(clients, new(experiment.Seed), mixings) { Rules = experiment.Rules };
         var topology = experiment.Catalogue.Topologies.Named(kind);
         var mixing = topology.Create(options, nodes);
         var place = topology.Place ?? "topology";

@@ -15,11 +15,11 @@ internal static class ClientOrder
 
     /// <summary>Returns each client's position in the order for groups, shape (N), or null if it is the client's index.</summary>
     public static int[]? ShuffleForGroups(Experiment experiment, int clients) =>
-        AreGroupsConfounded(experiment) && experiment.Uses(Corrections.ShuffledGroups) ? Draw(experiment, clients, Purpose.Groups) : null;
+        AreGroupsConfounded(experiment) && experiment.Rules.Has(Rule.ShuffledGroups) ? Draw(experiment, clients, Purpose.Groups) : null;
 
     /// <summary>Returns each client's position in the order for widths, shape (N), or null if it is the client's index.</summary>
     public static int[]? ShuffleForWidths(Experiment experiment, int clients) =>
-        AreWidthsConfounded(experiment, clients) && experiment.Uses(Corrections.ShuffledWidths)
+        AreWidthsConfounded(experiment, clients) && experiment.Rules.Has(Rule.ShuffledWidths)
             ? Draw(experiment, clients, Purpose.Widths)
             : null;
 

@@ -16,7 +16,7 @@ internal static class PartitionedDataLoader
     {
         var data = ReadMatchingHash(experiment);
         if (data.AmbiguousColumns is { } error)
-            experiment.LaterRules.Reject(error);
+            experiment.Rules.Reject(error);
         return data;
     }
 
@@ -28,16 +28,17 @@ internal static class PartitionedDataLoader
 
     private static FederatedData ReadMatchingHash(Experiment experiment)
     {
-        var (wanted, isStored) = (experiment.Data.Sha256, experiment.LaterRules.IsStored);
+        var wanted = experiment.Data.Sha256;
+        var isStored = !experiment.Rules.Has(Rule.KnownReading);
         if (isStored && wanted is not null)
         {
-            if (Matching(experiment, LaterRules.OfNew) is { } today)
+            if (Matching(experiment, RunOrigins.WithCurrentReading(experiment.Rules)) is { } today)
                 return today;
-            if (Matching(experiment, LaterRules.OfPreviousReading) is { } previous)
+            if (Matching(experiment, RunOrigins.WithPreviousReading(experiment.Rules)) is { } previous)
                 return previous.Train.Task is not null ? previous : previous with { Notes = [.. previous.Notes, PreviousReading] };
         }
 
-        var data = Read(experiment, experiment.LaterRules);
+        var data = Read(experiment, experiment.Rules);
         var hash = wanted is null ? null : ComputeHash(data);
 
         // A new experiment may quote the hash that an earlier version gave for the same files.
@@ -49,16 +50,16 @@ internal static class PartitionedDataLoader
 
     private static bool HasEarlierHash(Experiment experiment, FederatedData data)
     {
-        var uncorrected = data.HasTestFilesInPath ? experiment with { SkipsCorrections = true, Corrections = null } : experiment;
-        return Matching(uncorrected, LaterRules.OfPreviousReading) is not null
-            || (data.HasTestFilesInPath && Matching(uncorrected, LaterRules.OfNew) is not null);
+        var uncorrected = data.HasTestFilesInPath ? RunOrigins.WithTestFilesInTraining(experiment.Rules) : experiment.Rules;
+        return Matching(experiment, RunOrigins.WithPreviousReading(uncorrected)) is not null
+            || (data.HasTestFilesInPath && Matching(experiment, RunOrigins.WithCurrentReading(uncorrected)) is not null);
     }
 
-    private static FederatedData? Matching(Experiment experiment, LaterRules laterRules)
+    private static FederatedData? Matching(Experiment experiment, RunRules rules)
     {
         try
         {
-            var data = Read(experiment, laterRules);
+            var data = Read(experiment, rules);
             return ComputeHash(data) == experiment.Data.Sha256 ? data : null;
         }
         catch (InputException)
@@ -68,7 +69,7 @@ internal static class PartitionedDataLoader
         }
     }
 
-    private static FederatedData Read(Experiment experiment, LaterRules laterRules)
+    private static FederatedData Read(Experiment experiment, RunRules rules)
     {
         var (catalogue, section, partition) = (experiment.Catalogue, experiment.Data, experiment.Data.Partition);
         var task = new DataTask(new(experiment.Seed), new(DataFolders.Default, () => new Downloader(new())))
@@ -79,11 +80,10 @@ internal static class PartitionedDataLoader
             PartitionOptions = partition?.Options ?? OptionValues.None,
             Validates = experiment.Evaluation.Split == EvaluationSection.Validation,
             Normalises = section.Normalise is not null,
-            ExcludesTestFiles = experiment.Uses(Corrections.HeldOutFiles),
             NeedsTwoClasses = experiment.Model.Loss == "logistic" && !catalogue.Models.Named(experiment.Model.Kind).HasOwnLoss,
             NeedsClientTests = experiment.Evaluation is { Personalised: true, ClientTestFraction: 0 },
             SelectTrainingRows = data => HeldOutSamples.Split(experiment, data).TrainingRows(),
-            LaterRules = laterRules,
+            Rules = rules,
             Recent = experiment.Recent,
             Context = TaskSetup.CreateContext(experiment),
         };

@@ -45,7 +45,7 @@ internal static class InitialParameters
 
     // A module in Python takes one number from the stream, its seed, whereas a graph file has its values already.
     private static Architecture MatchPythonDraws(Experiment experiment, Architecture model) =>
-        model.Graph is not null && experiment.Uses(Corrections.AdapterStart)
+        model.Graph is not null && experiment.Rules.Has(Rule.AdapterStart)
             ? model with { Initial = [(random, _) => random.NextUInt64(), .. model.Initial.Skip(1)] }
             : model;
 

@@ -27,7 +27,8 @@ internal sealed record ModelStage(Experiment Experiment, Architecture Network, A
     /// <summary>Builds the model of an external client. The server has decided how it is trained, even if by earlier rules.</summary>
     public static ModelStage RunAtSite(DataStage loaded, ComputeTarget target)
     {
-        var network = Build(loaded with { Experiment = loaded.Experiment with { LaterRules = LaterRules.OfStored() } }, target);
+        var decided = loaded.Experiment with { Origin = RunOrigins.KeepStoredChoices(loaded.Experiment.Origin) };
+        var network = Build(loaded with { Experiment = decided }, target);
         CheckSamples(network, loaded.Data);
         var experiment = BufferSetup.Resolved(loaded.Experiment, network);
         var parts = PartsSetup.LayoutOf(experiment, network, experiment.Data.ExternalClients);

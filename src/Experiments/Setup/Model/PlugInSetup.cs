@@ -12,7 +12,7 @@ internal static class PlugInSetup
     /// <param name="experiment">The experiment.</param>
     /// <param name="data">The samples on this machine.</param>
     public static ModuleContext ContextOf(Experiment experiment, FederatedData data) =>
-        new(experiment.LaterRules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0)
+        new(experiment.Rules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0)
         {
             // A bilevel problem appends its own variables to the parameters.
             Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving
@@ -25,23 +25,17 @@ internal static class PlugInSetup
             LargestBatch = experiment.Local.BatchSize ?? (int)BitOperations.RoundUpToPowerOf2((uint)FindLargestClient(experiment, data)),
             Samples = data.Train,
             FirstBatch = ChooseFirstBatch(experiment, data.Partition),
-            KeepsPython = experiment.KeepsPython || experiment.LaterRules.IsStored || experiment.IsSubmitted,
-            IsSubmitted = experiment.IsSubmitted,
             PythonReason = FindPythonReason(experiment),
             PythonPreference = FindPythonPreference(experiment),
             OwnLossPreference = DescribeLimit(experiment, "it defines its own loss"),
             HasPythonAlgorithm = PlugInChecks.HasPythonAlgorithm(experiment),
-            CorrectsConstruction = experiment.Data.ExternalClients == 0 && experiment.Uses(Corrections.ModuleConstruction),
-            CorrectsTaskDropout = experiment.Uses(Corrections.TaskDropout),
-            CorrectsProbabilities = experiment.Uses(Corrections.ProbabilityOutputs),
             Initialisation = experiment.Model.Init.Word,
-            Run = experiment.PlugInRun ?? new() { SetsOptionsFirst = experiment.Uses(Corrections.PythonOptions) },
+            Run = experiment.PlugInRun ?? new(),
             Seed = experiment.Seed,
             Precision = experiment.Precision,
             Local = experiment.Local,
             TaskMethods = TaskMethods.GetFixed(experiment),
-            MayUseCudnn = GpuRoutes.IsBuiltInCnn(experiment) && experiment.Uses(Corrections.CudnnConvolutions),
-            CorrectsEvaluation = experiment.Uses(Corrections.TaskEvaluation),
+            IsBuiltInCnn = GpuRoutes.IsBuiltInCnn(experiment),
             Workers = experiment.Parallelism ?? 1,
             NeedsHostVectors = !HasBuiltInAlgorithm(experiment),
         };
@@ -57,13 +51,13 @@ internal static class PlugInSetup
     /// <exception cref="InputException">The manifest is damaged.</exception>
     public static Catalogue? CatalogueOf(RunFolder folder, Catalogue? catalogue)
     {
-        if (catalogue?.Program?.Earlier is not { } earlier || RunFolder.Lacks(folder.Manifest))
+        if (catalogue?.Program is not { WorkerVersion: not null } program || RunFolder.Lacks(folder.Manifest))
             return catalogue;
         if (Manifest.Read(folder.Manifest) is not { Program: not null } manifest)
             return catalogue;
         return int.TryParse(manifest.Packages.GetValueOrDefault(WorkerPackage), CultureInfo.InvariantCulture, out var version)
             ? PlugInChecks.LimitVersion(catalogue, version)
-            : earlier.Value;
+            : catalogue with { Program = program with { WorkerVersion = null } };
     }
 
     private static bool HasBuiltInAlgorithm(Experiment experiment) =>
@@ -95,7 +89,7 @@ internal static class PlugInSetup
 
     private static string? DescribeLimit(Experiment experiment, string feature)
     {
-        if (experiment.LimitsTranslation)
+        if (!experiment.Rules.Has(Rule.TranslatesAllModules))
             return $"{feature}, and the study or server is of an earlier version";
         return experiment.Data.ExternalClients > 0 ? $"{feature}, and external clients may run an earlier version" : null;
     }

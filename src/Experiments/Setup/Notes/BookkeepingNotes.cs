@@ -10,9 +10,9 @@ internal static class BookkeepingNotes
     {
         var experiment = setup.Experiment;
         var name = experiment.Algorithm.Name;
-        if (experiment.Lists(Corrections.DownlinkFeedback))
+        if (experiment.Lists(Rule.DownlinkFeedback))
             yield return "compression.down.error_feedback: has no effect, because downlink compression always feeds its error back";
-        if (experiment.Lists(Corrections.UplinkFeedback))
+        if (experiment.Lists(Rule.UplinkFeedback))
             yield return $"compression.up.error_feedback: has no effect, because {name} always feeds the compression error back";
         var roundsStateChange = Declares(experiment, Bookkeeping.SendsStateChange) || Declares(experiment, Bookkeeping.DerivesStateChange);
         if (experiment.SecureAggregation is { Bits: 16 } && roundsStateChange)

@@ -41,7 +41,7 @@ internal sealed class LocalWork(Experiment experiment)
         var counted = observed * (direction?.GradientFactor ?? 1);
 
         // A larger declaration may cover work that is not counted, such as a teacher's forward pass.
-        if (counted <= declared || !experiment.Lists(Corrections.CountedGradients))
+        if (counted <= declared || !experiment.Lists(Rule.CountedGradients))
             return counted;
         throw new InputException($"algorithm.name: simulated time would be wrong, because {DescribeMismatch(counted, declared)}");
     }

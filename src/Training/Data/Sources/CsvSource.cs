@@ -21,7 +21,7 @@ public static class CsvSource
     {
         var reader = new TableReader(TableSamples.CreateRules(rules, options, task));
         var files = ClientFiles.Read(
-            rules.Path, (path, file) => CsvTable.Read(path, file, reader, reader.Rules), rules.LaterRules.IsStored, rules.HeldOut);
+            rules.Path, (path, file) => CsvTable.Read(path, file, reader, reader.Rules), !rules.Run.Has(Rule.ArchiveNames), rules.HeldOut);
         ParsedTable? test = null;
         if (options.TextOrNull("test_path") is { } testPath)
             test = InputFile.Read(testPath, file => CsvTable.Read(testPath, file, reader, reader.CreateTestRules(task.NeedsClientTests)));

@@ -80,7 +80,7 @@ public static class ExternalSource
     }
 
     private static Option CreateNames(string name, string summary, string defaultText) =>
-        new(name, OptionKind.Words, summary) { IsLater = true, SubmissionVersion = 14, DefaultText = defaultText };
+        new(name, OptionKind.Words, summary) { IsLater = true, DefaultText = defaultText };
 
     private static void CheckNames(Validation v, string key, string countKey)
     {

@@ -19,7 +19,7 @@ internal static class ImagesSource
 
     private static SourceData Load(FileRules rules)
     {
-        using var folder = InputFolder.Open(rules.Path, rules.LaterRules.IsStored);
+        using var folder = InputFolder.Open(rules.Path, !rules.Run.Has(Rule.ArchiveNames));
         var root = RootOf(folder.Files);
         var parts = folder.Files.ToLookup(name => PartOf(folder, name, root));
         var heldOut = Array.FindAll(_heldOutSplits, parts.Contains);
@@ -35,7 +35,7 @@ internal static class ImagesSource
                 $"{folder.Where(unknown)}: train/ has no directory '{ClassOf(unknown)}'; rename or remove this test directory.");
         }
 
-        var pictures = new Pictures(train.Length + test.Length, asStored: rules.LaterRules.IsStored);
+        var pictures = new Pictures(train.Length + test.Length, asStored: !rules.Run.Has(Rule.ExifOrientation));
         foreach (var name in train.Concat(test))
             pictures.Add(folder.Where(name), folder.ReadBytes(name));
         return Labelling.Load(rules, Take(0, train), test.Length == 0 ? null : Take(train.Length, test)) with

@@ -15,7 +15,7 @@ internal static class Labelling
     {
         if (train.Exact is { } exact && DoubleFeatures.ColumnsThatNeedIt(exact, train.Width) is var columns && columns.Contains(true))
             (train, test) = (InDouble(train, columns), test is null ? null : InDouble(test, columns));
-        return Label(rules, train, test) with { NamesAsStored = rules.LaterRules.IsStored };
+        return Label(rules, train, test) with { NamesAsStored = !rules.Run.Has(Rule.ComposedNames) };
     }
 
     private static StoredSamples InDouble(StoredSamples samples, bool[] columns) =>
@@ -75,7 +75,7 @@ internal static class Labelling
     private static SourceData Numbered(FileRules rules, StoredSamples train, StoredSamples? test)
     {
         var (texts, testTexts) = (train.Labels.ToTexts(), test?.Labels.ToTexts());
-        var (all, asStored) = (texts.Concat(testTexts ?? []), rules.LaterRules.IsStored);
+        var (all, asStored) = (texts.Concat(testTexts ?? []), !rules.Run.Has(Rule.ComposedNames));
         var names = train.Labels.Texts is null ? Numbering.OfNames(all, asStored) : Numbering.OfTexts(all, asStored);
         var samples = texts.Length + (testTexts?.Length ?? 0);
         if (names.Count > Math.Max(FewClasses, samples / 2))

@@ -31,7 +31,7 @@ public static class NpzSource
             hasValidation |= reader.Contains("val_images");
             needsLaterReader |= arrays == _medMnist || reader.Header("X").IsFortran || reader.Header("y").Shape.Length > 1;
             return samples;
-        }, rules.LaterRules.IsStored);
+        }, !rules.Run.Has(Rule.ArchiveNames));
         var clients = files.Select(file => new ClientSamples(file.Client, file.Content.Train, file.Content.Test));
         return ClientFiles.Load(rules, [.. clients]) with
         {

@@ -21,9 +21,9 @@ internal static class ParquetSource
 
     private static SourceData Load(FileRules rules, OptionValues options, DataTask task)
     {
-        using var testFolder = options.TextOrNull("test_path") is { } testPath ? ParquetFolder.Open(testPath, rules.LaterRules) : null;
+        using var testFolder = options.TextOrNull("test_path") is { } testPath ? ParquetFolder.Open(testPath, rules.Run) : null;
         rules.HeldOut?.TestNames = testFolder?.EvaluatedFiles;
-        using var folder = ParquetFolder.Open(rules.Path, rules.LaterRules, rules.HeldOut);
+        using var folder = ParquetFolder.Open(rules.Path, rules.Run, rules.HeldOut);
         var test = testFolder is null ? folder.Test : testFolder.Test ?? testFolder.Train;
         var tables = new Tables(folder.Train, test, TableSamples.CreateRules(rules, options, task), task.NeedsClientTests);
         if (tables.Rules.Columns is { } names && (names.Intersect(tables.ListOthers()).Any() || names.Distinct().Count() < names.Count))
@@ -158,7 +158,7 @@ internal static class ParquetSource
         var labels = ReadLabels(path, table, table.Find(label, "data.label"));
         if (columns is [{ Holds: ParquetColumn.Pictures } only])
         {
-            var pictures = table.ReadPictures(only, rules.LaterRules.IsStored);
+            var pictures = table.ReadPictures(only, !rules.Run.Has(Rule.ExifOrientation));
             var shape = pictures.Shape;
             var image = ImageAxes.Detect(rules, $"{path}, column '{only.Name}'", [table.Rows, shape.Channels, shape.Height, shape.Width]);
             return new(new ByteFeatures(pictures.Bytes, shape.Size, divisor: 255), shape.Size, image, labels);

@@ -52,7 +52,7 @@ internal sealed class SiteTable(string path, Stream file)
 
         // A Parquet table opens and closes its file several times.
         var content = file is MemoryStream memory ? memory.ToArray() : null;
-        return new(path, [new(path, () => new(path, Reopen(), LaterRules.OfNew))]);
+        return new(path, [new(path, () => new(path, Reopen(), RunRules.Current))]);
 
         Stream Reopen() => content is null ? InputFile.Open(path) : new MemoryStream(content);
     }

@@ -43,7 +43,7 @@ public sealed record SourceData(Dataset Samples, Dataset? Test = null, int[]? Ow
     /// <summary>The name of each client, or null.</summary>
     internal IReadOnlyList<string>? ClientNames { get; private init; }
 
-    /// <summary>Whether silos before <see cref="TableOptions.SubmissionVersion"/> would reject the files.</summary>
+    /// <summary>Whether silos before submission version 17 would reject the files.</summary>
     internal bool NeedsLaterReader { get; init; }
 
     /// <summary>Whether the features are character indices rather than numeric values.</summary>

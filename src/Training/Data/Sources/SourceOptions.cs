@@ -109,8 +109,8 @@ public static class SourceOptions
 internal sealed record FileRules(
     string Path, LabelUse Labels = LabelUse.Classes, int? Classes = null, ImageShape? Image = null, bool NeedsImages = false)
 {
-    /// <summary>Validation rules added in later versions, and whether to read the file as it was read before them.</summary>
-    public LaterRules LaterRules { get; init; } = LaterRules.OfNew;
+    /// <summary>The rules of the run that reads the file.</summary>
+    public RunRules Run { get; init; } = RunRules.Current;
 
     /// <summary>How text that is not UTF-8 is handled.</summary>
     public TextRules Text { get; private init; } = TextRules.Utf8;
@@ -125,13 +125,13 @@ internal sealed record FileRules(
 
     /// <summary>Whether to keep the digits that float32 would lose. Only columns that will be normalised one by one need them.</summary>
     /// <param name="image">The image shape of the samples, or null.</param>
-    public bool KeepsDigits(ImageShape? image) => Normalises && image is null && !LaterRules.ReadsAsBefore;
+    public bool KeepsDigits(ImageShape? image) => Normalises && image is null && Run.Has(Rule.ExactFeatures);
 
     public static FileRules From(OptionValues options, DataTask task) =>
         new(options.Text("path"), task.Labels, options.IntegerOrNull("classes"), SourceOptions.ImageOf(options), task.NeedsImages)
         {
-            LaterRules = task.LaterRules,
-            HeldOut = new(options.TextOrNull("test_path"), task.ExcludesTestFiles),
+            Run = task.Rules,
+            HeldOut = new(options.TextOrNull("test_path"), task.Rules.Has(Rule.HeldOutFiles)),
             NeedsTwoClasses = task.NeedsTwoClasses || options.IntegerOrNull("classes") == 2,
             Normalises = task.Normalises,
             Text = new()
@@ -140,7 +140,7 @@ internal sealed record FileRules(
 
                 // Who loads the data of one client has no experiment file.
                 HasKey = task.Labels != LabelUse.AsStored,
-                LaterRules = task.LaterRules,
+                Run = task.Rules,
             },
         };
 }

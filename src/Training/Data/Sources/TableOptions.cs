@@ -3,8 +3,6 @@ namespace Starling.Training.Data.Sources;
 /// <summary>The keys that the sources csv, parquet and external have for tables.</summary>
 internal static class TableOptions
 {
-    public const int SubmissionVersion = 17;
-
     public static Option Header { get; } = MarkLater(Option.Flag(
         "header", true,
         "Whether a CSV file names its columns. If not, they are named by position, from 1, and the label is by default the last."));
@@ -39,7 +37,7 @@ internal static class TableOptions
         }),
     ];
 
-    public static Option MarkLater(Option option) => option with { IsLater = true, SubmissionVersion = SubmissionVersion };
+    public static Option MarkLater(Option option) => option with { IsLater = true };
 
     /// <summary>Whether a value of <c>data.categories</c> leaves some values to the training samples.</summary>
     public static bool HasAuto(object? categories) =>

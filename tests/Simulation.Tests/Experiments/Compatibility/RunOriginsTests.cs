@@ -23,7 +23,6 @@ public sealed class RunOriginsTests : IDisposable
         {
             Workers = DispatchProxy.Create<IPlugInWorkers, NoWorkers>(),
             WorkerVersion = 5,
-            Classes = [new("fedavg", [], _ => false) { MixesModelAndRequests = true }],
         },
     };
 
@@ -69,48 +68,20 @@ public sealed class RunOriginsTests : IDisposable
 
         yield return ("A stored submission with sites and listed corrections", Start(ExperimentFile.ParseStored(External + Listed, _folder.Path, _python)));
         var study = ExperimentFile.LoadForEarlierStudy(Write(Simulated), [], _python);
-        yield return ("A study of format 1 to 3", Start(study with { KeepsPython = true, LimitsTranslation = true }));
-        yield return ("A later study without translation", Start(fresh with { KeepsPython = true, LimitsTranslation = true }));
-        yield return ("A later study with limited translation", Start(fresh with { LimitsTranslation = true }));
-        yield return ("An experiment for a server without graphs", Start(fresh with { KeepsPython = true }));
-        yield return ("An experiment for a server with graph format 1", Start(fresh with { LimitsTranslation = true }));
-        var site = PlugInChecks.StartRun(ExternalSetup.Read(External + "corrections: [python-options]", _python), isExternal: true);
+        yield return ("A study of format 1 to 3", Start(study with { Origin = RunOrigins.ForStudy(study.Origin, false, false) }));
+        yield return ("A later study without translation", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, false, false) }));
+        yield return ("A later study with limited translation", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, true, false) }));
+        yield return ("An experiment for a server without graphs", Start(fresh with { Origin = RunOrigins.WithoutGraphs(fresh.Origin) }));
+        yield return ("An experiment for a server with graph format 1", Start(fresh with { Origin = RunOrigins.WithFirstGraphs(fresh.Origin) }));
+        var site = PlugInChecks.StartRun(ExternalSetup.Read(External + "corrections: [python-options]", _python));
         yield return ("A site", site);
-        yield return ("The model of a site", site with { LaterRules = LaterRules.OfStored() });
+        yield return ("The model of a site", site with { Origin = RunOrigins.KeepStoredChoices(site.Origin) });
     }
 
     private static Experiment Start(Experiment experiment) => PlugInChecks.StartRun(experiment);
 
-    private static IEnumerable<string> ListMissing(Experiment e)
-    {
-        var context = PlugInSetup.ContextOf(e, ExperimentSetup.LoadData(ExperimentFile.Parse(Simulated, "a.yaml")));
-        var run = e.PlugInRun!;
-        var flags = typeof(Corrections).GetProperties().ToDictionary(p => p.Name, p => e.Uses((Correction)p.GetValue(null)!));
-        flags["ModuleConstruction"] = context.CorrectsConstruction;
-        flags["TaskDropout"] = context.CorrectsTaskDropout;
-        flags["ProbabilityOutputs"] = context.CorrectsProbabilities;
-        flags["TaskEvaluation"] = context.CorrectsEvaluation;
-        flags["LentModule"] = run.KeepsLentModule;
-        flags["PythonOptions"] = run.SetsOptionsFirst;
-        flags["LaterChecks"] = e.LaterRules.AreEnforced;
-        foreach (var name in "RecordsKeys KnownReading NotesUnknownInputs ArchiveNames ComposedNames ExifOrientation PandasColumns PyTorchSemantics NativeResNet".Split(' '))
-            flags[name] = !e.LaterRules.IsStored;
-        foreach (var name in "ExactFeatures ParquetTimes PortableScalars".Split(' '))
-            flags[name] = !e.LaterRules.ReadsAsBefore;
-        flags["AlignsInputs"] = flags["ChoosesBackend"] = !e.LaterRules.IsStored && !e.IsSubmitted;
-        flags["TaskMethods"] = context.TaskMethods is null;
-        flags["CycleGap"] = !e.SkipsCorrections;
-        flags["CreatesGraphs"] = !context.IsSubmitted;
-        flags["TranslatesModules"] = !context.KeepsPython;
-        flags["TranslatesAllModules"] = !e.LimitsTranslation;
-        flags["CurrentWorkers"] = !e.LaterRules.IsOfEarlierStudy;
-        flags["SeededWorkers"] = e.Catalogue.Program!.WorkerVersion is not null;
-        flags["RejectsHiddenState"] = run.RejectsFaults;
-        flags["GpuChecksums"] = run.WorkerVersion >= 4;
-        flags["RepeatsCalls"] = run is { RejectsFaults: true, WorkerVersion: >= 5 };
-        flags["CompressorChecks"] = run.IsNew;
-        return flags.Where(flag => !flag.Value).Select(flag => flag.Key);
-    }
+    private static IEnumerable<string> ListMissing(Experiment experiment) =>
+        Enum.GetValues<Rule>().Where(rule => !experiment.Rules.Has(rule)).Select(rule => $"{rule}");
 
     private string Write(string yaml)
     {

@@ -67,7 +67,7 @@ public sealed class HeldOutFileTests : IDisposable
     [Fact]
     public void EarlierRun_KeepsItsRule_AndItsFileStartsACorrectedRun()
     {
-        var earlier = ExperimentSetup.Load(CreateExperiment("csv", "sites/more/west.csv") with { SkipsCorrections = true });
+        var earlier = ExperimentSetup.Load(CreateExperiment("csv", "sites/more/west.csv") with { Origin = RunOrigins.ForStudyBeforeFormat4() });
         earlier.File.CopyInputs(_folder["inputs"], output: null);
 
         var stored = LoadStored(earlier.File.Text);

@@ -129,7 +129,7 @@ public sealed class ImagesSourceTests : IDisposable
         Assert.Equal(pixels, string.Join(' ', Features(data.Train).Select(pixel => pixel * 255)));
         var stored = DataLoader.Load(
             ImagesSource.Kind, ImagesSource.Kind.Values(("path", _folder["images"]), ("clients", 1), ("test_fraction", 0.0)),
-            Given.Task with { LaterRules = LaterRules.OfStored() });
+            Given.Task with { Rules = RunRules.Current.Without(Rule.ExifOrientation) });
         Assert.Equal([0.2f, 1], Features(stored.Train));
     }
 

@@ -1,6 +1,6 @@
-namespace Starling.Experiments.Setup;
+namespace Starling.Experiments.Compatibility.Corrections;
 
-/// <summary>Writes the <c>corrections</c> key, which records the <see cref="Corrections"/> that a run started with.</summary>
+/// <summary>Writes the <c>corrections</c> key, which records the corrections that a run started with.</summary>
 internal static class CorrectionRecord
 {
     /// <summary>Lists the corrections that affect a run in its resolved file. The files of all other runs keep their hashes.</summary>
@@ -9,12 +9,12 @@ internal static class CorrectionRecord
     /// <exception cref="InputException">The experiment lists a correction that this version does not have.</exception>
     public static RunSetup Record(RunSetup setup, Experiment resolved)
     {
-        if (resolved.Corrections?.Except(CorrectionScope.All.Select(scope => scope.Correction.Name)).FirstOrDefault() is { } unknown)
+        if (resolved.Corrections?.Except(RunOrigins.CorrectionNames.Values).FirstOrDefault() is { } unknown)
             throw new InputException($"corrections: '{unknown}' is unknown to this version; update Starling, or remove it from a new run.");
-        if (resolved.LaterRules.IsStored)
+        if (!resolved.Rules.Has(Rule.RecordsKeys))
             return setup;
 
-        var used = FindAffecting(setup).Where(resolved.Uses).Select(correction => correction.Name).ToArray();
+        var used = FindAffecting(setup).Where(resolved.Rules.Has).Select(rule => RunOrigins.CorrectionNames[rule]).ToArray();
         var names = used.Length == 0 ? null : new ValueList<string>(used);
         if (Equals(names, resolved.Corrections))
             return setup;
@@ -27,9 +27,9 @@ internal static class CorrectionRecord
 
     /// <summary>Returns one note for each correction that a run would need, but started without.</summary>
     public static IEnumerable<string> DescribeMissing(RunSetup setup) => CorrectionScope.All
-        .Where(scope => !setup.Experiment.Uses(scope.Correction) && scope.Affects(setup))
+        .Where(scope => !setup.Experiment.Rules.Has(scope.Correction) && scope.Affects(setup))
         .Select(scope => $"{scope.Fault}. This run keeps the rule that it started with; start a new run to correct it.");
 
-    private static IEnumerable<Correction> FindAffecting(RunSetup setup) =>
+    private static IEnumerable<Rule> FindAffecting(RunSetup setup) =>
         CorrectionScope.All.Where(scope => scope.Affects(setup)).Select(scope => scope.Correction);
 }
