@@ -47,7 +47,7 @@ internal sealed record BaselinePython(string Interpreter, string Version)
     public PythonLoop Start(string script, params IEnumerable<string> arguments) => new(script, Command(script, arguments));
 
     /// <summary>Loads a script of the directory <c>bench</c> as a plug-in. All workers of this process then use this interpreter.</summary>
-    public PythonProgram Load(string script)
+    public PythonPlugIn Load(string script)
     {
         Environment.SetEnvironmentVariable("STARLING_PYTHON", Interpreter);
         return new(Checkout.Source(script));

@@ -39,7 +39,7 @@ internal static class ReadAheadBenchmark
             """;
     }
 
-    private static string[] Compare(PythonProgram without, PythonProgram with, string augment, int runs, CancellationToken cancellation)
+    private static string[] Compare(PythonPlugIn without, PythonPlugIn with, string augment, int runs, CancellationToken cancellation)
     {
         List<(double Without, double With)> pairs = [];
         for (var pair = 0; pair <= runs; pair++)
@@ -63,7 +63,7 @@ internal static class ReadAheadBenchmark
     }
 
     private static (double Seconds, string Hash) Measure(
-        PythonProgram program, string? loaders, string augment, CancellationToken cancellation)
+        PythonPlugIn program, string? loaders, string augment, CancellationToken cancellation)
     {
         var text = $$"""
             rounds: 2

@@ -86,6 +86,25 @@ evaluation: { every: 50 }
 EOF
 done
 echo "topology: { kind: ring }" >>"$folder/dfedsam.yaml"
+sed 's/seed: 7/seed: 8/' "$folder/scaffold.yaml" >"$folder/midway.yaml"
+cat >"$folder/site.yaml" <<EOF
+rounds: 3
+data: { source: external, external_clients: 1, features: 2, classes: 2 }
+model: { kind: linear }
+local: { steps: 2, batch_size: 4, learning_rate: 0.05 }
+algorithm: { name: fedavg }
+EOF
+printf 'a,b,label\n1,2,0\n2,1,1\n0,3,0\n3,0,1\n' >"$folder/site.csv"
+
+# The upgraded silo accepts two experiments. The earlier client must be able to join one of them through the earlier silo.
+submit_midway() {
+  local site
+  site=$(dotnet "$now" submit "$folder/site.yaml")
+  timeout 120 dotnet "$before" join --server http://127.0.0.1:7120 --experiment "$site" --client-id 0 \
+    --data "$folder/site.csv" --state "$folder/site"
+  ids[midway]=$(dotnet "$now" submit "$folder/midway.yaml")
+  total[midway]=${total[scaffold]}
+}
 
 start 1 "$before"
 start 2 "$before"
@@ -100,13 +119,14 @@ for silo in 1 2; do
   start $silo "$now"
   end=$(rounds "${ids[fedadam]}")
   echo "silo $silo became this commit's between rounds $begin and $end of ${total[fedadam]}"
-  for algorithm in scaffold fedadam dfedsam; do
+  for algorithm in "${!ids[@]}"; do
     (($(rounds "${ids[$algorithm]}") < total[$algorithm])) || { echo "$algorithm ended too early; give it more rounds"; exit 1; }
   done
+  [[ $silo == 2 ]] || submit_midway
   reach "${ids[fedadam]}" $((end + 50))
 done
 
-for algorithm in scaffold fedadam dfedsam; do
+for algorithm in scaffold fedadam dfedsam midway; do
   cluster=$(dotnet "$now" watch "${ids[$algorithm]}" | grep -oP 'final hash: *\K[0-9a-f]{64}') || cluster="no hash"
   here=$(dotnet "$now" run "$folder/$algorithm.yaml" --out "$folder/runs" | grep -oP 'final hash: *\K[0-9a-f]{64}')
   echo "$algorithm: cluster $cluster, run $here"

@@ -21,7 +21,7 @@ internal static partial class CommandLine
             return ExitCode.BadInput;
         }
 
-        using var graphWorkers = Python.PythonGraphModel.CreateWorkers();
+        using var graphWorkers = Python.PlugInWorkers.CreateForGraphs();
         var parsed = Create(terminal, (catalogue ?? Catalogue.BuiltIn) with { GraphWorkers = graphWorkers })
             .Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Action is not HelpWithExamples)

@@ -1,5 +1,3 @@
-using Starling.Runs.Studies;
-
 namespace Starling.Runs;
 
 /// <summary>The mean accuracy of the models that clients or nodes use. It is shown beside that of the global model.</summary>

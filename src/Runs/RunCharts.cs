@@ -23,9 +23,9 @@ internal static class RunCharts
                 TitleOf(column.Name), Quantity.Rounds, column.Unit == Unit.Share ? Quantity.Accuracy : new("", Unit.Number),
                 [Curve(column.Name, records, r => (double?)column.Of(r))])),
             new("Elements clipped in secure aggregation", Quantity.Rounds, new("", Unit.Share), [
-                Curve("clipped", records, ExtraOf(SecurePattern.Cut)),
+                Curve("clipped", records, ExtraOf(NetworkColumns.Cut)),
             ]),
-            new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(SecurePattern.Silent))]),
+            new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(NetworkColumns.Silent))]),
             new("Test accuracy over simulated time", new("", Unit.Seconds), Quantity.Accuracy, [
                 Series.Finite("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
             ]),

@@ -93,7 +93,7 @@ internal sealed class RunReport(
             yield return (NumberFormat.Percent(records.Max(r => r.TestAccuracy), 2), "best test accuracy");
         }
 
-        foreach (var measure in Studies.Measure.SelectRequested(last?.Extra?.Keys ?? []).Take(RequestedTiles))
+        foreach (var measure in Studies.Records.Measure.SelectRequested(last?.Extra?.Keys ?? []).Take(RequestedTiles))
             yield return (measure.FormatValue(last!.Extra![measure.Column]), $"final {measure.Title}");
         yield return (NumberFormat.Number(last?.TrainLoss, 5), "final training loss");
         if (!isStale && time is { } later)
@@ -170,8 +170,8 @@ internal static class ParticipationTables
         var (counts, data, member) = (records.Select(r => r.Participants).DefaultIfEmpty().ToArray(), views.Data, views.Member);
         yield return ("participants per round", $"mean {NumberFormat.Count(counts.Average())}, from {counts.Min()} to {counts.Max()}");
         yield return ("rounds without participants", $"{records.Count(r => r.Participants == 0)}");
-        if (records.Any(r => r.ExtraOf(SecurePattern.Silent.Name) is not null))
-            yield return ("client dropouts over all rounds", $"{records.Sum(r => r.ExtraOf(SecurePattern.Silent.Name))}");
+        if (records.Any(r => r.ExtraOf(NetworkColumns.Silent.Name) is not null))
+            yield return ("client dropouts over all rounds", $"{records.Sum(r => r.ExtraOf(NetworkColumns.Silent.Name))}");
         yield return ($"{member}s that never participated", $"{data.NeverTookPart} of {views.Clients}");
         if (data.Samples is [var fewest, var median, var most])
             yield return ($"samples per {member}", $"median {median}, from {fewest} to {most}");

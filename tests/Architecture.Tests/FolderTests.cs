@@ -10,13 +10,21 @@ public sealed class FolderTests
         ["Algorithms"] = 17,
         ["Client"] = 5,
         ["Experiments"] = 4,
-        ["Rounds"] = 3,
-        ["Runs"] = 7,
+        ["Runs"] = 6,
         ["Timing"] = 1,
         ["Training"] = 7,
     };
 
     public static TheoryData<string> Projects => [.. Repository.Projects];
+
+    // The files of the parent itself come last.
+    public static TheoryData<string, string> Layers => new()
+    {
+        { "src/Files", "Storage Inputs Images Npz Pickles Tensors Tables Parquet Datasets Partitions" },
+        { "src/Python", "Definitions Protocol Workers Components Sources Networks NativeBackend Models Algorithms" },
+        { "src/Rounds", "Metrics Checkpoints States Threads Timing Models Communication Selection Executors Engines Journal Evaluation" },
+        { "src/Runs/Studies", "Statistics Records Comparisons Tuning Notes Figures Tables Verification Execution" },
+    };
 
     [Fact]
     public void TheServersFolders_FormNoCycle()
@@ -25,6 +33,27 @@ public sealed class FolderTests
 
         Assert.Contains(uses, use => use is { From: "src/Server/Grains", To: "src/Server/Rounds" });
         Assert.Empty(FolderGraph.InCycles(uses).Select(use => $"{use.User} uses {use.Used}"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Layers))]
+    public void LayeredFolders_UseOnlyThoseBeforeThem(string parent, string names)
+    {
+        List<string> order = [.. names.Split(' ').Select(name => $"{parent}/{name}"), parent];
+        var uses = UsesIn(parent.Split('/')[1]).Where(use => order.Contains(use.From) && order.Contains(use.To)).ToArray();
+
+        Assert.NotEmpty(uses);
+        Assert.Empty(uses.Where(use => order.IndexOf(use.To) > order.IndexOf(use.From)).Select(use => $"{use.User} uses {use.Used}"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Layers))]
+    public void LayeredFolders_AreAllListed_AndHaveAtMost25Files(string parent, string names)
+    {
+        var counts = Repository.Below(parent, ".cs").CountBy(file => file.Path[..file.Path.LastIndexOf('/')]).ToDictionary();
+
+        Assert.Equal(names.Split(' ').Select(name => $"{parent}/{name}").Order(), counts.Keys.Except([parent]).Order());
+        Assert.DoesNotContain(counts, folder => folder.Value > 25);
     }
 
     [Theory]
@@ -57,7 +86,6 @@ public sealed class FolderTests
         Assert.Empty(FolderGraph.MutualPairs(cycle));
     }
 
-    private static IReadOnlyList<FolderUse> UsesIn(string project) => FolderGraph.Uses(
-        project == "Client" ? PublishedTool.Assembly : Path.Combine(Path.GetDirectoryName(PublishedTool.Assembly)!, $"Starling.{project}.dll"),
-        Repository.Below($"src/{project}", ".cs"));
+    private static IReadOnlyList<FolderUse> UsesIn(string project) =>
+        FolderGraph.Uses(Repository.LocateAssembly(project), Repository.Below($"src/{project}", ".cs"));
 }

@@ -25,6 +25,9 @@ internal static class Repository
     public static IReadOnlyList<SourceFile> Below(string folder, string extension) =>
         [.. Files(Path.Combine(SourceTree.Root, folder)).Where(path => Path.GetExtension(path) == extension).Select(Read)];
 
+    public static string LocateAssembly(string project) =>
+        project == "Client" ? PublishedTool.Assembly : Path.Combine(Path.GetDirectoryName(PublishedTool.Assembly)!, $"Starling.{project}.dll");
+
     /// <summary>What the project file of a product project includes as <paramref name="item"/>, for example PackageReference.</summary>
     public static IReadOnlyList<string> Includes(string project, string item) =>
     [

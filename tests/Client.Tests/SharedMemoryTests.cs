@@ -1,4 +1,4 @@
-using Starling.Python;
+using Starling.Python.Protocol;
 
 namespace Starling.Client.Tests;
 

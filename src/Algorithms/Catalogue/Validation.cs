@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Catalogue;
 
 /// <summary>One key of an experiment file. It is set if it has an effect, which a default or null does not.</summary>
-internal readonly record struct Setting(object? Value, bool IsGiven, bool IsSet);
+internal readonly record struct KeyState(object? Value, bool IsGiven, bool IsSet);
 
 /// <summary>A selected kind or an option that is set.</summary>
 /// <param name="Section">The path of its section. For an option that is a section, this is the option's own path.</param>
@@ -13,7 +13,7 @@ internal sealed record Component(string Section, string Key, Kind? Kind = null, 
 /// <summary>What a component's <c>Validate</c> function can read and report. Keys are dotted paths from the root of the file.</summary>
 /// <param name="settings">All keys. An invalid value has already been reported, and is null here.</param>
 /// <param name="report">Receives the key and the problem of an error, and whether stored experiments are exempt from it.</param>
-internal sealed class Validation(IReadOnlyDictionary<string, Setting> settings, Action<string, string, bool> report)
+internal sealed class Validation(IReadOnlyDictionary<string, KeyState> settings, Action<string, string, bool> report)
 {
     private readonly List<(Component Owner, TraitClaim Claim)> _listed = [], _declared = [];
 

@@ -142,7 +142,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             return;
         var place = Directory.CreateDirectory(parsed.GetValue(_output)!).FullName;
         if (!keepsTables)
-            Study.Write(table, place);
+            StudyResults.Write(table, place);
         LoadRuns([.. table.Results.SelectMany(result => result.Arm.Runs).Select(run => run.Folder).Distinct()], null)
             ?.WriteHtml(Path.Combine(place, "comparison.html"), () => ComparedArms.FromTable(table));
     }

@@ -1,4 +1,5 @@
-using Starling.Python;
+using Starling.Python.Definitions;
+using Starling.Python.Protocol;
 
 namespace Starling.Client.Doctor;
 

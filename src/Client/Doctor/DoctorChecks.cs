@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Starling.Python;
+using Starling.Python.Workers;
 using Starling.Training.Devices;
 using Starling.Training.Kernels;
 using Starling.Training.Natives;

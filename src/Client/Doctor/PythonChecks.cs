@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Starling.Python;
+using Starling.Python.Workers;
 
 namespace Starling.Client.Doctor;
 
@@ -77,7 +78,7 @@ internal sealed class PythonChecks(Workspace workspace)
     {
         var path = workspace.GetPath("doctor_task.py");
         File.WriteAllText(path, PlugIn);
-        using var pool = new WorkerPool(path, PlugInOrigin.Command) { Loaders = AttentionCheck.Loaders };
+        using var pool = new PlugInWorkers(path, PlugInOrigin.Command) { Loaders = AttentionCheck.Loaders };
         var catalogue = pool.OpenCatalogue(workspace.Cancellation);
         try
         {

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Starling.Python;
+using Starling.Python.Workers;
 using Starling.Training.Devices;
 
 namespace Starling.Client.Doctor;

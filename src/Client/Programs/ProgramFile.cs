@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using Starling.Python;
+using Starling.Python.Workers;
 
 namespace Starling.Client.Programs;
 
@@ -71,8 +72,8 @@ internal sealed class ProgramFile(string path)
     // Its code runs in processes of its own.
     private int RunPython(string[] args)
     {
-        using var pool = new WorkerPool(path, args is ["serve", ..] ? PlugInOrigin.Server : PlugInOrigin.Command);
-        var program = new PythonProgram(pool, CancellationToken.None);
+        using var pool = new PlugInWorkers(path, args is ["serve", ..] ? PlugInOrigin.Server : PlugInOrigin.Command);
+        var program = new PythonPlugIn(pool, CancellationToken.None);
         Running = program.Source;
         return StarlingTool.RunAsync(args, program.AddTo).GetAwaiter().GetResult();
     }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using Starling.Python;
+using Starling.Python.Protocol;
 
 namespace Starling.Client.Terminals;
 

@@ -3,7 +3,7 @@ namespace Starling.Experiments.Reading;
 /// <summary>Collects the components of a parsed experiment file, and validates their combination.</summary>
 internal sealed class Components
 {
-    private readonly Dictionary<string, Setting> _settings = [];
+    private readonly Dictionary<string, KeyState> _settings = [];
     private readonly List<(Component Owner, IEnumerable<TraitClaim> Claims, Action<Validation>? Check)> _found = [];
     private bool _isComplete = true;
 

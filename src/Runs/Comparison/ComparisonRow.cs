@@ -1,5 +1,3 @@
-using Starling.Runs.Studies;
-
 namespace Starling.Reports.Comparison;
 
 /// <summary>The results and costs of a run. A value is null if it was not measured or the target was not reached.</summary>

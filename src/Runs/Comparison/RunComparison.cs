@@ -1,5 +1,3 @@
-using Starling.Runs.Studies;
-
 namespace Starling.Reports.Comparison;
 
 /// <summary>

@@ -80,8 +80,8 @@ internal static class ClientObservations
 
     /// <summary>A push-sum weight became so small that its node's steps were more than a thousand times the learning rate.</summary>
     public static Observation DrainedWeights { get; } = new("drained_weights", run =>
-        run.Records.MinBy(r => r.ExtraOf(PushWeights.Smallest.Name)) is { } worst
-        && worst.ExtraOf(PushWeights.Smallest.Name) is < LeastPushWeight and var weight
+        run.Records.MinBy(r => r.ExtraOf(NetworkColumns.MinPushWeight.Name)) is { } worst
+        && worst.ExtraOf(NetworkColumns.MinPushWeight.Name) is < LeastPushWeight and var weight
             ? $"A node's push-sum weight fell to {Number(weight, 2)} in round {worst.Round}. Its learning rate is divided by that weight, "
                 + "so the result may be unreliable. Use a graph in which every node receives more, or shorten the nodes' absences."
             : null);

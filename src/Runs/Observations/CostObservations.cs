@@ -29,7 +29,7 @@ internal static class CostObservations
         if (last.Length == 0 || idle < Most || run.Experiment.UsesCollectives || run.Mixing is not null
             || run.Experiment.Schedule is { Kind: not "rounds" })
             return null;
-        if (run.Records.Count(r => r.ExtraOf(SecurePattern.Silent.Name) > 0) is > 0 and var silent)
+        if (run.Records.Count(r => r.ExtraOf(NetworkColumns.Silent.Name) > 0) is > 0 and var silent)
         {
             return $"Participating clients are idle for {Percent(idle)} of the simulated time: rounds wait for stragglers, and {silent} of "
                 + $"{run.Records.Count} waited for clients that dropped out. Lower secure_aggregation.phase_seconds to time out sooner.";

@@ -13,12 +13,12 @@ internal static class SecureObservations
     /// <summary>Elements of updates were beyond the range, which biases the sum.</summary>
     public static Observation Cut { get; } = new("cut", run =>
     {
-        RoundRecord[] beyond = [.. run.Records.Where(record => record.ExtraOf(SecurePattern.Cut.Name) > Harmless)];
-        if (beyond.MaxBy(record => record.ExtraOf(SecurePattern.Cut.Name)) is not { } worst)
+        RoundRecord[] beyond = [.. run.Records.Where(record => record.ExtraOf(NetworkColumns.Cut.Name) > Harmless)];
+        if (beyond.MaxBy(record => record.ExtraOf(NetworkColumns.Cut.Name)) is not { } worst)
             return null;
         return $"In {beyond.Length} of {run.Records.Count} rounds, more than 0.1 % of the update elements were clipped, up to "
-            + $"{SignificantDigits.Percent(worst.ExtraOf(SecurePattern.Cut.Name)!.Value, 1)} in round {worst.Round}, which biases the sum. "
-            + $"Raise secure_aggregation.range above {run.Experiment.SecureAggregation?.Range}.";
+            + $"{SignificantDigits.Percent(worst.ExtraOf(NetworkColumns.Cut.Name)!.Value, 1)} in round {worst.Round}, which biases the "
+            + $"sum. Raise secure_aggregation.range above {run.Experiment.SecureAggregation?.Range}.";
     });
 
     /// <summary>The quantization step is larger than the updates.</summary>
@@ -37,7 +37,7 @@ internal static class SecureObservations
             : null);
 
     /// <summary>Whether a round has no participants because too many fell silent.</summary>
-    public static bool IsVoid(RoundRecord record) => record.Participants == 0 && record.ExtraOf(SecurePattern.Silent.Name) > 0;
+    public static bool IsVoid(RoundRecord record) => record.Participants == 0 && record.ExtraOf(NetworkColumns.Silent.Name) > 0;
 
     /// <summary>Measures the quantization of a complete run; null without secure aggregation, or if every round was discarded.</summary>
     public static Resolution? ResolutionOf(RunSoFar run)

@@ -1,5 +1,3 @@
-using Starling.Runs.Studies;
-
 namespace Starling.Runs.Page;
 
 /// <summary>Which of several experiments is better: the table of <c>starling compare</c>, with its numbers for a drawing.</summary>
@@ -87,7 +85,7 @@ internal sealed record ComparedArms(
     private ComparedArms AddMenus(IReadOnlyList<Arm> arms)
     {
         var finished = arms.SelectMany(arm => arm.Runs).Where(run => !run.IsDiverged).ToArray();
-        var recorded = Studies.Measure.BuiltIn.Select(measure => measure.Column)
+        var recorded = Studies.Records.Measure.BuiltIn.Select(measure => measure.Column)
             .Where(column => finished.Length > 0 && finished.All(run => run.Evaluated.Contains(column)));
         return this with { Axes = [.. SweepGrouping.AxesOf(arms)], Measures = [.. recorded] };
     }
@@ -135,7 +133,7 @@ internal sealed record ComparisonView(string? Against = null, string? Measure = 
         ? new() { Measure = ParseMeasure(), Baseline = Baseline }
         : throw new InputException("against: a study is plotted against its own keys; select its runs with run=ID instead.");
 
-    private Measure? ParseMeasure() => Measure is null ? null : Studies.Measure.Parse(Measure);
+    private Measure? ParseMeasure() => Measure is null ? null : Studies.Records.Measure.Parse(Measure);
 }
 
 /// <summary>A sweep as the dashboard shows it.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Starling.Runs.Studies;
 
 namespace Starling.Runs.Page;
 
@@ -116,7 +115,7 @@ internal sealed record ListedRun(
     {
         var all = Configuration.Of(experiment).ToArray();
         var keys = all.ToLookup(key => key.Name, key => key.Value);
-        var measure = Studies.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
+        var measure = Studies.Records.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
             && Array.Exists(curves.ValuesOf(measure.Column), value => value is not null));
         double[] measured = measure is null ? [] : [.. curves.ValuesOf(measure.Column).OfType<double>()];
         var done = (int)(Last(curves.Round) ?? 0);
@@ -148,7 +147,8 @@ internal sealed record ListedRun(
     private static Dictionary<string, double>? AverageOtherAccuracies(RunCurves curves, Measure shown)
     {
         var results = new Dictionary<string, double>();
-        foreach (var measure in new[] { Studies.Measure.Accuracy, Studies.Measure.NodeAccuracy, SiteScores.PersonalAccuracy })
+        Measure[] accuracies = [Studies.Records.Measure.Accuracy, Studies.Records.Measure.NodeAccuracy, SiteScores.PersonalAccuracy];
+        foreach (var measure in accuracies)
         {
             if (measure != shown && AverageLastQuarter(curves, measure.Column) is { } result)
                 results[measure.Column] = result;

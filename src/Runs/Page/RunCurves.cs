@@ -1,5 +1,4 @@
 using System.Numerics;
-using Starling.Runs.Studies;
 
 namespace Starling.Runs.Page;
 
@@ -197,7 +196,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
 {
     private static readonly HashSet<string> _shares =
     [
-        .. RequestedMetrics.Shares, SecurePattern.Cut.Name, "site_accuracy",
+        .. RequestedMetrics.Shares, NetworkColumns.Cut.Name, "site_accuracy",
         .. RoundRecord.Columns.Where(column => column.Unit == Unit.Share).Select(column => column.Name),
     ];
 
@@ -205,8 +204,8 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
     private static readonly HashSet<string> _others =
     [
         .. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Select(column => column.Name)
-            .Except([TrainingColumns.Epsilon.Name, "staleness_mean", SecurePattern.Cut.Name, SecurePattern.Silent.Name])
-            .Except([PushWeights.Smallest.Name, Measure.NodeAccuracy.Column]),
+            .Except([TrainingColumns.Epsilon.Name, "staleness_mean", NetworkColumns.Cut.Name, NetworkColumns.Silent.Name])
+            .Except([NetworkColumns.MinPushWeight.Name, Measure.NodeAccuracy.Column]),
     ];
 
     /// <summary>The names that have a curve.</summary>

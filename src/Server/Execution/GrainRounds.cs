@@ -1,3 +1,5 @@
+using Starling.Server.Quorum;
+
 namespace Starling.Server.Execution;
 
 /// <summary>
@@ -13,7 +15,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     private readonly SiloResources _silo = context.Silo;
     private readonly SecureCoordinator? _secure = SecureCoordinator.Create(
         experiment, context.Silo, context.Grains, context.Waiting, context.Log);
-    private readonly AbsentClients _absentClients = new(experiment, context);
+    private readonly RoundQuorum _quorum = new(experiment, context.Grains, context.Silo.Time);
     private OpenRound? _open;
     private int _needed;
     private bool _isChecking;
@@ -25,8 +27,8 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     public async Task<RoundResults> Run(
         int round, BroadcastMessage? message, Participant[] selected, int[] offline, CancellationToken cancellation)
     {
-        _needed = _setup.NeedsFullParticipation ? selected.Length : Math.Min(_setup.Experiment.Federation.MinClients, selected.Length);
-        _absentClients.BeginRound();
+        _needed = _quorum.CountNeeded(selected.Length);
+        _quorum.BeginRound();
         for (DroppedClient[] absent = []; ;)
         {
             int[] leftOut = [.. absent.Select(node => node.Client).Concat(offline).Order()];
@@ -41,7 +43,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
             var restarts = _setup.IsGossip && failed.Length > 0;
             var replies = restarts ? selected.Length - dropped.Length : blocks.Sum(block => block.Results.Length);
             var tooFew = secure is not null ? secure.TooFew : replies < _needed ? (replies, _needed) : null;
-            _absentClients.NoteReplies(blocks);
+            _quorum.NoteReplies(blocks);
             if (tooFew is null && !restarts)
                 return new(blocks, dropped, secure?.Dropouts);
 
@@ -52,7 +54,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
             var wouldSuffice = got + diverged.Length >= needed;
             if (diverged.Length > 0 && (wouldSuffice || selected.Length - diverged.Length < needed))
                 throw WorkFailedException.ForDivergedSites(round, diverged);
-            if (await _absentClients.MaySkipRound(selected.Length, needed, dropped))
+            if (await _quorum.MaySkipRound(selected.Length, needed, dropped))
                 return new([], dropped, null);
             await WaitBeforeRetry(round, got, needed, dropped, cancellation);
         }

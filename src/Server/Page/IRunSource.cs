@@ -1,5 +1,7 @@
 using Starling.Runs.Page;
-using Starling.Runs.Studies;
+using Starling.Runs.Studies.Comparisons;
+using Starling.Runs.Studies.Records;
+using Starling.Runs.Studies.Tables;
 
 namespace Starling.Server.Page;
 

@@ -1,5 +1,8 @@
 using Starling.Runs.Page;
-using Starling.Runs.Studies;
+using Starling.Runs.Studies.Comparisons;
+using Starling.Runs.Studies.Execution;
+using Starling.Runs.Studies.Records;
+using Starling.Runs.Studies.Tables;
 using static Starling.Server.Page.LocalFiles;
 
 namespace Starling.Server.Page;

@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
 using Starling.Runs.Drawings;
 using Starling.Runs.Page;
-using Starling.Runs.Studies;
+using Starling.Runs.Studies.Records;
+using Starling.Runs.Studies.Tables;
 using FromQueryAttribute = Microsoft.AspNetCore.Mvc.FromQueryAttribute;
 
 namespace Starling.Server.Page;

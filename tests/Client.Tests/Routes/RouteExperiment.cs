@@ -33,13 +33,13 @@ internal sealed record RouteExperiment(int Seed, string File, string[] Sets, str
         return await parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, stop.Token);
     }
 
-    public static Catalogue CreateCatalogue(PythonProgram? program) =>
+    public static Catalogue CreateCatalogue(PythonPlugIn? program) =>
         program is null ? Catalogue.BuiltIn : program.AddTo(Catalogue.BuiltIn) with { Program = program.Source };
 
     public override string ToString() =>
         string.Join(' ', [.. new[] { PlugIn, File }.OfType<string>().Select(Path.GetFileName), .. Sets.Select(set => $"--set '{set}'")]);
 
-    private PythonProgram? StartPlugIn() => PlugIn is null ? null : new(PlugIn);
+    private PythonPlugIn? StartPlugIn() => PlugIn is null ? null : new(PlugIn);
 
     private sealed class CancellingWriter(CancellationTokenSource stop, int lines) : TextWriter
     {

@@ -31,7 +31,7 @@ internal sealed class RouteExperiments : IDisposable
     private readonly TempFolder _runs = new();
     private readonly Dictionary<string, string> _pretrained = [];
     private readonly string _plugIn;
-    private PythonProgram? _program;
+    private PythonPlugIn? _program;
 
     public RouteExperiments()
     {

@@ -1,4 +1,5 @@
 using Starling.Python;
+using Starling.Python.Workers;
 
 namespace Starling.Client.Tests.Routes;
 
@@ -7,7 +8,7 @@ public sealed class RouteFixture : IAsyncLifetime
 {
     private readonly ServedFolder _served = new()
     {
-        Catalogue = Catalogue.BuiltIn with { CodeLoader = (path, code) => new WorkerPool(path, PlugInOrigin.Submission, code) },
+        Catalogue = Catalogue.BuiltIn with { CodeLoader = (path, code) => new PlugInWorkers(path, PlugInOrigin.Submission, code) },
     };
 
     internal RouteExperiments Experiments { get; } = new();

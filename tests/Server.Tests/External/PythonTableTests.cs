@@ -100,7 +100,7 @@ public sealed class PythonTableTests : IDisposable
     private async Task AssertTable(string name, (string Column, string Keys)[] variants, bool isTask)
     {
         await File.WriteAllTextAsync(_folder["net.py"], Net);
-        using var program = new PythonProgram(_folder["net.py"]);
+        using var program = new PythonPlugIn(_folder["net.py"]);
         _catalogue = program.AddTo(Catalogue.BuiltIn);
         await using var host = await FederationHost.Start(_folder["server"], catalogue: _catalogue);
         string[] columns = [.. variants.Select(variant => variant.Column), "two workers", "server", "external", "rejected"];

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
-using Starling.Runs.Studies;
+using Starling.Runs.Studies.Comparisons;
+using Starling.Runs.Studies.Records;
+using Starling.Runs.Studies.Tables;
 using Xunit;
 
 namespace Starling.Server.Tests.External;

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Microsoft.Extensions.DependencyInjection;
 using Starling.Python;
+using Starling.Python.Workers;
 using Xunit;
 
 namespace Starling.Server.Tests.Storage;
@@ -23,7 +24,7 @@ public abstract class StoredSiteServer(string version) : IDisposable
 
     private protected static Task<RunningServer> StartAcceptingCode(ServerOptions options) => RunningServer.Start(options with
     {
-        Catalogue = Catalogue.BuiltIn with { CodeLoader = (path, code) => new WorkerPool(path, PlugInOrigin.Submission, code) },
+        Catalogue = Catalogue.BuiltIn with { CodeLoader = (path, code) => new PlugInWorkers(path, PlugInOrigin.Submission, code) },
     });
 
     private protected JoinRequest CreateRequest(RunningServer server, int site) =>

@@ -93,9 +93,9 @@ public sealed partial class DataFormatsPageTests : IDisposable
 
         Assert.Contains(Rows(RoundRecord.Columns), Sections["metrics.csv"]);
         Assert.Contains(Rows(requested), Sections["metrics.csv"]);
-        Assert.Contains(Rows([.. TrainingColumns.All, PushWeights.Smallest, CollectivePattern.BytesBetweenNodes]), Sections["metrics.csv"]);
-        Assert.Contains(Rows([SecurePattern.Cut, SecurePattern.Silent]), Sections["metrics.csv"]);
-        Assert.Contains(Rows(HierarchyPattern.Columns), Sections["metrics.csv"]);
+        Assert.Contains(Rows([.. TrainingColumns.All, NetworkColumns.MinPushWeight, NetworkColumns.BytesBetweenNodes]), Sections["metrics.csv"]);
+        Assert.Contains(Rows([NetworkColumns.Cut, NetworkColumns.Silent]), Sections["metrics.csv"]);
+        Assert.Contains(Rows(NetworkColumns.Cloud), Sections["metrics.csv"]);
         Assert.Contains(Rows(RoundTiming.Columns), Sections["metrics.csv"]);
         Assert.Contains(Rows([GradientColumns.Discarded, GradientColumns.Used]), Sections["metrics.csv"]);
         Assert.Equal(RoundRecord.Columns.Count + requested.Count + 12 + RoundTiming.Columns.Count, Names("metrics.csv").Count());

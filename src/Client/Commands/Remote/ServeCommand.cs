@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Starling.Python;
+using Starling.Python.Workers;
 
 namespace Starling.Client.Commands.Remote;
 
@@ -113,7 +114,7 @@ internal sealed class ServeCommand(Terminal terminal, Catalogue catalogue)
         };
     }
 
-    private static WorkerPool CreateWorkers(string path, PlugInCode code) => new(path, PlugInOrigin.Submission, code);
+    private static PlugInWorkers CreateWorkers(string path, PlugInCode code) => new(path, PlugInOrigin.Submission, code);
 
     private static Uri[] Urls(string text)
     {

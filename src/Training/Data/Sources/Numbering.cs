@@ -58,7 +58,7 @@ internal sealed class Numbering
 
     /// <summary>Which name has which number, for a person: all of few, the first and the last of many.</summary>
     /// <param name="what">What is numbered, such as <c>class</c>.</param>
-    public string Describe(string what) => Enumerate(what) + (Files.Names.FindAlike(_names) is var (first, second)
+    public string Describe(string what) => Enumerate(what) + (Files.Inputs.Names.FindAlike(_names) is var (first, second)
         ? $"; {first} and {second} look alike but are treated as different"
         : "");
 
@@ -69,11 +69,11 @@ internal sealed class Numbering
     // Another spelling may be that of test samples.
     private int? Find(string name) =>
         _numbers.TryGetValue(name, out var number)
-        || (!_asStored && _numbers.TryGetValue(Files.Names.Composed(name), out number)) ? number : null;
+        || (!_asStored && _numbers.TryGetValue(Files.Inputs.Names.Composed(name), out number)) ? number : null;
 
     private static Dictionary<string, string> SpellingsOf(IEnumerable<string> names, bool asStored) => names
         .Distinct(StringComparer.Ordinal)
-        .ToDictionary(name => name, name => asStored ? name : Files.Names.Composed(name), StringComparer.Ordinal);
+        .ToDictionary(name => name, name => asStored ? name : Files.Inputs.Names.Composed(name), StringComparer.Ordinal);
 
     private static double? Value(string name) =>
         double.TryParse(name, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) ? value : null;

@@ -61,7 +61,7 @@ public sealed class StudyFormatsTests : IDisposable
     {
         var arms = names.Select((name, i) => _folder.Arm("fedavg", [0.5, 0.6 + (0.001 * i), 0.7]) with { Name = name });
         var table = new StudyTable(new([.. arms], new()));
-        Study.Write(table, _folder.Path);
+        StudyResults.Write(table, _folder.Path);
         return table;
     }
 }

@@ -1,0 +1,82 @@
+namespace Starling.Files.Parquet;
+
+/// <summary>
+/// What a path of Parquet data stands for: a file, or all files of a folder or zip archive that end in <c>.parquet</c>, as Hugging Face,
+/// Spark and Dask write large tables. Of those, a name that has the word <c>test</c> is of test samples.
+/// </summary>
+internal sealed partial class ParquetFolder : IDisposable
+{
+    private readonly InputFolder? _folder;
+
+    private ParquetFolder(string path, RunRules rules, HeldOutFiles? heldOut)
+    {
+        if (!InputFolder.IsAt(path))
+        {
+            Train = new(path, [new(path, () => new(path, InputFile.Open(path), rules))]);
+            return;
+        }
+
+        _folder = InputFolder.Open(path);
+        var files = _folder.Files.Where(name => name.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase))
+            .OrderBy(name => Digits().Replace(name, number => number.Value.PadLeft(20, '0')), StringComparer.Ordinal)
+            .ToLookup(Names.SplitOf);
+        if (files.Count == 0)
+        {
+            throw new InputException(
+                $"{path}: no .parquet files were found; specify a Parquet file, or the directory that contains the files.");
+        }
+
+        if (files.SelectMany(split => split).FirstOrDefault(name => name.Split('/')[..^1].Any(part => part.Contains('='))) is { } column)
+        {
+            throw new InputException(
+                $"{_folder.Where(column)}: the table is partitioned into directories by a column that is not stored in the files; write it "
+                + "without partition_cols (pandas) or partitionBy (Spark).");
+        }
+
+        // Where there is but one kind, the names of the files say nothing.
+        string[] training = [.. files.Count == 1 ? files.First() : files["train"]];
+        if (training.Length == 0)
+        {
+            throw new InputException(
+                $"{path}: test and validation files were found, but no training files; specify the directory that contains the "
+                + "training files.");
+        }
+
+        Train = Table(heldOut?.SelectTraining(_folder, training) ?? training);
+        Test = files.Count > 1 && files["test"].Any() ? Table(files["test"]) : null;
+        EvaluatedFiles = Test is null ? training : [.. files["test"]];
+        Notes = files.Count > 1 && files["validation"].FirstOrDefault() is { } left
+            ? [$"{path}: validation files, such as {left}, are ignored."]
+            : [];
+
+        ParquetTable Table(IEnumerable<string> names) => new(path, [.. names.Select(name => new ParquetPart(
+            _folder.Where(name),
+            () => new(_folder.Where(name), _folder.OpenToSeek(name), rules)))]);
+    }
+
+    /// <summary>All samples, or those to train on.</summary>
+    public ParquetTable Train { get; }
+
+    /// <summary>Test samples, where files say that they have them; else null.</summary>
+    public ParquetTable? Test { get; }
+
+    /// <summary>The files of the folder that are read if <c>data.test_path</c> names it, or null for a single file.</summary>
+    public IReadOnlyList<string>? EvaluatedFiles { get; }
+
+    /// <summary>What a person should know of the folder.</summary>
+    public IReadOnlyList<string> Notes { get; } = [];
+
+    /// <summary>Opens a file or folder.</summary>
+    /// <param name="path">File, folder or archive.</param>
+    /// <param name="rules">As in <see cref="ParquetColumn.AllOf"/>.</param>
+    /// <param name="heldOut">The test files, which are no part of <see cref="Train"/>, or null.</param>
+    /// <exception cref="InputException">It is missing or damaged, or has no Parquet file.</exception>
+    public static ParquetFolder Open(string path, RunRules rules, HeldOutFiles? heldOut = null) => new(path, rules, heldOut);
+
+    /// <summary>Closes the archive.</summary>
+    public void Dispose() => _folder?.Dispose();
+
+    // Part 10 stands behind part 9.
+    [GeneratedRegex(@"\d+", RegexOptions.CultureInvariant)]
+    private static partial Regex Digits();
+}

@@ -1,0 +1,78 @@
+namespace Starling.Files.Storage;
+
+/// <summary>
+/// Reads and replaces files that another thread or process may have open. On Unix that always works. Windows allows it only if both sides
+/// agree when they open the file, and does not rename over an open file at all.
+/// </summary>
+internal static class SharedFile
+{
+    private const int PauseMilliseconds = 20;
+    private const int ReadAttempts = 10, RenameAttempts = 50, ReplaceAttempts = 500;
+
+    // ERROR_SHARING_VIOLATION and ERROR_UNABLE_TO_REMOVE_REPLACED.
+    private const int SharingViolation = unchecked((int)0x80070020), NotRemoved = unchecked((int)0x80070497);
+
+    /// <summary>Opens a file for reading, and lets others write, replace and delete it meanwhile.</summary>
+    /// <exception cref="IOException">The file is missing or cannot be read.</exception>
+    public static FileStream OpenRead(string path)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            }
+            catch (Exception e) when (attempt < ReadAttempts && IsInUse(e, path))
+            {
+                Pause();
+            }
+        }
+    }
+
+    /// <summary>Reads a whole file; see <see cref="OpenRead"/>.</summary>
+    public static byte[] ReadAllBytes(string path)
+    {
+        using var file = OpenRead(path);
+        var content = new byte[file.Length];
+        file.ReadExactly(content);
+        return content;
+    }
+
+    /// <summary>Reads a whole text file; see <see cref="OpenRead"/>.</summary>
+    public static string ReadAllText(string path)
+    {
+        using var text = new StreamReader(OpenRead(path));
+        return text.ReadToEnd();
+    }
+
+    /// <summary>Renames a file over another. On Windows, waits up to ten seconds for programs that have the target open.</summary>
+    /// <exception cref="IOException">The target is still in use, or cannot be written.</exception>
+    public static void Replace(string source, string target)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                // File.Replace works beside a reader that allows deletion, but it takes two steps, so it is the last resort.
+                if (attempt <= RenameAttempts || !File.Exists(target))
+                    File.Move(source, target, overwrite: true);
+                else
+                    File.Replace(source, target, destinationBackupFileName: null, ignoreMetadataErrors: true);
+                return;
+            }
+            catch (Exception e) when (IsInUse(e, target))
+            {
+                if (attempt == ReplaceAttempts)
+                    throw new IOException($"{target} is read-only, or open in another program. Close that program and try again.", e);
+                Pause();
+            }
+        }
+    }
+
+    private static bool IsInUse(Exception e, string path) => OperatingSystem.IsWindows()
+        && (e is UnauthorizedAccessException || e.HResult is SharingViolation or NotRemoved) && !Directory.Exists(path);
+
+#pragma warning disable RS0030 // The callers are synchronous, and wait for the operating system, whose clock no test can replace.
+    private static void Pause() => Thread.Sleep(PauseMilliseconds);
+#pragma warning restore RS0030
+}

@@ -1,0 +1,115 @@
+namespace Starling.Files.Tables;
+
+/// <summary>Turns what was found in the columns of a dataset into one error, with the keys that would make it readable.</summary>
+internal sealed class TableErrors
+{
+    private const int MaxListed = 20;
+
+    private readonly TableReader _reader;
+    private readonly List<string> _faults = [];
+    private readonly List<string> _findings = [];
+    private readonly List<FeatureColumn> _toEncode = [];
+    private readonly List<FeatureColumn> _toIgnore = [];
+    private bool _hasGaps;
+
+    private TableErrors(TableReader reader) => _reader = reader;
+
+    private TableRules Rules => _reader.Rules;
+
+    /// <summary>Returns one error for each column that needs a correction, and one for all that need a key.</summary>
+    public static List<string> List(TableReader reader)
+    {
+        var errors = new TableErrors(reader);
+        if (reader.MissingHeader is { } header)
+            errors._findings.Add(header);
+        foreach (var column in reader.Columns)
+            errors.CheckColumn(column);
+        if (reader.FirstLabelGap is { } gap)
+            errors._findings.Add($"{errors.Shorten(gap)}, so the row has no label");
+        List<string> all = [.. errors._faults.Take(MaxListed)];
+        if (errors._findings.Count > 0)
+            all.Add(errors.DescribeKeys());
+        return all;
+    }
+
+    private static string QuoteName(string name) =>
+        name.Length > 0 && name.All(letter => char.IsLetterOrDigit(letter) || letter == '_')
+            ? name
+            : $"'{name.Replace("'", "''", StringComparison.Ordinal)}'";
+
+    private static string FormatList(IEnumerable<string> names) => $"[{string.Join(", ", names.Select(QuoteName))}]";
+
+    private void CheckColumn(FeatureColumn column)
+    {
+        if (column.FirstInvalid is { } invalid)
+            _faults.Add($"{invalid}.");
+        else if (column is { FirstText: { } text, HasNumbers: true })
+            _faults.Add($"{text}, but other cells of the column are; correct it, or name the column in data.categories.");
+        else if (column.IsCategorical)
+            CheckCategories(column);
+        else if (column is { FirstGap: { } gap, DeclaredFill: null } && Rules.Missing is not TableRules.Mean)
+        {
+            _findings.Add(Shorten(gap));
+            _hasGaps = true;
+        }
+    }
+
+    private void CheckCategories(FeatureColumn column)
+    {
+        var isEncoded = column.IsDeclared || Rules.Categories is TableRules.Auto;
+        if (column.IsFull || (!isEncoded && column.Values.Count > FeatureColumn.MaxCategories))
+        {
+            _findings.Add(column.DescribeExcess());
+            _toIgnore.Add(column);
+        }
+        else if (!isEncoded)
+        {
+            _findings.Add($"column '{column.Name}' contains text, such as {Names.List([column.Values[0]], "values")}");
+            _toEncode.Add(column);
+        }
+    }
+
+    private string Shorten(TableFinding finding) => $"{finding}".Replace($"{_reader.FirstPath}, ", "", StringComparison.Ordinal);
+
+    private string DescribeKeys()
+    {
+        List<string> lines = [$"{_reader.FirstPath}: the table needs more settings:"];
+        lines.AddRange(_findings.Take(MaxListed).Select(finding => $"  {finding}"));
+        if (_findings.Count > MaxListed)
+            lines.Add($"  and {_findings.Count - MaxListed} more columns");
+        lines.Add(Rules.Use == TableUse.Site
+            ? "Ask the experiment's author to set these keys in its data section:"
+            : "Set these keys in the data section:");
+        lines.AddRange(ListKeys().Select(key => $"  {key}"));
+        return string.Join('\n', lines);
+    }
+
+    private IEnumerable<string> ListKeys()
+    {
+        if (_reader.MissingHeader is not null)
+            yield return "header: false";
+        if (_toIgnore.Count > 0 && Rules.Columns is null)
+            yield return $"ignore_columns: {FormatList(Rules.IgnoredColumns.Concat(_toIgnore.Select(column => column.Name)))}";
+        else if (_toIgnore.Count > 0)
+            yield return $"columns: {FormatList(_reader.Columns.Except(_toIgnore).Select(column => column.Name))}";
+        if (_toEncode.Count > 0)
+            yield return $"categories: {SuggestCategories()}";
+        if (_hasGaps || _reader.FirstLabelGap is not null)
+            yield return $"missing: {(_hasGaps ? TableRules.Mean : TableRules.Drop)}";
+    }
+
+    private string SuggestCategories()
+    {
+        if (Rules is { Categories: null, Use: TableUse.Simulation })
+            return TableRules.Auto;
+        var columns = _reader.Columns.Where(column => column.IsDeclared).Concat(_toEncode);
+        return $"{{ {string.Join(", ", columns.Select(column => $"{QuoteName(column.Name)}: {SuggestValues(column)}"))} }}";
+    }
+
+    private string SuggestValues(FeatureColumn column)
+    {
+        if (column.DeclaredValues is { } declared)
+            return FormatList(declared);
+        return Rules.Use == TableUse.Site ? FormatList(column.Values.Order(StringComparer.Ordinal)) : TableRules.Auto;
+    }
+}

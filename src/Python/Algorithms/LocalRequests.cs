@@ -1,0 +1,144 @@
+using System.Text.Json;
+using Starling.Algorithms.Optimizers;
+
+namespace Starling.Python.Algorithms;
+
+/// <summary>The engine's side of a Python algorithm's argument <c>f</c>, during one call for a client or node.</summary>
+/// <param name="f">The objective.</param>
+/// <param name="ctx">The context of the call.</param>
+/// <param name="rule">The algorithm.</param>
+/// <param name="pack">Compresses the first message, or null if there is none to compress.</param>
+internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule rule, Func<Vector, Packet>? pack)
+{
+    private readonly bool _computesInWorker = rule.Model is not null && f.SamplesOf(new Batch([], 0, 0)) is not null;
+    private readonly OptimizerState? _firstOptimizer = ctx.Optimizer;
+    private LocalSamples? _samples;
+    private int _lastStep = -1;
+
+    /// <summary>The result of the last <c>f.pack</c>, or null.</summary>
+    public Packet? Packed { get; private set; }
+
+    /// <summary>The number of local steps in this round.</summary>
+    public int StepCount => f.SampleCount == 0 ? 0 : ctx.Options.StepsFor(f.SampleCount);
+
+    /// <summary>The length of the changing buffers of the worker's module.</summary>
+    public int BufferCount => Buffers.Length;
+
+    private float[] Buffers => rule.Model is null ? [] : ctx.Buffers?.Values ?? [];
+
+    /// <summary>Returns the values of <c>f</c>. The senders and their weights are given only for <c>mix</c>.</summary>
+    public object DescribeObjective(IEnumerable<int>? senders = null, IEnumerable<float>? weights = null) => new
+    {
+        round = ctx.Round,
+        phase = ctx.Phase,
+        client = ctx.Client,
+        clients = ctx.Clients,
+        rate = ctx.LearningRate,
+        samples = f.SampleCount,
+        steps = StepCount,
+        senders,
+        weights,
+        are_frozen = ctx.Buffers?.AreFrozen == true,
+        has_module = _computesInWorker,
+        keeps_lent_module = rule is { Model: not null, Signature.MixesModelAndRequests: true } && rule.Run.Rules.Has(Rule.LentModule),
+        may_pack = pack is not null,
+        is_plain_sgd = !f.HasOwnTraining
+            && ctx.Options is { Momentum: 0, WeightDecay: 0, ClipNorm: null, Optimizer: null, Groups: null, CountsSteps: false },
+        seed = PythonComponent.DrawSeed(ctx.Key, Purpose.Python),
+    };
+
+    /// <summary>Makes a call, which answers with the number of gradients that the worker has computed on its own.</summary>
+    public JsonElement ServeDuring(Func<Action<JsonElement>, JsonElement> call, CallFrame frame)
+    {
+        JsonElement answer = default;
+        SendBuffers(frame);
+        frame.Process.Train(() => answer = call(Serve), ctx.Cancellation);
+        ReceiveBuffers(frame);
+        GradientCounter.Add(answer.GetInt64());
+        return answer;
+
+        void Serve(JsonElement request) => NestedCalls.Allow(frame.Process, () => ServeRequest(request, frame));
+    }
+
+    private void ServeRequest(JsonElement request, CallFrame frame)
+    {
+        var reply = frame.Area.At(f.Dim);
+        switch (request[0].GetString())
+        {
+            case "sizes":
+                _samples ??= new(f, ctx);
+                _samples.SendSizes(frame.Process, request[1].GetInt32());
+                ctx.Steps = StepCount;
+                break;
+            case "samples":
+                _samples!.SendSamples(frame.Process, request[1].GetInt32(), request[2].GetInt32());
+                break;
+            case "pack":
+                // No scope here, because the residual of error feedback must outlive this request.
+                Packed = pack!(ReadArgument(frame));
+                reply.WriteVector(Packed.Value);
+                break;
+            case "train":
+                ReceiveBuffers(frame);
+                reply.WriteVector(TakeLocalSteps(ReadArgument(frame), request[1].GetInt32()));
+                SendBuffers(frame);
+                break;
+            case "loss":
+                ReceiveBuffers(frame);
+                reply.Write<float>([ComputeLoss(frame, request[1])]);
+                break;
+            default:
+                ReceiveBuffers(frame);
+                WriteGradient(frame, request[1].GetInt32(), request[2].GetBoolean(), reply);
+                SendBuffers(frame);
+                break;
+        }
+    }
+
+    private void WriteGradient(CallFrame frame, int step, bool isFirstOfStep, AreaCursor reply)
+    {
+        using var scope = new VectorScope();
+        if (isFirstOfStep || step != _lastStep)
+        {
+            ctx.Personal?.EndStep();
+            ctx.Personal?.BeginStep();
+        }
+
+        _lastStep = step;
+        var y = ReadArgument(frame);
+        var g = y.Empty();
+        ctx.Buffers?.MovesNext = isFirstOfStep;
+        f.Gradient(y, _samples!.GetBatch(step), g);
+        reply.WriteVector(g);
+    }
+
+    private float ComputeLoss(CallFrame frame, JsonElement step)
+    {
+        using var scope = new VectorScope();
+        var batch = step.ValueKind == JsonValueKind.Null ? Batch.Full(f.SampleCount) : _samples!.GetBatch(step.GetInt32());
+        return (float)f.Loss(ReadArgument(frame), batch);
+    }
+
+    // Every call restores the optimiser state, so that a second model is not trained with the moments of the first.
+    private Vector TakeLocalSteps(Vector y, int firstBatch)
+    {
+        ctx.SkippedBatches = firstBatch;
+        ctx.Steps = 0;
+        ctx.Optimizer = _firstOptimizer;
+        ctx.Reports?.Remove("local_rate");
+        var solver = ctx.Solver();
+        foreach (var batch in ctx.Batches(f))
+            solver.Descend(f, y, batch);
+        return y;
+    }
+
+    private Vector ReadArgument(CallFrame frame) => frame.Area.At(0).ReadVector(f.Dim, ctx.Problem.X0);
+
+    private void SendBuffers(CallFrame frame) => frame.Area.At(frame.BuffersAt).Write<float>(Buffers);
+
+    private void ReceiveBuffers(CallFrame frame)
+    {
+        if (ctx.Buffers is { AreFrozen: false })
+            frame.Area.At(frame.BuffersAt).Read<float>(Buffers);
+    }
+}

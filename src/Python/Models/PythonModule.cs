@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using static Starling.Training.Models.ModuleKeys;
+
+namespace Starling.Python.Models;
+
+/// <summary>A class or function of the user's file that creates a module, as a kind of section <c>model</c>.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="definition">The class or function.</param>
+internal sealed class PythonModule(PythonProgram program, PythonDefinition definition)
+{
+    // The experiments of a study ask for the same module many times.
+    private readonly ConcurrentDictionary<(string Model, bool IsCorrected), Findings> _findings = [];
+    private readonly ConcurrentDictionary<string, JsonElement> _constructions = [];
+    private readonly BackendChoice _backend = new(program, definition);
+
+    /// <summary>The entry of the catalogue.</summary>
+    public ModelKind Kind => new(definition.Name, definition.Summary, [.. definition.Options, Semantics, .. _backend.Keys], Create)
+    {
+        HasOwnStart = true,
+        StaysOnHost = true,
+        IsInPython = true,
+        ReadsText = true,
+    };
+
+    private Architecture Create(OptionValues options, ModelTask task)
+    {
+        task.RequireBias(definition.Name);
+        var version = options.IntegerOrNull(Semantics.Name) ?? (task.Context.Rules.Has(Rule.PyTorchSemantics) ? ForBatchNorm : 1);
+        var arguments = definition.Arguments(options);
+        var construction = ProbeConstruction(new(definition.Name, arguments, task), version >= Corrected, task.Context);
+        var plain = new PythonModel(definition.Name, arguments, task)
+        {
+            ConstantSeed = construction.Seed,
+            FirstBatch = construction.EncodeFirstBatch(),
+        };
+        var (found, buffers) = Probe(plain, version >= Corrected);
+        var (parameters, layout, changing) = TensorsOf(found);
+        (string, string)[] tied = [.. found.GetProperty("tied").EnumerateObject().Select(tie => (tie.Name, tie.Value.GetString()!))];
+        var state = new InitialState(parameters, tied, buffers, changing);
+        var (given, note) = state.BuffersOf(task.Context, layout.Dim);
+        var model = plain.With(found, given);
+
+        // Earlier versions rejected every module with changing buffers.
+        version = changing.Length > 0 ? ForBatchNorm : version;
+        var hasBatchNorm = version == ForBatchNorm && found.GetProperty("batch_norm").GetBoolean();
+        var corrections = PythonDefinition.Texts(found.GetProperty("corrections"));
+        if (hasBatchNorm || (version >= Corrected && corrections.Length > 0))
+            options = options.With(Semantics.Name, hasBatchNorm ? ForBatchNorm : Corrected);
+        program.Register(layout, model);
+        var start = ModuleSetup.Start(program, model, layout);
+        var inPython = program.OnDevices(model, new(layout, start, "python", () => new PythonNetwork(program, model, parameters.Dim))
+        {
+            HasInputGradients = !model.IsText,
+            Layers = model.Width > 0 ? [Layer.Representation, Layer.Outputs] : [Layer.Outputs],
+            Buffers = changing,
+            HasBatchNorm = hasBatchNorm,
+            Module = new(options, tied, [.. given.UnionBy(buffers, buffer => buffer.Name).Where(state.IsConstant)], state.Read)
+            {
+                Notes =
+                [
+                    .. corrections.Where(_ => version < Corrected).Select(Uncorrected),
+                    .. PythonDefinition.Texts(found.GetProperty("notes")), .. note is null ? [] : (string[])[note],
+                    .. construction.ListNotes(definition.Name),
+                ],
+                NeedsConstructionFix = construction.IsAffected || model.HasSharedStorage,
+                Unused = PythonDefinition.Texts(found.GetProperty("unused")),
+                Recipe = model.Recipe,
+                ReturnsProbabilities = model.ReturnsProbabilities,
+                HasOwnLoss = model.HasOwnLoss,
+            },
+        });
+        return _backend.Choose(model, inPython, task);
+    }
+
+    /// <summary>Reads a worker's findings: the parameters, the parameters followed by the changing buffers, and those buffers.</summary>
+    public static (ParameterLayout Parameters, ParameterLayout Whole, ChangingBuffer[] Buffers) TensorsOf(JsonElement found)
+    {
+        var (parameters, buffers) = (found.GetProperty("layout").EnumerateArray(), found.GetProperty("changing").EnumerateArray());
+        return (LayoutOf(parameters), LayoutOf(parameters.Concat(buffers)), [.. buffers.Select(ToBuffer)]);
+    }
+
+    private static ParameterLayout LayoutOf(IEnumerable<JsonElement> tensors) => tensors.Aggregate(
+        new ParameterLayout(),
+        (layout, tensor) => layout.Add(tensor[0].GetString()!, [.. tensor[1].EnumerateArray().Select(size => size.GetInt32())]));
+
+    private static ChangingBuffer ToBuffer(JsonElement found) => new(found[0].GetString()!, found[2].GetBoolean(), found[3].GetBoolean());
+
+    private static string Uncorrected(string fault) =>
+        $"An earlier version started this run, and it continues as it began: {fault}. A new run trains as PyTorch does.";
+
+    private ModuleConstruction ProbeConstruction(PythonModel model, bool isCorrected, ModuleContext context)
+    {
+        // Further instances would change a stored run whose constructor draws from a generator of its own.
+        if (!context.Rules.Has(Rule.LaterChecks) && !context.Rules.Has(Rule.ModuleConstruction) && !context.HasExternalClients)
+            return new(found: null, context);
+        var traits = Probe(model, isCorrected).Report.GetProperty("traits");
+        var found = _constructions.GetOrAdd(
+            model.Text, _ => program.Checked(process => process.Ask(WorkerCall.ProbeConstruction(model, traits))));
+        return new(found, context);
+    }
+
+    private Findings Probe(PythonModel model, bool isCorrected) => _findings.GetOrAdd((model.Text, isCorrected), _ =>
+    {
+        using var file = new ExchangeFile();
+        var found = program.Checked(process => process.Ask(WorkerCall.ProbeModule(model, isCorrected, file.Path)));
+        return new(found, File.Exists(file.Path) ? SafeTensorsReader.Read(file.Path, _ => true) : []);
+    });
+
+    private sealed record Findings(JsonElement Report, IReadOnlyList<SafeTensor> Buffers);
+}

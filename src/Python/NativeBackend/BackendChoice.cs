@@ -1,0 +1,194 @@
+using System.Collections.Concurrent;
+
+namespace Starling.Python.NativeBackend;
+
+/// <summary>Decides whether a class of the plug-in runs on the native kernels or in Python.</summary>
+/// <param name="program">Lends the processes.</param>
+/// <param name="definition">The class or function.</param>
+internal sealed class BackendChoice(PythonProgram program, PythonDefinition definition)
+{
+    // The runs of a study share the translation of a module, because it does not depend on the seed.
+    private readonly ConcurrentDictionary<TranslationRequest, Lazy<Translation>> _translations = [];
+
+    /// <summary><c>cpu_backend</c>, unless the class has its own argument of that name.</summary>
+    public IReadOnlyList<Option> Keys { get; } =
+        definition.Options.Any(option => option.Name == ModuleKeys.CpuBackend.Name) ? [] : [ModuleKeys.CpuBackend];
+
+    /// <summary>Returns the translated model, or the given one with a note that says why it stays in Python.</summary>
+    /// <param name="model">The module, with the worker's findings.</param>
+    /// <param name="inPython">The module as Python computes it.</param>
+    /// <param name="task">What the experiment asks of it.</param>
+    /// <exception cref="InputException">It cannot be translated, but the experiment has <c>cpu_backend: native</c>.</exception>
+    public Architecture Choose(PythonModel model, Architecture inPython, ModelTask task)
+    {
+        var module = inPython.Module!;
+        var wanted = Keys.Count > 0 ? module.Options.TextOrNull(ModuleKeys.CpuBackend.Name) : null;
+        if (wanted is null && task.Context.OfferedGraph is null && !task.Context.Rules.Has(Rule.TranslatesModules))
+            return inPython;
+
+        // The key says what computes a task on the CPU. A server with GPUs still trains it there.
+        if (task.Context.StoredGraph is { } stored)
+            return model.Gpus.Count > 0 ? inPython : AddNotes(TranslatedTask.Create(program, model, inPython, stored, task), module);
+        var reason = wanted == ModuleKeys.Python ? "model.cpu_backend is python" : FindObstacle(model, task);
+        if (wanted is null && task.Context.OfferedGraph is null)
+            reason ??= task.Context.PythonPreference ?? (model.HasOwnLoss ? task.Context.OwnLossPreference : null);
+        if (reason is null && TryTranslate(model, inPython, task, out reason) is { } native)
+        {
+            program.Pool.EndIdleWorkersSoon();
+            return AddNotes(native, module);
+        }
+
+        if (wanted == ModuleKeys.Native)
+        {
+            throw new InputException(
+                $"model.cpu_backend: {definition.Name} cannot run natively, because {reason}; remove this key to train it in Python.");
+        }
+
+        return inPython with { Module = module with { Fallback = $"{definition.Name} runs in Python, because {reason}." } };
+    }
+
+    private static Architecture AddNotes(Architecture native, PlugInModule inPython) =>
+        native with { Module = native.Module! with { Notes = [.. native.Module.Notes, .. inPython.Notes] } };
+
+    private string? FindObstacle(PythonModel model, ModelTask task)
+    {
+        if (Keys.Count == 0)
+            return "its own argument cpu_backend hides the key with which a run records the translation";
+        if ((definition.PythonReason ?? task.Context.PythonReason) is { } reason)
+            return reason;
+        if (model.IsTask && task.Context.HasPythonAlgorithm)
+            return "it is a task, and the algorithm is written in Python";
+        if (model.HasSharedStorage && task.Context.Rules.Has(Rule.ModuleConstruction))
+            return "some of its parameters share their memory";
+        if (model.IsTask && (task.Context.HasExternalClients || task.Input.Task is not { IsEvaluated: true }))
+            return "it is trained by external clients";
+        if (!task.Context.Rules.Has(Rule.CreatesGraphs))
+            return "the submission lacks its graph, which `starling submit` sends";
+        if (model.Gpus.Count > 0)
+            return "it is on a GPU";
+        if (model.IsText)
+            return "there are no native kernels for modules on `source: text`";
+        return null;
+    }
+
+    private Architecture? TryTranslate(PythonModel model, Architecture inPython, ModelTask task, out string? reason)
+    {
+        var smallestBatch = inPython.HasBatchNorm ? 2 : 1;
+        var largestBatch = Math.Max(smallestBatch, task.Context.LargestBatch);
+        var request = new TranslationRequest(model, inPython.Parameters.Dim, smallestBatch, largestBatch, task.Context.FreezesBuffers)
+        {
+            Seed = model.IsTask ? task.Context.Seed : null,
+        };
+        var cached = _translations.GetOrAdd(request, _ => new(() => Translate(request, task.Context.Seed)));
+        if (cached.IsValueCreated && cached.Value.Reason is not null)
+        {
+            reason = cached.Value.Reason;
+            return null;
+        }
+
+        // Without a fork, a second worker imports PyTorch while the first one translates. After a fallback, its result is not awaited.
+        // The model of a task may be large, so it is created a second time only if it has been translated.
+        var drawsEarly = !model.IsTask && !program.HasPortableFork && task.Context.OfferedGraph is null;
+        var start = drawsEarly ? Task.Run(() => DrawInWorker(model, inPython, task.Context.Seed)) : null;
+        try
+        {
+            var translation = cached.Value;
+            reason = translation.Reason ?? FindDifference(model, task, translation);
+            if (reason is not null)
+                return null;
+            if (task.Context.OfferedGraph is { } offered)
+                return TranslatedModel.Create(offered, inPython.Module!.Options, task);
+            var initial = start?.GetAwaiter().GetResult()
+                ?? DrawInFork(model, inPython, task.Context.Seed)
+                ?? DrawInWorker(model, inPython, task.Context.Seed);
+            return CreateNative(model, inPython, task, translation, initial);
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            reason = DescribeFailure(e);
+            return null;
+        }
+    }
+
+    private string? FindDifference(PythonModel model, ModelTask task, Translation translation)
+    {
+        if (task.Context.OfferedGraph?.HasGraph(translation.Graph, translation.Constants) == false)
+            return "its layers or constants on this machine differ from those that were submitted";
+        return translation.Difference.GetAwaiter().GetResult() ?? new RealSampleCheck(program, model, task).FindDifference(translation);
+    }
+
+    private Architecture CreateNative(PythonModel model, Architecture inPython, ModelTask task, Translation translation, float[] initial)
+    {
+        var module = inPython.Module!;
+        var origin = DescribeOrigin(module, task.Context) with
+        {
+            IsTask = model.IsTask,
+            NeedsConstructionFix = module.NeedsConstructionFix,
+        };
+        var file = GraphFile.Create(origin, translation.Graph, translation.Constants, inPython, initial);
+        if (model.IsTask)
+            return TranslatedTask.Create(program, model, inPython, file, task);
+        return TranslatedModel.Create(file, module.Options, task);
+    }
+
+    private Translation Translate(TranslationRequest request, ulong seed)
+    {
+        var model = request.Model;
+        try
+        {
+            return program.With(model.IsTask ? model : null, process =>
+            {
+                if (!model.IsTask && CanDrawInFork(model))
+                    process.Ask(WorkerCall.PreparePortableStart(model, DrawModuleSeed(seed)));
+                return Translation.Obtain(request, process);
+            });
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            return Translation.Reject(DescribeFailure(e));
+        }
+    }
+
+    private bool CanDrawInFork(PythonModel model) => program.HasPortableFork && model.GivenBuffers.Count == 0;
+
+    private static long DrawModuleSeed(ulong seed) => PythonComponent.DrawSeed(new(seed), Purpose.Initialisation);
+
+    // Returns null if the fork is gone or has failed. The portable worker then repeats the attempt, and reports any error.
+    private float[]? DrawInFork(PythonModel model, Architecture inPython, ulong seed)
+    {
+        if (!CanDrawInFork(model))
+            return null;
+        using var file = new ExchangeFile();
+        var moduleSeed = DrawModuleSeed(seed);
+        var isWritten = program.With(
+            model.IsTask ? model : null,
+            process => process.Ask(WorkerCall.WritePortableStart(model, moduleSeed, file.Path)).GetBoolean());
+        if (!isWritten)
+            return null;
+        var start = SafeTensorsReader.ReadArrays(file.Path)["start"];
+        return start.Length == inPython.Layout.Dim ? start : null;
+    }
+
+    private float[] DrawInWorker(PythonModel model, Architecture inPython, ulong seed)
+    {
+        try
+        {
+            var initial = ModuleSetup.Start(model, inPython.Layout, program.Pool.Portable.Use);
+            return Initialiser.KaimingUniform(inPython with { Initial = initial }, new RandomKey(seed));
+        }
+        finally
+        {
+            program.Pool.EndIdleWorkersSoon();
+        }
+    }
+
+    private GraphOrigin DescribeOrigin(PlugInModule module, ModuleContext context)
+    {
+        GraphOption[] options = [.. definition.Options.Select(GraphOption.From)];
+        var settings = GraphOrigin.DescribeSettings(options, module.Options, context);
+        return new(definition.Name, options, settings, program.Description.Sha256, module.Recipe!, [.. module.Unused]);
+    }
+
+    private static string DescribeFailure(Exception failure) =>
+        $"the translation failed ({failure.Message.Split('\n')[0].TrimEnd('.')})";
+}

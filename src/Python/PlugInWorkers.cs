@@ -1,0 +1,23 @@
+namespace Starling.Python;
+
+/// <summary>A pool of workers from which experiments open their catalogues.</summary>
+internal sealed class PlugInWorkers(string path, PlugInOrigin origin, PlugInCode? code = null)
+    : WorkerPool(path, origin, code), IPlugInWorkers
+{
+    /// <summary>Creates the pool for experiments without a Python plug-in. No process is started yet.</summary>
+    public static PlugInWorkers CreateForGraphs()
+    {
+        var path = System.IO.Path.Combine(AppContext.BaseDirectory, "python", "starling", "_graph", "graph_module.py");
+
+        // Like submitted code, these workers must not import anything from the working directory.
+        return new(path, PlugInOrigin.Submission) { KeepsCpuWorkers = false };
+    }
+
+    public Catalogue OpenCatalogue(CancellationToken cancellation)
+    {
+        var plugIn = new PythonPlugIn(this, cancellation);
+        return plugIn.AddTo(Catalogue.BuiltIn) with { Program = plugIn.Source };
+    }
+
+    public IPlugInWorkers CreateSeparate() => new PlugInWorkers(Path, Origin, Code) { Loaders = Loaders };
+}

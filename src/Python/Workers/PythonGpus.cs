@@ -1,0 +1,57 @@
+namespace Starling.Python.Workers;
+
+/// <summary>The GPUs as the workers' PyTorch sees them. The engine's own libtorch need not support CUDA.</summary>
+/// <param name="workers">Lends the process of each GPU.</param>
+/// <param name="cancellation">The token of the experiment.</param>
+internal sealed class PythonGpus(ModelWorkers workers, CancellationToken cancellation)
+{
+    /// <summary>Returns the model of some GPUs and the version of CUDA, on which results depend.</summary>
+    /// <param name="gpus">At least one index, as in cuda:N.</param>
+    /// <exception cref="InputException">One cannot be used, or they are of different models.</exception>
+    public string Describe(IReadOnlyList<int> gpus) => gpus.Select(gpu => With(gpu, Open)).Distinct().ToArray() switch
+    {
+        [var name] => name,
+        var names => throw new InputException(
+            $"device: results would depend on which GPU trains a client ({string.Join("; ", names)}); use GPUs of one model."),
+    };
+
+    /// <summary>Copies numbers to a new vector on the GPU of a model.</summary>
+    public Vector Place(PythonModel model, float[] values) => With(model.Gpus[0], process =>
+    {
+        Open(process);
+        return process.GpuVectors!;
+    }).Place(values, new(model.HashesOnGpu, cancellation));
+
+    /// <summary>Makes a process use its GPU, unless it does already, and returns the GPU's description.</summary>
+    /// <exception cref="InputException">The GPU cannot be used.</exception>
+    public string Open(PythonProcess process)
+    {
+        if (process.GpuName is { } known)
+            return known;
+        var answer = process.Ask(WorkerCall.OpenGpu());
+        if (answer[0].GetString() is not { } name)
+        {
+            process.Retire();
+            throw new InputException($"device: 'cuda:{process.Gpu}' is not available: {answer[1].GetString()}, or use cpu.");
+        }
+
+        process.GpuVectors = new(process, workers);
+        return process.GpuName = name;
+    }
+
+    private T With<T>(int gpu, Func<PythonProcess, T> work)
+    {
+        using var lease = new WorkerLease(workers.Take(gpu, cancellation), workers.Return, cancellation);
+        var process = lease.Process;
+        try
+        {
+            return work(process);
+        }
+        catch (StarlingException e) when (e is not InputException)
+        {
+            process.Retire();
+            cancellation.ThrowIfCancellationRequested();
+            throw new InputException(e.Message);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+
+namespace Starling.Python.Workers;
+
+/// <summary>The calls of one command, or one experiment of a server, to the workers of a Python plug-in.</summary>
+internal sealed class PythonProgram
+{
+    private readonly ConditionalWeakTable<ParameterLayout, PythonModel> _models = [];
+    private readonly CancellationToken _cancellation;
+
+    /// <summary>Uses the processes of a pool, which other experiments may share.</summary>
+    /// <param name="pool">The processes.</param>
+    /// <param name="cancellation">Cancels all waits for a worker, and all calls.</param>
+    /// <exception cref="InputException">There is no Python with PyTorch, or the file has a fault.</exception>
+    public PythonProgram(WorkerPool pool, CancellationToken cancellation)
+    {
+        Pool = pool;
+        _cancellation = cancellation;
+        Gpus = new(pool.Limited, cancellation);
+        Description = pool.Describe(this);
+        HasPortableFork = Description.Content.TryGetProperty("has_portable_fork", out var hasFork) && hasFork.GetBoolean();
+    }
+
+    public WorkerPool Pool { get; }
+
+    public PythonGpus Gpus { get; }
+
+    public PlugInDescription Description { get; }
+
+    /// <summary>Whether the first worker has started a fork that can do the job of the <see cref="PortableWorker"/>.</summary>
+    public bool HasPortableFork { get; }
+
+    /// <summary>The versions of Python and PyTorch and the instruction set, on which bit-identical results depend.</summary>
+    public string Signature => Description.Signature;
+
+    /// <summary>Records that a layout is that of one of the file's modules.</summary>
+    public void Register(ParameterLayout layout, PythonModel model) => _models.Add(layout, model);
+
+    /// <summary>The file's module that a problem trains; null where the model is one of the engine's.</summary>
+    public PythonModel? ModelOf(Problem problem) =>
+        _models.TryGetValue(problem.Parts?.Layout.Model ?? problem.Layout, out var model) ? model : null;
+
+    /// <summary>Does something with a process that nobody else uses meanwhile.</summary>
+    /// <param name="model">The model that it is about: a process that has it is taken before others.</param>
+    /// <param name="work">What to do.</param>
+    /// <exception cref="StarlingException">The user's code failed, or the process ended.</exception>
+    public T With<T>(PythonModel? model, Func<PythonProcess, T> work)
+    {
+        if (NestedCalls.FindWorker(model) is { } waiting)
+            return work(waiting);
+        using var lease = Pool.Lease(model, _cancellation);
+        var process = lease.Process;
+        process.Run = model?.Run;
+        try
+        {
+            if (process.Gpu is null)
+                return work(process);
+            Gpus.Open(process);
+            var result = work(process);
+            model!.Load.Add(process, process.BusyTime);
+            return result;
+        }
+        catch (StarlingException) when (_cancellation.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(_cancellation);
+        }
+    }
+
+    /// <summary>The same before the first round, when what is wrong with the file is a fault of the input.</summary>
+    /// <param name="work">What to do.</param>
+    /// <param name="model">The model that it is about, if any.</param>
+    /// <exception cref="InputException">The user's code failed, or the process ended.</exception>
+    public T Checked<T>(Func<PythonProcess, T> work, PythonModel? model = null)
+    {
+        try
+        {
+            return With(model, work);
+        }
+        catch (StarlingException e) when (e is not InputException)
+        {
+            throw new InputException(e.Message);
+        }
+    }
+}

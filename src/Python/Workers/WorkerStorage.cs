@@ -1,0 +1,119 @@
+namespace Starling.Python.Workers;
+
+/// <summary>Numbers in a tensor on a Python worker's GPU. Only operations that return something wait for the worker.</summary>
+internal sealed class WorkerStorage : VectorStorage
+{
+    private readonly Allocation _tensor;
+    private readonly int _offset;
+    private readonly bool _isView;
+
+    /// <summary>Allocates a tensor with undefined content.</summary>
+    public WorkerStorage(WorkerVectors vectors, int length, VectorOwner owner)
+        : this(new Allocation(vectors, length, owner), offset: 0, length, isView: false)
+    {
+    }
+
+    private WorkerStorage(Allocation tensor, int offset, int length, bool isView = true)
+    {
+        _tensor = tensor;
+        _offset = offset;
+        Length = length;
+        _isView = isView;
+    }
+
+    public override int Length { get; }
+
+    public WorkerVectors Vectors => _tensor.Vectors;
+
+    /// <summary>The token of the experiment that it belongs to.</summary>
+    public CancellationToken Cancellation => _tensor.Owner.Cancellation;
+
+    /// <summary>How the worker finds the numbers: the ID of the tensor, the offset and the length.</summary>
+    public long[] Name => [_tensor.Id, _offset, Length];
+
+    internal override object Device => Vectors;
+
+    public override VectorStorage Allocate(int length) => new WorkerStorage(Vectors, length, _tensor.Owner);
+
+    public override void Recycle()
+    {
+        if (!_isView)
+            _tensor.Dispose();
+    }
+
+    public override VectorStorage Slice(int offset, int length) => offset >= 0 && length >= 0 && length <= Length - offset
+        ? new WorkerStorage(_tensor, _offset + offset, length)
+        : throw new ArgumentOutOfRangeException(nameof(length));
+
+    public override void CopyFromHost(ReadOnlySpan<float> values) => Vectors.Upload(this, values);
+
+    public override void CopyToHost(Span<float> values) => Vectors.Download(this, values[..Length]);
+
+    public override void Copy(VectorStorage x) => Vectors.Queue("copy", this, x);
+
+    public override void Fill(float value) => Vectors.Queue("fill", this, value);
+
+    public override void AddScaled(float a, VectorStorage x) => Vectors.Queue("add_scaled", this, a, x);
+
+    public override void Combine(float a, VectorStorage x, float b, VectorStorage y) => Vectors.Queue("combine", this, a, x, b, y);
+
+    public override void Affine(float a, VectorStorage x, float b) => Vectors.Queue("affine", this, a, x, b);
+
+    public override void Multiply(VectorStorage x, VectorStorage y) => Vectors.Queue("multiply", this, x, y);
+
+    public override void Divide(VectorStorage x, VectorStorage y) => Vectors.Queue("divide", this, x, y);
+
+    public override void Max(VectorStorage x, VectorStorage y) => Vectors.Queue("maximum", this, x, y);
+
+    public override void Sqrt(VectorStorage x) => Vectors.Queue("sqrt", this, x);
+
+    public override void Sign(float scale, VectorStorage x) => Vectors.Queue("sign", this, scale, x);
+
+    public override void Floor(VectorStorage x) => Vectors.Queue("floor", this, x);
+
+    public override void PowerOfTwo(VectorStorage x) => Vectors.Queue("power_of_two", this, x);
+
+    public override void KeepLargest(int k, VectorStorage x) => Vectors.Queue("keep_largest", this, k, x);
+
+    public override void Step(
+        float rate, VectorStorage? gradient, float weightDecay, float mu, VectorStorage? anchor, VectorStorage? drift) =>
+        Vectors.Queue("step", this, rate, gradient, weightDecay, mu, anchor, drift);
+
+    public override double Dot(VectorStorage x) => Vectors.Compute("dot", this, x);
+
+    public override double Norm1() => Vectors.Compute("norm1", this);
+
+    public override bool AllFinite() => Vectors.Compute("all_finite", this) != 0;
+
+    internal override long? ComputeChecksum() => _tensor.Owner.HashesOnGpu ? Vectors.ComputeBits("checksum", this) : null;
+
+    private sealed class Allocation(WorkerVectors vectors, int length, VectorOwner owner) : IDisposable
+    {
+        private int _isFreed;
+
+        ~Allocation() => Free();
+
+        public WorkerVectors Vectors => vectors;
+
+        public VectorOwner Owner => owner;
+
+        public long Id { get; } = vectors.Allocate(length);
+
+        public void Dispose()
+        {
+            Free();
+            GC.SuppressFinalize(this);
+        }
+
+        private void Free()
+        {
+            if (Interlocked.Exchange(ref _isFreed, 1) == 0)
+                vectors.Free(Id, length);
+        }
+    }
+}
+
+/// <summary>The experiment to which a <see cref="WorkerStorage"/> belongs. Several experiments may share a worker.</summary>
+/// <param name="HashesOnGpu">See <see cref="PythonModel.HashesOnGpu"/>.</param>
+/// <param name="Cancellation">Its token.</param>
+internal sealed record VectorOwner(bool HashesOnGpu, CancellationToken Cancellation);

@@ -1,0 +1,49 @@
+namespace Starling.Rounds.Checkpoints;
+
+/// <summary>Decides how often the states of an experiment are stored, on a server and in checkpoints.</summary>
+/// <param name="largeRoundBytes">The size of the states that a round must change for its commit to be deferred.</param>
+internal class CommitPolicy(long largeRoundBytes = 16_000_000)
+{
+    // On a disk of this speed, commits take about 3 % of the time.
+    private const double BytesPerSecond = 100e6;
+    private const double SecondsPerRecord = 1e-3;
+    private const int WorkPerWrite = 30;
+
+    // A crash costs at most five minutes, of which one is left for the commit itself.
+    private static readonly TimeSpan _longestInterval = TimeSpan.FromMinutes(4);
+
+    /// <param name="canDefer">Whether all silos can hold uncommitted states.</param>
+    /// <param name="canGather">Whether storage commits several rounds of this model faster together than one by one.</param>
+    public CommitMode ChooseMode(RunSetup setup, bool canDefer = true, bool canGather = false) => setup switch
+    {
+        // External clients discard their previous state when the next round starts.
+        { HasExternalClients: true } => CommitMode.Waiting,
+        _ when canDefer && MemoryEstimate.Of(setup).ChangedPerRound >= largeRoundBytes => CommitMode.Deferred,
+        { IsGossip: true } or { Time.TakesAll: false } => CommitMode.Waiting,
+        _ => canGather && !setup.Federated.KeepsClientState ? CommitMode.Gathered : CommitMode.Trailing,
+    };
+
+    /// <summary>Whether to commit the finished rounds before the next one starts.</summary>
+    /// <param name="uncommitted">The time since the last commit.</param>
+    /// <param name="longestRound">The duration of the longest round so far.</param>
+    /// <param name="bytes">The size of the states to write.</param>
+    /// <param name="records">Their number.</param>
+    public virtual bool IsDue(TimeSpan uncommitted, TimeSpan longestRound, long bytes, int records) =>
+        uncommitted >= ChooseInterval(bytes, records) || uncommitted + longestRound >= _longestInterval;
+
+    /// <summary>Returns how much work justifies writing so many bytes in so many records.</summary>
+    public static TimeSpan ChooseInterval(long bytes, int records)
+    {
+        var writeSeconds = (bytes / BytesPerSecond) + (records * SecondsPerRecord);
+        return TimeSpan.FromSeconds(Math.Min(WorkPerWrite * writeSeconds, _longestInterval.TotalSeconds));
+    }
+}
+
+/// <summary>How far the rounds of an experiment may run ahead of their commits.</summary>
+internal enum CommitMode
+{
+    Waiting, // A round starts after the previous one is committed.
+    Trailing, // A round runs while the previous one is being committed.
+    Gathered, // Short rounds without client states are committed together, while further ones run.
+    Deferred, // States stay in the silos' caches until a group of rounds is due.
+}

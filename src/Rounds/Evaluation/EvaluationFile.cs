@@ -1,0 +1,152 @@
+namespace Starling.Rounds.Evaluation;
+
+/// <summary>
+/// evaluation.npz: the confusion matrix of the test samples, where metrics of classes are asked for, and the results of each client. Every
+/// evaluated round adds a row of numbers: round, matrix (C, C), losses (M), accuracies (M), and those of <see cref="PersonalFiles"/>. In
+/// one process the rows grow in a file beside the checkpoint; a server stores each with its round.
+/// </summary>
+internal sealed class EvaluationFile : IGrowingFile
+{
+    private readonly RunSetup _setup;
+    private readonly NpyAppender<double> _growing;
+    private readonly SparseMatrix? _sparse;
+
+    private EvaluationFile(RunSetup setup, NpyAppender<double> growing, SparseMatrix? sparse) =>
+        (_setup, _growing, _sparse) = (setup, growing, sparse);
+
+    /// <summary>Opens the growing file behind the rows of the given rounds; null where the experiment wants none.</summary>
+    internal static EvaluationFile? Open(RunFolder folder, RunSetup setup, IReadOnlyList<RoundRecord> records)
+    {
+        var width = Personal(setup).End.Value;
+        var rows = records.Count(record => RoundEvaluation.IsKept(setup.Experiment, record));
+        if (width == 1)
+            return null;
+
+        // A run that an earlier version began has whole matrices there.
+        var sparse = SparseMatrix.For(setup, Sizes(setup).Classes);
+        if (rows > 0 && NpyAppender<double>.WidthOf(folder.GrowingEvaluation) == width)
+            sparse = null;
+        return new(setup, new(folder.GrowingEvaluation, [sparse?.WidthOf(width) ?? width], rows), sparse);
+    }
+
+    /// <summary>About the bytes that the growing file and evaluation.npz take; 0 where the experiment wants none.</summary>
+    internal static long BytesOf(RunSetup setup)
+    {
+        var width = Personal(setup).End.Value;
+        long rounds = Enumerable.Range(1, setup.Experiment.Rounds).Count(round => RoundEvaluation.IsDue(setup.Experiment, round));
+        if (width == 1)
+            return 0;
+
+        // Matrices that are mostly 0 are compressed to a hundredth.
+        long classes = Sizes(setup).Classes;
+        var row = SparseMatrix.For(setup, (int)classes) is { } sparse
+            ? sparse.WidthOf(width) + (classes * classes / 100)
+            : 2L * width;
+        return sizeof(double) * rounds * (row + (3 * classes));
+    }
+
+    /// <summary>A round's row; null where there is nothing to keep.</summary>
+    /// <param name="round">Round, 1-based.</param>
+    /// <param name="matrix">The test samples, where metrics of classes are asked for.</param>
+    /// <param name="clients">With <c>evaluation.per_client</c>.</param>
+    /// <param name="personal">With <c>evaluation.personalised</c>.</param>
+    internal static double[]? Row(int round, ConfusionMatrix? matrix, ClientResults? clients, PersonalResults? personal) =>
+        matrix is null && clients is null && personal is null
+            ? null
+            :
+            [
+                round, .. matrix?.Counts.Select(count => (double)count) ?? [], .. clients?.Losses ?? [], .. clients?.Accuracies ?? [],
+                .. personal is null ? [] : PersonalFiles.Row(personal),
+            ];
+
+    public void Append(int round, RoundOutcome outcome, RoundEngine rounds, double[]? details) =>
+        _growing.Append(details is null || _sparse is null ? details : _sparse.Shorten(details));
+
+    public void Flush() => _growing.Flush();
+
+    public void Pack(RunFolder folder, IReadOnlyList<RoundRecord> records) =>
+        Write(folder, _setup, Enumerable.Range(0, (int)_growing.Rows).Select(row => Read(row)));
+
+    /// <summary>Writes the newest row alone.</summary>
+    public void PackInterim(RunFolder to, IReadOnlyList<RoundRecord> records) =>
+        Write(to, _setup, _growing.Rows == 0 ? [] : [Read(_growing.Rows - 1)]);
+
+    public void Dispose() => _growing.Dispose();
+
+    /// <summary>Writes evaluation.npz, and the files of <see cref="PersonalFiles"/>, where there are rows for them.</summary>
+    /// <param name="folder">The run directory.</param>
+    /// <param name="setup">The experiment.</param>
+    /// <param name="rows">The rows of all evaluated rounds; read once for each array.</param>
+    public static void Write(RunFolder folder, RunSetup setup, IEnumerable<double[]> rows)
+    {
+        long count = rows.Count();
+        if (count == 0)
+            return;
+        if (setup.Experiment.Evaluation.Personalised)
+            PersonalFiles.Write(folder, setup, [.. rows.Select(row => ((int)row[0], row[Personal(setup)]))]);
+        var (classes, clients) = Sizes(setup);
+        if (classes + clients == 0)
+            return;
+        var (losses, accuracies) = (1 + (classes * classes), 1 + (classes * classes) + clients);
+        using var npz = new NpzWriter(folder.In("evaluation.npz"));
+        Add<long>("rounds", row => [(long)row[0]]);
+        if (classes > 0)
+        {
+            AddMatrices();
+            Add("precision", row => new ConfusionMatrix(classes, Counts(row)).Precision, classes);
+            Add("recall", row => new ConfusionMatrix(classes, Counts(row)).Recall, classes);
+            Add("f1", row => new ConfusionMatrix(classes, Counts(row)).F1, classes);
+        }
+
+        if (clients > 0)
+        {
+            npz.Add<int>("client", [clients], ModelEvaluation.ClientsOf(setup));
+            Add("client_loss", row => row[losses..accuracies], clients);
+        }
+
+        if (clients > 0 && setup.Experiment.HasAccuracy)
+            Add("client_accuracy", row => row[accuracies..(accuracies + clients)], clients);
+        npz.Complete();
+
+        // Most of a large matrix is 0.
+        void AddMatrices()
+        {
+            long[] shape = [count, classes, classes];
+            var isSparse = SparseMatrix.For(setup, classes) is not null;
+            using var array = isSparse ? npz.BeginSparse<long>("confusion", shape) : npz.Begin<long>("confusion", shape);
+            foreach (var row in rows)
+                array.Write(Counts(row));
+            array.Complete();
+        }
+
+        long[] Counts(double[] row) => Array.ConvertAll(row[1..losses], value => (long)value);
+
+        void Add<T>(string name, Func<double[], T[]> part, params long[] shape)
+            where T : unmanaged
+        {
+            using var array = npz.Begin<T>(name, [count, .. shape]);
+            foreach (var row in rows)
+                array.Write(part(row));
+            array.Complete();
+        }
+    }
+
+    private double[] Read(long row) => _sparse?.Restore(_growing.Read(row)) ?? _growing.Read(row);
+
+    // Where the numbers of PersonalFiles stand in a row: at its end.
+    private static Range Personal(RunSetup setup)
+    {
+        var (classes, clients) = Sizes(setup);
+        var start = 1 + (classes * classes) + (clients * (setup.Experiment.HasAccuracy ? 2 : 1));
+        return start..(start + (4 * PersonalEvaluation.ClientsOf(setup).Length));
+    }
+
+    // Number of classes C and of clients M whose results are kept; 0: none.
+    private static (int Classes, int Clients) Sizes(RunSetup setup)
+    {
+        var (section, classes) = (setup.Experiment.Evaluation, setup.Data.Train.Classes);
+        return (
+            section.Metrics is null || setup.Data.Train.IsText ? 0 : classes,
+            section.PerClient ? ModelEvaluation.ClientsOf(setup).Length : 0);
+    }
+}

@@ -1,0 +1,277 @@
+namespace Starling.Rounds.Evaluation;
+
+/// <summary>What is known of a round when it is over, and whether it is the last one.</summary>
+/// <param name="setup">The experiment.</param>
+/// <param name="workers">The threads that evaluate.</param>
+internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
+{
+    private readonly ModelEvaluation _models = new(setup, workers);
+    private readonly ModelEvaluation? _beforeDrift = setup.Data.BeforeDrift is null ? null : new(setup.At(1), workers);
+
+    /// <inheritdoc cref="IExecutor.IsAbsent"/>
+    public Predicate<int> IsAbsent { get; init; } = _ => false;
+
+    public LoggedColumns Logged { get; } = new(setup);
+
+    /// <summary>Whether no round follows.</summary>
+    public bool IsLast(RoundRecord record) =>
+        record.Round >= setup.Experiment.Rounds || record.TestAccuracy >= setup.Experiment.Evaluation.StopAtAccuracy
+        || IsAtEnd(setup.Experiment, record);
+
+    /// <summary>Whether the models are evaluated after a round.</summary>
+    /// <param name="round">Round, 1-based.</param>
+    public static bool IsDue(Experiment experiment, int round) =>
+        round >= experiment.Rounds || (experiment.Evaluation.Every is > 0 and var every && round % every == 0);
+
+    /// <summary>Whether a finished round has the evaluation of the models after it.</summary>
+    public static bool IsKept(Experiment experiment, RoundRecord record) => IsDue(experiment, record.Round) || IsAtEnd(experiment, record);
+
+    private static bool IsAtEnd(Experiment experiment, RoundRecord record) =>
+        record.SimulatedNanoseconds >= experiment.Evaluation.StopAtSeconds?.Nanoseconds;
+
+    /// <summary>The round's record, its wall time still unknown, and its row of <see cref="EvaluationFile"/> where it has one.</summary>
+    /// <param name="round">Round, 1-based.</param>
+    /// <param name="outcome">What it did.</param>
+    /// <param name="models">The parameters after it.</param>
+    /// <exception cref="DivergedException">The training loss is not finite; with external clients alone: the test loss.</exception>
+    public (RoundRecord Record, double[]? Details) Record(int round, RoundOutcome outcome, IModels models)
+    {
+        var record = new RoundRecord
+        {
+            Round = round,
+            Participants = outcome.Participants.Length,
+            BytesUp = outcome.TotalUp,
+            BytesDown = outcome.Received.Sum(),
+            SimulatedSeconds = outcome.Timing?.Seconds,
+            StateHash = outcome.StateHash,
+        };
+        record = ExtraColumns.AddValues(record, new(setup, round, outcome, models.StateNumber));
+        record = Logged.AddValues(record, outcome);
+        return IsKept(setup.Experiment, record) ? Evaluated(record, models) : (record, null);
+    }
+
+    private (RoundRecord Record, double[]? Details) Evaluated(RoundRecord record, IModels models)
+    {
+        var start = Stopwatch.GetTimestamp();
+        var results = ResultsAt(models, record.Round) ?? throw Diverged("test loss");
+        var (trainLoss, testLoss) = (results.TrainLoss, results.TestLoss);
+        if ((trainLoss ?? testLoss) is { } loss && !double.IsFinite(loss))
+            throw Diverged(trainLoss is null ? "test loss" : "training loss");
+
+        var evaluated = record with
+        {
+            TrainLoss = trainLoss,
+            TestLoss = testLoss,
+            TestAccuracy = results.TestAccuracy,
+            ConsensusDistance = models.ConsensusDistance,
+            MeanNodeAccuracy = EvaluationAt(record.Round).MeanAccuracy(models.NodeModels, NodeModels.ListEvaluated(setup, IsAbsent)),
+            Extra = results.Requested is { } requested && record.Extra is { } timing
+                ? requested.Concat(timing).ToDictionary()
+                : results.Requested ?? record.Extra,
+            EvaluationSeconds = Stopwatch.GetElapsedTime(start).TotalSeconds,
+        };
+        if (IsLast(evaluated) && setup.Experiment.PlugInRun?.Rules.Has(Rule.RejectsHiddenState) == true)
+            TaskChecks.CheckSavedModel(setup, models.Model);
+        return (evaluated, EvaluationFile.Row(record.Round, results.Matrix, results.Clients, results.Personal));
+
+        DivergedException Diverged(string what) => new(what, null, record.Round, null, setup.Runtime.Remedy(record.Round));
+    }
+
+    private ModelEvaluation EvaluationAt(int round) =>
+        _beforeDrift is not null && round < setup.Data.Groups!.FromRound ? _beforeDrift : _models;
+
+    // Null where inputs cannot be moved, because a loss is not finite.
+    private ModelResults? ResultsAt(IModels models, int round)
+    {
+        try
+        {
+            return EvaluationAt(round).At(models, round);
+        }
+        catch (NotFiniteNumberException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>What is measured at given parameters; null where there is nothing to measure.</summary>
+/// <param name="TrainLoss">Loss over the simulated clients.</param>
+/// <param name="TestLoss">Mean loss of the test samples.</param>
+/// <param name="TestAccuracy">Share of the test samples that are correct.</param>
+/// <param name="Requested">Values of <see cref="RequestedMetrics"/>.</param>
+/// <param name="Matrix">The test samples by class, where metrics of classes are asked for.</param>
+/// <param name="Clients">Each client's results, with <c>evaluation.per_client</c>.</param>
+/// <param name="Personal">Results on each client's test samples, with <c>evaluation.personalised</c>.</param>
+internal sealed record ModelResults(
+    double? TrainLoss,
+    double? TestLoss,
+    double? TestAccuracy,
+    IReadOnlyDictionary<string, double>? Requested,
+    ConfusionMatrix? Matrix,
+    ClientResults? Clients,
+    PersonalResults? Personal);
+
+/// <summary>The global objective and the test metrics at given parameters.</summary>
+internal sealed class ModelEvaluation
+{
+    private readonly RunSetup _setup;
+    private readonly Evaluator _evaluator;
+    private readonly RequestedMetrics _requested;
+    private readonly PersonalEvaluation? _personal;
+    private readonly Dataset _samples;
+    private readonly ClientPartition _partition;
+    private readonly int[] _clients;
+    private readonly int[] _trainRows;
+    private readonly int[] _distinctRows;
+    private readonly int[] _testRows;
+    private readonly SampleResults _train;
+    private readonly SampleResults _test;
+    private readonly SampleResults? _robust;
+    private readonly bool _addsBalanced;
+
+    public ModelEvaluation(RunSetup setup, Workers workers)
+    {
+        _setup = setup;
+        _evaluator = new(workers.Networks) { Cancellation = workers.Cancellation };
+        _requested = new(setup.Experiment);
+        _personal = setup.Experiment.Evaluation.Personalised ? new PersonalEvaluation(setup, workers) : null;
+        // Where the problem has two levels, the loss is that of the upper one.
+        (_samples, _partition) = setup is { Architecture.Levels: not null, Data.Upper: { } upper }
+            ? (upper.Samples, upper.Partition.Thinned(setup.Data.LossSpacing))
+            : (setup.Data.Train, setup.Data.Partition.Thinned(setup.Data.LossSpacing));
+        _clients = ClientsOf(setup);
+        _trainRows = SamplesOf(_clients);
+        _testRows = [.. Enumerable.Range(0, setup.Data.Test?.Count ?? 0)];
+        // Where clients share samples, each is evaluated once.
+        _distinctRows = _trainRows.Length > _samples.Count && _samples.Task is null ? [.. Enumerable.Range(0, _samples.Count)] : _trainRows;
+        (_train, _test) = (SampleResults.For(_distinctRows.Length), SampleResults.For(_testRows.Length, _requested.AreOfTest));
+        _train = _train with { IsLossOnly = !setup.Experiment.Evaluation.PerClient };
+        _test = _test.WithTaskMetrics(setup.Experiment.Task?.Metrics.Count ?? 0);
+        if (_samples.Classes > 2 && setup.Experiment.Metrics.Contains(TestMetrics.Auc))
+            _test = _test.WithProbabilities(_samples.Classes);
+        _addsBalanced = RequestedMetrics.AddsBalanced(setup);
+        _robust = setup.TestPerturbation is null ? null : SampleResults.For(_testRows.Length);
+    }
+
+    private bool CountsClasses => _setup.Experiment.HasAccuracy;
+
+    /// <summary>
+    /// The honest simulated clients whose data are evaluated, ascending: all, or as many as key <c>evaluation.clients</c> says.
+    /// </summary>
+    public static int[] ClientsOf(RunSetup setup)
+    {
+        int[] honest = [.. Enumerable.Range(0, setup.SimulatedClients).Where(client => setup.Attack?.Clients.Contains(client) != true)];
+        return setup.Experiment.Evaluation.Clients is var limit && honest.Length <= limit
+            ? honest
+            : Array.ConvertAll(new RandomKey(setup.Seed).Stream(Purpose.EvaluationSample).NextSample(honest.Length, limit), i => honest[i]);
+    }
+
+    /// <summary>Counts the forward passes of one evaluation, apart from personalised and adversarial ones.</summary>
+    public long CountSamples()
+    {
+        var nodes = _setup.IsGossip && CountsClasses ? _setup.EvaluatedNodes.Length : 0;
+        var ofNodes = _setup.IsGossip && _setup.Experiment.Evaluation.PerClient ? _trainRows.Length : 0;
+        var train = _setup.Experiment.Task is { HasLoss: false } ? 0 : _distinctRows.Length;
+        return train + ((1L + nodes) * _testRows.Length) + ofNodes;
+    }
+
+    /// <summary>Evaluates the model, and on its own data each node's.</summary>
+    public ModelResults At(IModels models, int round)
+    {
+        var x = models.Model;
+        var hasLoss = _setup.Experiment.Task is not { HasLoss: false };
+        var train = _clients.Length == 0 || !hasLoss ? null : TrainResults(x);
+        var test = _testRows.Length == 0 ? null : _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, _test);
+        var metrics = _requested.AreOfTest && test is not null ? new TestResults(_setup.Data.Test!, test) : null;
+        var clients = _setup.Experiment.Evaluation.PerClient ? OfClients(x, models.NodeModels, train!) : null;
+        var personal = _personal?.At(models, round);
+        var robust = _setup.TestPerturbation is { } how ? _evaluator.Evaluate(x, _setup.Data.Test!, _testRows, how, _robust!) : null;
+        return new(
+            train is null ? null : TrainLoss(train) + Regulariser(x),
+            hasLoss ? test?.MeanLoss : null,
+            CountsClasses ? test?.Accuracy : null,
+            AddBalanced(_requested.Values(test, metrics, clients, personal, robust)),
+            CountsClasses && _samples is { IsText: false, Classes: > 0 } ? metrics?.Confusion : null,
+            clients,
+            personal);
+    }
+
+    /// <summary>Mean test accuracy of some nodes, given the models of all, or null where there is none.</summary>
+    public double? MeanAccuracy(IReadOnlyList<Vector> models, int[] nodes) =>
+        models.Count == 0 || _testRows.Length == 0 || !CountsClasses
+            ? null
+            : nodes.Average(node => _evaluator.Evaluate(models[node], _setup.Data.Test!, _testRows, _test).Accuracy);
+
+    private IReadOnlyDictionary<string, double>? AddBalanced(IReadOnlyDictionary<string, double>? requested)
+    {
+        if (!_addsBalanced)
+            return requested;
+        var values = requested?.ToDictionary() ?? [];
+        values[ClassBalance.Column] = ClassBalance.ComputeAccuracy(_setup.Data.Test!.Classes, _setup.Data.Test.Labels, _test.Correct);
+        return values;
+    }
+
+    private double Regulariser(Vector x) => _setup.Architecture.Regulariser?.Value(x) ?? 0;
+
+    private SampleResults TrainResults(Vector x)
+    {
+        // A task reports one mean for each batch.
+        if (_samples.Task is not null)
+            return _evaluator.EvaluateClients(x, _samples, _trainRows, Array.ConvertAll(_clients, _partition.Count), _train);
+        var results = _evaluator.Evaluate(x, _samples, _distinctRows, _train);
+        return _distinctRows == _trainRows ? results : results.Pick(_trainRows);
+    }
+
+    // Over simulated clients: (1/N) Σ_i f_i, or Σ_i n_i f_i / Σ_i n_i: the mean of the clients' mean losses, or of all samples.
+    private double TrainLoss(SampleResults results)
+    {
+        if (_setup.Experiment.Evaluation.Objective == "samples")
+            return results.MeanLoss;
+        double sum = 0;
+        var start = 0;
+        foreach (var client in _clients)
+        {
+            var count = _partition.Count(client);
+            sum += results.MeanOf(start, count);
+            start += count;
+        }
+
+        return sum / _clients.Length;
+    }
+
+    // Of the model, whose results are there, or of each node's own.
+    private ClientResults OfClients(Vector model, IReadOnlyList<Vector> nodes, SampleResults results)
+    {
+        var term = Regulariser(model);
+        var counts = Array.ConvertAll(_clients, _partition.Count);
+        var (losses, accuracies) = (new double[counts.Length], new double[CountsClasses ? counts.Length : 0]);
+        if (nodes.Count > 0)
+            results = SampleResults.For(counts.Max());
+        var start = 0;
+        for (var i = 0; i < counts.Length; i++)
+        {
+            if (nodes.Count > 0)
+                _evaluator.Evaluate(nodes[_clients[i]], _samples, _partition.Samples(_clients[i]), results);
+            losses[i] = results.MeanOf(start, counts[i]) + (nodes.Count > 0 ? Regulariser(nodes[_clients[i]]) : term);
+            if (CountsClasses)
+                accuracies[i] = results.AccuracyOf(start, counts[i]);
+            start += nodes.Count > 0 ? 0 : counts[i];
+        }
+
+        return new(losses, accuracies);
+    }
+
+    private int[] SamplesOf(int[] clients)
+    {
+        var rows = new int[clients.Sum(_partition.Count)];
+        var start = 0;
+        foreach (var client in clients)
+        {
+            var samples = _partition.Samples(client).Span;
+            samples.CopyTo(rows.AsSpan(start));
+            start += samples.Length;
+        }
+
+        return rows;
+    }
+}

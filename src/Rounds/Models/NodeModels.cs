@@ -1,0 +1,83 @@
+using System.Collections;
+
+namespace Starling.Rounds.Models;
+
+/// <summary>The parameters of all nodes, each read when it is asked for: together they may be more than memory holds.</summary>
+/// <param name="setup">The experiment. The mean and the consensus distance cover its <see cref="RunSetup.EvaluatedNodes"/>.</param>
+/// <param name="dim">Number of parameters d.</param>
+/// <param name="read">Reads a node's parameters.</param>
+/// <param name="isAbsent">Tells which of those nodes are currently left out.</param>
+internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read, Predicate<int> isAbsent) : IModels, IReadOnlyList<Vector>
+{
+    private readonly double[] _mean = new double[dim];
+    private readonly float[] _row = new float[dim];
+    private readonly Vector _average = Vector.Zeros(dim);
+    private int[] _evaluated = [];
+
+    /// <summary>x̄ = (1/N) Σ x_i, formed in double, ascending by node, rounded once; valid until the next call.</summary>
+    public Vector Model
+    {
+        get
+        {
+            FormMean();
+            for (var j = 0; j < dim; j++)
+                _row[j] = (float)_mean[j];
+            _average.Storage.CopyFromHost(_row);
+            return _average;
+        }
+    }
+
+    IReadOnlyList<Vector> IModels.NodeModels => this;
+
+    /// <summary>(1/N) Σ ‖x_i − x̄‖², in double.</summary>
+    public double? ConsensusDistance
+    {
+        get
+        {
+            FormMean();
+            double sum = 0;
+            foreach (var node in _evaluated.Select(read))
+            {
+                node.Storage.CopyToHost(_row);
+                for (var j = 0; j < dim; j++)
+                    sum += (_row[j] - _mean[j]) * (_row[j] - _mean[j]);
+            }
+
+            return sum / _evaluated.Length;
+        }
+    }
+
+    /// <inheritdoc/>
+    public int Count => setup.Clients;
+
+    /// <inheritdoc/>
+    public Vector this[int node] => read(node);
+
+    /// <inheritdoc/>
+    public IEnumerator<Vector> GetEnumerator() => Enumerable.Range(0, Count).Select(read).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>Returns the nodes that a mean covers. Absent ones count only if there are no others.</summary>
+    public static int[] ListEvaluated(RunSetup setup, Predicate<int> isAbsent)
+    {
+        var all = setup.IsGossip ? setup.EvaluatedNodes : [];
+        var present = Array.FindAll(all, node => !isAbsent(node));
+        return present.Length > 0 ? present : all;
+    }
+
+    private void FormMean()
+    {
+        _evaluated = ListEvaluated(setup, isAbsent);
+        Array.Clear(_mean);
+        foreach (var node in _evaluated.Select(read))
+        {
+            node.Storage.CopyToHost(_row);
+            for (var j = 0; j < dim; j++)
+                _mean[j] += _row[j];
+        }
+
+        for (var j = 0; j < dim; j++)
+            _mean[j] /= _evaluated.Length;
+    }
+}

@@ -1,0 +1,95 @@
+namespace Starling.Runs.Studies.Comparisons;
+
+/// <summary>The result and the cost of an arm.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Seeds">The number of its runs.</param>
+/// <param name="Diverged">How many of them diverged.</param>
+/// <param name="Results">The result of each run, by ascending seed; null if one is missing.</param>
+/// <param name="Difference">Its difference from the baseline; null for the baseline, or if an obstacle hides it.</param>
+internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Results, PairedDifference? Difference)
+{
+    /// <summary>Whether the others are compared with it.</summary>
+    public required bool IsBaseline { get; init; }
+
+    /// <summary>Whether it is bit-identical to the baseline with every seed.</summary>
+    public required bool IsSame { get; init; }
+
+    /// <summary>Why it cannot be compared with the baseline, or null.</summary>
+    public required Obstacle? Obstacle { get; init; }
+
+    /// <summary>The metric of its results.</summary>
+    public required Measure Measure { get; init; }
+
+    /// <summary>How many runs reached the target.</summary>
+    public required int Reached { get; init; }
+
+    /// <summary>Median of the first evaluated round that reached the target. A miss counts as infinite.</summary>
+    public required double RoundsToTarget { get; init; }
+
+    /// <summary>The rounds to the target of each run, by ascending seed.</summary>
+    public IReadOnlyList<double> RoundsBySeed { get; init; } = [];
+
+    /// <summary>Its rounds relative to the baseline's, if all arms stop at one accuracy and both reached the target.</summary>
+    public RoundsRatio? RoundsRatio { get; init; }
+
+    /// <summary>Median of the simulated seconds until the target. It is infinite for a miss, and without simulated time.</summary>
+    public double SecondsToTarget { get; init; } = double.PositiveInfinity;
+
+    /// <summary>Simulated seconds of a run, averaged over the seeds; null without simulated time.</summary>
+    public double? Seconds { get; init; }
+
+    /// <summary>Encoded bytes of a run, averaged over the seeds; null if unknown.</summary>
+    public required double? Bytes { get; init; }
+
+    /// <summary>Per-sample gradients of a run, averaged over the seeds; null if unknown.</summary>
+    public required double? Gradients { get; init; }
+
+    /// <summary>Mean result over the seeds.</summary>
+    public double? Mean => Results?.Average();
+
+    /// <summary>Standard deviation over the seeds.</summary>
+    public double Deviation => Results is null ? 0 : PairedDifference.DeviationOf(Results);
+
+    /// <summary>baseline, incomparable, same, better, worse or open; empty for one seed, equal differences or a missing result.</summary>
+    public string Verdict => IsBaseline ? "baseline" : Obstacle is not null ? "incomparable" : IsSame ? "same" : VerdictOn(Difference);
+
+    /// <summary>The interval of the difference, or null if there is none or it says nothing.</summary>
+    public (double Low, double High)? ShownInterval =>
+        Difference is { Low: { } low, High: { } high } && !HasTooFewSeeds(Difference) ? (low, high) : null;
+
+    /// <summary><see cref="ShownInterval"/> within the possible differences, for figures.</summary>
+    public (double Low, double High)? DrawnInterval =>
+        ShownInterval is var (low, high) ? (Measure.ClipDifference(low), Measure.ClipDifference(high)) : null;
+
+    /// <summary>The verdict as people read it.</summary>
+    public string Wording => Obstacle?.Reason ?? (Verdict == "open" ? WordingOf(Difference) : Verdict);
+
+    /// <summary>Returns the row with its difference from a baseline, if its obstacle prevents only the verdict.</summary>
+    public ArmRow AddUntestedDifference(ArmRow? baseline)
+    {
+        if (Obstacle is not { ShowsDifference: true } || Results is null || baseline?.Results is not { } others)
+            return this;
+        return this with { Difference = PairedDifference.SkipTest([.. Results.Zip(others, (own, other) => own - other)]) };
+    }
+
+    /// <summary>The verdict on another difference of this arm, as people read it.</summary>
+    public string WordingOf(PairedDifference? difference) => VerdictOn(difference) is var verdict && verdict != "open" ? verdict
+        : HasTooFewSeeds(difference) ? "too few seeds"
+        : "not significant";
+
+    /// <summary>
+    /// Whether an interval that includes 0 says nothing: it comes from two seeds, or it is wider than the whole range of an accuracy, or
+    /// than twice the larger loss.
+    /// </summary>
+    public bool HasTooFewSeeds(PairedDifference? difference) => VerdictOn(difference) == "open"
+        && (Seeds == 2
+            || difference!.HalfWidth > (Measure.IsShare ? 0.5 : Math.Max(Math.Abs(Mean ?? 0), Math.Abs((Mean ?? 0) - difference.Mean))));
+
+    private string VerdictOn(PairedDifference? difference) => difference switch
+    {
+        null or { HalfWidth: null } => "",
+        { Low: > 0 } => Measure.IsMaximised ? "better" : "worse",
+        { High: < 0 } => Measure.IsMaximised ? "worse" : "better",
+        _ => "open",
+    };
+}

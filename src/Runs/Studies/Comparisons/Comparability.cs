@@ -1,0 +1,138 @@
+namespace Starling.Runs.Studies.Comparisons;
+
+/// <summary>Why two results cannot be compared.</summary>
+/// <param name="Reason">A few words, which take the place of the verdict.</param>
+/// <param name="Explanation">The cause and the remedy, without a full stop.</param>
+internal sealed record Obstacle(string Reason, string Explanation)
+{
+    /// <summary>Whether both results measure the same quantity, so that their difference is shown, but not tested.</summary>
+    public bool ShowsDifference { get; init; }
+}
+
+/// <summary>
+/// The one rule for studies, tuning, <c>compare</c> and the dashboard: two results are comparable if they measure the same quantity, on the
+/// same samples, for a trained model, at the same point of training, and if tuning did not give them different problems.
+/// </summary>
+internal static class Comparability
+{
+    public const string DifferentRounds = "different rounds";
+
+    // The largest distance between the points at which two runs are scored, as a fraction of the budget.
+    private const double MaxOffset = 0.05;
+
+    private static readonly string[] _lossKeys = ["model.loss", "data.tokens"];
+    private static readonly string[] _trainingLossKeys =
+        ["model.regulariser", "model.class_weights", "evaluation.objective", "data.loss_samples"];
+
+    // Training losses and personal accuracies are averaged over these clients, and never over attackers.
+    private static readonly string[] _evaluatedClientKeys = ["evaluation.clients", "attack.clients", "attack.count"];
+
+    // The keys that change only how the training samples are used.
+    private static readonly string[] _trainingDataKeys =
+    [
+        "data.clients", "data.partition", "data.train_samples", "data.normalise", "data.augment", "data.stride", "data.loss_samples",
+        "data.external_clients", "data.sha256",
+    ];
+
+    /// <summary>The keys that define the problem, differ between experiments, and were tuned by themselves or with their section.</summary>
+    public static IEnumerable<string> TunedProblemKeys(
+        IEnumerable<string> tuned, IReadOnlyList<IReadOnlyDictionary<string, string>> experiments) => Configuration.Differing(experiments)
+        .Where(ExperimentFacts.DefinesProblem)
+        .Where(key => !Configuration.IsIdle(key) && tuned.Any(section => Configuration.IsIn(key, section)));
+
+    /// <summary>The key that gives a measure different units in two experiments, or null.</summary>
+    public static string? OtherUnit(Measure measure, IReadOnlyDictionary<string, string> one, IReadOnlyDictionary<string, string> other) =>
+        (!measure.IsLoss ? [] : measure.IsOnTrainingData ? [.. _lossKeys, .. _trainingLossKeys] : _lossKeys)
+        .FirstOrDefault(key => Configuration.Differ(key, one, other));
+
+    /// <summary>What prevents a comparison of two runs with the same seed, or null.</summary>
+    /// <param name="measure">What is compared.</param>
+    /// <param name="run">A run.</param>
+    /// <param name="baseline">The run of the baseline.</param>
+    /// <param name="tuned">The keys that were tuned for either.</param>
+    public static Obstacle? Between(Measure measure, StudyRun run, StudyRun baseline, IEnumerable<string> tuned)
+    {
+        if (run.IsDiverged || baseline.IsDiverged)
+            return null;
+        if (TunedProblemKeys(tuned, [run.Keys, baseline.Keys]).FirstOrDefault() is { } problem)
+            return new("different problem", $"tuning gave them different values of {problem}; set it to one value in all arms");
+        if (OtherUnit(measure, run.Keys, baseline.Keys) is { } unit)
+            return new("different loss", $"{unit} changes what the loss measures; set it to one value in all arms");
+        var isAdversarial = measure.Column.StartsWith("robust_", StringComparison.Ordinal);
+        if (isAdversarial && Configuration.Differ("evaluation.adversarial", run.Keys, baseline.Keys))
+            return new("different test data", "their adversarial examples differ; use the same evaluation.adversarial in all arms");
+        if (OtherSamples(measure, run, baseline) is { } samples)
+            return samples;
+        return IsUntrained(measure, run) || IsUntrained(measure, baseline)
+            ? new("untrained model", "the table scores a global model whose personal part is untrained")
+            : null;
+    }
+
+    /// <summary>What prevents a comparison of two scores, or null.</summary>
+    /// <param name="budget">The budget within which both were scored, in the unit of <see cref="RunScore.Position"/>.</param>
+    public static Obstacle? Between(RunScore score, RunScore baseline, double budget) =>
+        Math.Abs(score.Position - baseline.Position) > MaxOffset * budget
+        && (Configuration.Differ("evaluation.every", score.Run.Keys, baseline.Run.Keys) || score.Run.Stops || baseline.Run.Stops)
+            ? new(
+                DifferentRounds,
+                "they were evaluated at different points of training; use the same evaluation.every, and no evaluation.stop_at_accuracy")
+            : null;
+
+    /// <summary>Whether a measure scores a global model of which a part was never trained, because the clients keep it.</summary>
+    public static bool IsUntrained(Measure measure, StudyRun run) =>
+        measure != Measure.PersonalAccuracy && run.HasPersonalPart && (!run.IsScoredOnSiteModels || measure.IsOnTrainingData);
+
+    /// <summary>Returns an obstacle if a measure scores a global model that the clients of one of the runs do not use, or null.</summary>
+    public static Obstacle? FindUnusedModel(Measure measure, ComparisonOptions options, params StudyRun[] runs)
+    {
+        if (options.Format <= StudyFile.LastUncorrectedFormat || measure == Measure.PersonalAccuracy || runs.Any(run => run.IsDiverged))
+            return null;
+        if (runs.Any(run => run.UsedModel == UsedModel.Chosen))
+            return new("personal models", "the table scores only one of the models among which the clients choose");
+
+        // The global model of an algorithm such as Ditto is trained too, so the user may ask for it.
+        var isSelected = options.Measure is not null && !options.IsDefaultMeasure;
+        if (isSelected || runs.All(run => run.UsedModel != UsedModel.Personal))
+            return null;
+        return new(
+            "personal models",
+            $"the table scores a global model that the clients do not use; to compare it anyway, add --measure {measure.Column}");
+    }
+
+    /// <summary>
+    /// Whether two runs read the same samples but only one normalises them. Their hashes may then differ, because large values are kept in
+    /// float64 until they are normalised.
+    /// </summary>
+    public static bool OnlyNormalisationDiffers(StudyRun run, StudyRun baseline) =>
+        Configuration.Differ("data.normalise", run.Keys, baseline.Keys) && !HaveOtherTestKeys(run, baseline)
+        && !Configuration.Differ("data.train_samples", run.Keys, baseline.Keys)
+        && !run.Inputs.ListChanges(baseline.Inputs).Any(change => change.IsFile);
+
+    private static Obstacle? OtherSamples(Measure measure, StudyRun run, StudyRun baseline)
+    {
+        var (one, other) = (run.Manifest.Hashes, baseline.Manifest.Hashes);
+        var isOfClients = measure.IsOnTrainingData || measure == Measure.PersonalAccuracy;
+        if (isOfClients && _evaluatedClientKeys.FirstOrDefault(key => Configuration.Differ(key, run.Keys, baseline.Keys)) is { } clients)
+            return new("different clients", $"{clients} changes over which clients the {measure.Title} is averaged");
+        var isSameData = one.Partition == other.Partition && (one.Data == other.Data || OnlyNormalisationDiffers(run, baseline));
+        if (measure.IsOnTrainingData)
+        {
+            return isSameData ? null : new(
+                "different data", $"the {measure.Title} is measured on different data or partitions; give all arms one test set");
+        }
+
+        if (!HaveSameTestSet(run, baseline))
+            return new("different test data", "their test sets differ; use the same one in all arms");
+        return !isOfClients || isSameData ? null : new(
+            "different test data", "their clients have different test samples; use the same data, partition and client_test_fraction");
+    }
+
+    // Runs of earlier versions have only one hash for training and test samples together, so their keys decide.
+    private static bool HaveSameTestSet(StudyRun run, StudyRun baseline) =>
+        run.Manifest.Hashes.Test is { } one && baseline.Manifest.Hashes.Test is { } other
+            ? one == other || OnlyNormalisationDiffers(run, baseline)
+            : run.Manifest.Hashes.Data == baseline.Manifest.Hashes.Data || !HaveOtherTestKeys(run, baseline);
+
+    private static bool HaveOtherTestKeys(StudyRun run, StudyRun baseline) => Configuration.Differing([run.Keys, baseline.Keys]).Any(key =>
+        key == "evaluation.split" || (Configuration.IsIn(key, "data") && !_trainingDataKeys.Any(part => Configuration.IsIn(key, part))));
+}

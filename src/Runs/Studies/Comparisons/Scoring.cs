@@ -1,0 +1,56 @@
+namespace Starling.Runs.Studies.Comparisons;
+
+/// <summary>The result of a run.</summary>
+/// <param name="Run">The run.</param>
+/// <param name="Value">The result, in the unit of the measure.</param>
+/// <param name="Position">Where in training it was measured, in the unit of the budget.</param>
+internal readonly record struct RunScore(StudyRun Run, double Value, double Position)
+{
+    /// <summary>The rounds whose evaluations it depends on, in ascending order.</summary>
+    public int[] Rounds { get; init; } = [];
+}
+
+/// <summary>
+/// Turns the evaluations of a run into one result, using only the rounds that the runs it is compared with also evaluated.
+/// </summary>
+/// <param name="Measure">What is evaluated.</param>
+/// <param name="Kind">Which evaluations make the result.</param>
+/// <param name="Budget">What is spent.</param>
+/// <param name="Limit">How much may be spent.</param>
+internal sealed record Scoring(Measure Measure, RunResultKind Kind, Budget Budget, double Limit)
+{
+    // Rounding can put the sum of the rounds' costs just above the limit.
+    private const double Tolerance = 1e-9;
+
+    /// <summary>The result of a run, or null if it has no evaluation in the scored part.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="others">The runs that it is compared with. If they have no evaluated round in common, it uses all of its own.</param>
+    public RunScore? Score(StudyRun run, params IEnumerable<StudyRun> others)
+    {
+        Evaluation[] own = [.. Scored(run)];
+        StudyRun[] sparser = [.. others.Where(other => !run.HasScheduleOf(other) && Scored(other).Any())];
+        Evaluation[] common = [.. own.Where(point => !sparser.Any(other => other.Skips(point, Measure, Budget)))];
+        var points = common.Length > 0 ? common : own;
+        if (points.Length == 0)
+            return null;
+
+        points = Kind == RunResultKind.Last ? points[^1..] : points;
+        RunScore score = Kind switch
+        {
+            RunResultKind.Quarter => new(run, points.Average(point => point.Value), points.Average(point => point.Spent)),
+            _ => new(run, Measure.Best(points.Select(point => point.Value)), points[^1].Spent),
+        };
+        return score with { Rounds = Array.ConvertAll(points, point => point.Round) };
+    }
+
+    /// <summary>Returns the mean of the last quarter minus that of the third, or null if one of them has no evaluation.</summary>
+    public double? MeasureLateGain(StudyRun run)
+    {
+        var quarters = run.Curve(Measure, Budget)
+            .ToLookup(point => Math.Ceiling(4 * point.Spent / (Limit * (1 + Tolerance))), point => (double?)point.Value);
+        return quarters[4].Average() - quarters[3].Average();
+    }
+
+    private IEnumerable<Evaluation> Scored(StudyRun run) => run.Curve(Measure, Budget).Where(point => point.Spent <= Limit * (1 + Tolerance)
+        && (Kind != RunResultKind.Quarter || point.Spent > (1 - StudyRun.Late) * Limit * (1 + Tolerance)));
+}

@@ -1,0 +1,69 @@
+namespace Starling.Runs.Studies.Comparisons;
+
+/// <summary>
+/// Formats results: accuracies in per cent with one decimal, and losses with as many decimals as their deviations justify.
+/// </summary>
+internal sealed class StudyNumbers
+{
+    private const int MostDecimals = 6;
+
+    // From this size on, a number has an exponent.
+    private const double Large = 1e7;
+
+    // An arm whose loss is this many times the best one does not decide how many decimals the others have.
+    private const double Outlier = 10;
+
+    private readonly double _unit;
+    private readonly int _decimals;
+
+    /// <summary>Chooses decimals that suit all arms.</summary>
+    /// <param name="comparison">The arms.</param>
+    /// <param name="rows">All rows of the table, if it has more than those of the comparison.</param>
+    public StudyNumbers(ArmComparison comparison, IReadOnlyList<ArmRow>? rows = null)
+    {
+        (_unit, _decimals) = comparison.Measure.IsShare ? (100, 1) : (1, DecimalsOf(rows ?? comparison.Rows));
+        Target = comparison.Target is not { } target ? "target"
+            : comparison.Measure.IsShare ? NumberFormat.Level(target)
+            : NumberFormat.Number(target, 12);
+    }
+
+    /// <summary>The result to which rounds are counted.</summary>
+    public string Target { get; }
+
+    /// <summary>A result. A loss that is very large, or that would read as 0, has an exponent.</summary>
+    public string Text(double value) =>
+        Format(_unit * value, _decimals, isTiny: _unit == 1 && Math.Round(value, _decimals) == 0).Replace('-', '−');
+
+    /// <summary>The mean of some results, and their standard deviation if there are several.</summary>
+    public string Summary(double[] results) =>
+        Text(results.Average()) + (results.Length == 1 ? "" : $" ± {Text(PairedDifference.DeviationOf(results))}");
+
+    /// <summary>A difference, with its interval if it has one and that is wanted.</summary>
+    public string Signed(PairedDifference difference, bool withInterval) => withInterval && difference is { Low: { } low, High: { } high }
+        ? $"{Signed(difference.Mean)} ({Signed(low)} to {Signed(high)})"
+        : Signed(difference.Mean);
+
+    /// <summary>A difference with its sign. One that is not 0 is never shown as 0.</summary>
+    public string Signed(double value)
+    {
+        // Accuracies that cancel over the seeds leave a rounding error.
+        value = _unit > 1 && Math.Abs(value) < 1e-12 ? 0 : value;
+        var (size, decimals) = (Math.Abs(_unit * value), _decimals);
+        while (size != 0 && decimals < MostDecimals + 2 && Math.Round(size, decimals) == 0)
+            decimals++;
+        return (value < 0 ? "−" : value > 0 ? "+" : "") + Format(size, decimals, isTiny: Math.Round(size, decimals) == 0);
+    }
+
+    private static string Format(double value, int decimals, bool isTiny) =>
+        value != 0 && (isTiny || Math.Abs(value) >= Large) ? NumberFormat.Scientific(value) : NumberFormat.Fixed(value, decimals);
+
+    // Two digits of the largest deviation, or four of the value if nothing deviates.
+    private static int DecimalsOf(IReadOnlyList<ArmRow> rows)
+    {
+        var least = rows.Min(row => row.Mean is { } mean and not 0 ? Math.Abs(mean) : (double?)null) ?? 0;
+        ArmRow[] usual = [.. rows.Where(row => Math.Abs(row.Mean ?? 0) <= Outlier * least)];
+        var (deviation, value) = (usual.Max(row => row.Deviation), usual.Max(row => Math.Abs(row.Mean ?? 0)));
+        var (size, digits) = deviation > 0 ? (deviation, 2) : (value, 4);
+        return size > 0 ? Math.Clamp(digits - 1 - (int)Math.Floor(PortableMath.Log10(size)), 0, MostDecimals) : 1;
+    }
+}

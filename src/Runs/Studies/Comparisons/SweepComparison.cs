@@ -1,0 +1,171 @@
+namespace Starling.Runs.Studies.Comparisons;
+
+/// <summary>
+/// Compares arms in several settings. Within a setting, each arm is compared with the baseline arm. If there is only one arm, each setting
+/// is compared with the baseline setting instead. Holm's procedure covers all comparisons together.
+/// </summary>
+internal sealed class SweepComparison
+{
+    private readonly Dictionary<(string Name, Setting Setting), ArmResult> _results;
+    private readonly Setting? _baselineSetting;
+
+    /// <summary>Compares arms on the seeds that all of them have.</summary>
+    /// <param name="arms">Arms whose runs have ended, at most one for each name and setting. Their order is kept.</param>
+    /// <param name="options">How to compare them. With one arm, the baseline is named by the values of a setting.</param>
+    /// <exception cref="InputException">They have no seed or metric in common, or an option does not fit them.</exception>
+    public SweepComparison(IReadOnlyList<Arm> arms, ComparisonOptions options)
+    {
+        var seeds = arms.Select(arm => arm.Runs.Select(run => run.Seed).ToHashSet())
+            .Aggregate((some, others) => [.. some.Intersect(others)]);
+        if (seeds.Count == 0)
+            throw new InputException("These experiments have no seed in common, so they cannot be paired; run them with the same seeds.");
+        (Seeds, Excluded) = (seeds.Count, arms.DistinctBy(arm => arm.Runs).Sum(arm => arm.Runs.Count - seeds.Count));
+        Settings = [.. arms.Select(arm => arm.Setting).Distinct()];
+        string[] names = [.. arms.Select(arm => arm.Name).Distinct()];
+        Baselines = names.Length > 1 ? names : [.. Settings.Select(NameOf)];
+        Baseline = ExperimentLabels.ResolveLabel(options.Baseline ?? Baselines[0], Baselines);
+        if (!Baselines.Contains(Baseline))
+            throw new InputException($"--baseline: {Baseline} is not in this sweep; allowed: {string.Join("; ", Baselines)}.");
+        Names = [.. names.OrderBy(name => name != Baseline)];
+        _baselineSetting = names.Length > 1 ? null : Settings.First(setting => NameOf(setting) == Baseline);
+        Arm[] paired = [.. arms.Select(arm => arm with { Runs = [.. arm.Runs.Where(run => seeds.Contains(run.Seed))] })];
+        Measure = ArmComparison.MeasureOf([.. paired.SelectMany(arm => arm.Runs)], options);
+        options = options with { Baseline = null, Measure = Measure, IsDefaultMeasure = options.Measure is null };
+        Comparisons = WithinSettings(paired, options);
+        _results = Comparisons.SelectMany(comparison => comparison.Results).ToDictionary(result => (result.Arm.Name, result.Arm.Setting));
+        HasCommonStop = RoundsRatio.FindCommonStop(arms, Measure, options) is not null;
+        Results = Tested([.. Comparisons.SelectMany(comparison => comparison.Results).Select(Related)]);
+        _results = Results.ToDictionary(result => (result.Arm.Name, result.Arm.Setting));
+    }
+
+    /// <summary>The names of the arms, the baseline first.</summary>
+    public IReadOnlyList<string> Names { get; }
+
+    /// <summary>The settings.</summary>
+    public IReadOnlyList<Setting> Settings { get; }
+
+    /// <summary>The settings by the value of the second key. Each group is a block of the table and a row of the figure.</summary>
+    public IEnumerable<(string Title, Setting[] Settings)> Blocks => Settings.GroupBy(
+        setting => setting.Labels.Count > 1 ? $"{setting.Names[1]} {setting.Labels[1]}" : "", (title, same) => (title, same.ToArray()));
+
+    /// <summary>The arm that the others are compared with. With one arm, the values of the setting that has this role.</summary>
+    public string Baseline { get; }
+
+    /// <summary>The baseline as tables show it, such as "fedavg" or "alpha 0.1".</summary>
+    public string BaselineTitle => Escapes.OneLine(_baselineSetting?.ToString() ?? Baseline);
+
+    /// <summary>Everything that can be the baseline.</summary>
+    public IReadOnlyList<string> Baselines { get; }
+
+    /// <summary>The number of seeds that all arms have.</summary>
+    public int Seeds { get; }
+
+    /// <summary>The number of runs with other seeds, which are not used.</summary>
+    public int Excluded { get; }
+
+    /// <summary>The metric that is compared.</summary>
+    public Measure Measure { get; }
+
+    /// <summary>The comparison that scores the runs of each setting. Its own tests are not adjusted for the other settings.</summary>
+    public IReadOnlyList<ArmComparison> Comparisons { get; }
+
+    /// <summary>The result of every arm, setting by setting.</summary>
+    public IReadOnlyList<ArmResult> Results { get; }
+
+    /// <summary>The number of comparisons that Holm's procedure covers.</summary>
+    public int Family => _results.Values.Count(result => BaselineOf(result) is not null);
+
+    /// <summary>The probability of any false claim in the whole sweep.</summary>
+    public double Level => Comparisons.Min(comparison => comparison.Level);
+
+    /// <summary>Names the results of <see cref="ArmComparison.OtherAccuracies"/>.</summary>
+    public string OtherAccuracyTitle => Measure == Measure.NodeAccuracy ? "averaged model" : Measure.NodeAccuracy.Title;
+
+    /// <summary>Whether the table and the figure show the simulated time, because it differs between arms or settings.</summary>
+    public bool ShowsTime => Comparisons[0].Options.Format > StudyFile.FormatWithoutSweepTimes
+        && Results.Select(result => result.Row.Seconds).OfType<double>().Distinct().Count() > 1;
+
+    /// <summary>Whether all arms stop at the same accuracy in all settings.</summary>
+    public bool HasCommonStop { get; }
+
+    /// <summary>The recorded value that the figure must be plotted against, such as <see cref="Setting.SpectralGap"/>, or null.</summary>
+    public string? Against { get; init; }
+
+    /// <summary>The result of an arm in a setting; null if it was not run there.</summary>
+    public ArmResult? ResultOf(string name, Setting setting) => _results.GetValueOrDefault((name, setting));
+
+    /// <summary>The result that another one is compared with; null for a baseline, and if the baseline was not run.</summary>
+    public ArmResult? BaselineOf(ArmResult result) =>
+        IsBaseline(result.Arm) ? null : ResultOf(Names[0], _baselineSetting ?? result.Arm.Setting);
+
+    /// <summary>A recorded value in each of some settings. It is null where no arm has it, or where the arms differ in it.</summary>
+    public double?[] Recorded(Setting[] settings, Func<Arm, double?> value) => Array.ConvertAll(settings, setting =>
+    {
+        var arms = Names.Where(name => !IsConstant(name)).Select(name => ResultOf(name, setting)?.Arm).OfType<Arm>();
+        return arms.Select(value).OfType<double>().Distinct().ToArray() is [var only] ? only : (double?)null;
+    });
+
+    /// <summary>Whether the first varied key does not apply to an arm, so that the figure shows it as a horizontal line.</summary>
+    public bool IsConstant(string name) =>
+        Results.First(result => result.Arm.Name == name).Arm.UnusedKeys.Contains(Settings[0].Values.Keys.First());
+
+    private static string NameOf(Setting setting) => string.Join(", ", setting.Labels);
+
+    private bool IsBaseline(Arm arm) => _baselineSetting is null ? arm.Name == Baseline : arm.Setting == _baselineSetting;
+
+    // The number of rounds may be a varied key, so it is equal only within a setting. Any other budget is the same in the whole sweep.
+    private ArmComparison[] WithinSettings(Arm[] arms, ComparisonOptions options)
+    {
+        Arm[][] settings = [.. arms.GroupBy(arm => arm.Setting, (_, same) => same.OrderBy(arm => arm.Name != Names[0]).ToArray())];
+        var own = Array.ConvertAll(settings, same => new ArmComparison(same, options));
+        var cheapest = own.Where(comparison => comparison.Spent(comparison.Cheapest, options.At) is not null).MinBy(one => one.Most);
+        return options.At == Budget.Rounds || cheapest is null
+            ? own
+            : Array.ConvertAll(settings, same => new ArmComparison(same, options, cheapest.Cheapest));
+    }
+
+    // Gives a row its relation to the baseline of the sweep, without a difference.
+    private ArmResult Related(ArmResult result)
+    {
+        var row = result.Row with { IsBaseline = IsBaseline(result.Arm), Difference = null, RoundsRatio = null };
+        return result with
+        {
+            Row = BaselineOf(result) is not { } baseline ? row with { IsSame = false, Obstacle = null }
+                : Names.Count > 1 ? row
+                : row with { IsSame = IsSame(result, baseline), Obstacle = ObstacleBetween(result, baseline) },
+        };
+    }
+
+    private ArmResult[] Tested(ArmResult[] results)
+    {
+        var pairs = (from result in results.Index()
+                     let baseline = BaselineOf(result.Item)?.Row.Results
+                     where baseline is not null && result.Item.Row is { Results: not null, Obstacle: null }
+                     select (result.Index, Differences: result.Item.Row.Results!.Zip(baseline, (a, b) => a - b).ToArray())).ToArray();
+        var tests = PairedDifference.HolmTest(Array.ConvertAll(pairs, pair => pair.Differences), Family, Level);
+        foreach (var ((i, _), difference) in pairs.Zip(tests))
+            results[i] = results[i] with { Row = results[i].Row with { Difference = difference } };
+        results = [.. results.Select(result => result with { Row = result.Row.AddUntestedDifference(BaselineOf(result)?.Row) })];
+        if (!HasCommonStop)
+            return results;
+        var rows = RoundsRatio.AddRatios([.. results.Select(result => (result.Row, BaselineOf(result)?.Row))], Level);
+        return [.. results.Zip(rows, (result, row) => result with { Row = row })];
+    }
+
+    private static bool IsSame(ArmResult result, ArmResult baseline) =>
+        result.Row.Results is { } results && results.SequenceEqual(baseline.Row.Results ?? [])
+        && result.Arm.Runs.Zip(baseline.Arm.Runs).All(runs => runs.First.Manifest.Hashes.Final == runs.Second.Manifest.Hashes.Final);
+
+    // Settings are scored separately, so no offset between their evaluations is tolerated.
+    private Obstacle? ObstacleBetween(ArmResult result, ArmResult baseline)
+    {
+        var (tuned, kind) = (result.Arm.Origin?.TunedKeys ?? [], result.Comparison.Options.Result);
+        var found = result.Arm.Runs.Zip(baseline.Arm.Runs, (run, other) => Comparability.Between(Measure, run, other, tuned)
+            ?? Comparability.FindUnusedModel(Measure, result.Comparison.Options, run, other)
+            ?? ArmObjectives.FindObstacle(Measure, result.Comparison.Options, run, other)
+            ?? (result.Comparison.ScoreOf(run, kind) is { } one && baseline.Comparison.ScoreOf(other, kind) is { } two
+                ? Comparability.Between(one, two, budget: 0)
+                : null)).FirstOrDefault(obstacle => obstacle is not null);
+        return SiteTraining.AddObstacle(found, result.Arm.Runs, baseline.Arm.Runs);
+    }
+}

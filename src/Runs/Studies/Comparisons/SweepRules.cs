@@ -1,0 +1,59 @@
+namespace Starling.Runs.Studies.Comparisons;
+
+/// <summary>What a sweep may vary, as far as that is known before any experiment is loaded.</summary>
+internal static class SweepRules
+{
+    private const int MaxKeys = 2, MaxRuns = 100_000;
+
+    /// <summary>The reasons why keys cannot be varied together.</summary>
+    public static IEnumerable<string> ErrorsOf(IReadOnlyList<string> keys)
+    {
+        if (keys.Count > MaxKeys)
+            yield return $"--vary: a sweep varies at most {MaxKeys} keys, not {keys.Count}; fix the others with --set.";
+        else if (keys is [var one, var other] && Overlap(one, other))
+            yield return $"--vary: {one} and {other} overlap; put all values into one --vary.";
+        foreach (var key in keys.Where(key => ReasonAgainst(key) is not null))
+            yield return $"--vary {key}: {ReasonAgainst(key)}.";
+    }
+
+    /// <summary>The reasons why a sweep cannot run.</summary>
+    /// <param name="varied">The varied keys.</param>
+    /// <param name="tuned">The tuned keys of each file.</param>
+    /// <param name="sets">The assignments of <c>--set</c>.</param>
+    /// <param name="seeds">The number of seeds.</param>
+    public static IEnumerable<string> ErrorsOf(
+        IReadOnlyList<SearchedKey> varied, IReadOnlyList<IReadOnlyList<SearchedKey>> tuned, IReadOnlyList<string> sets, int seeds)
+    {
+        var runs = SearchedKey.CountOf(varied) * tuned.Select(SearchedKey.CountOf).Sum(trials => seeds + (trials > 1 ? trials : 0));
+        return
+        [
+            .. ErrorsOf([.. varied.Select(key => key.Key)]),
+            .. from key in varied
+               from same in key.Values.GroupBy(value => value)
+               where same.Count() > 1
+               select $"--vary {key.Key}: {same.Key} is listed more than once; remove the duplicate.",
+            .. from key in varied
+               from other in tuned.SelectMany(keys => keys).Select(one => one.Key).Distinct()
+               where Overlap(key.Key, other)
+               select $"--vary {key.Key}: {other} is also tuned, but a key is either varied or tuned; remove one of the two.",
+            .. from key in varied
+               from set in sets
+               where Configuration.IsIn(set.Split('=')[0].Trim(), key.Key)
+               select $"--vary {key.Key}: its values would replace --set {set}; remove that option.",
+            .. runs <= MaxRuns ? (string[])[] :
+                [$"--vary: this sweep needs {NumberFormat.Count(runs)} runs, but the limit is {MaxRuns:N0}; use fewer values or seeds."],
+        ];
+    }
+
+    /// <summary>Why a key cannot be varied, with the remedy, or null if it can.</summary>
+    public static string? ReasonAgainst(string key) => key switch
+    {
+        "algorithm" or "algorithm.name" => "the algorithms are the arms of a sweep; give one experiment file for each",
+        "seed" => "every setting runs with the same seeds; use --seeds to choose their number",
+        _ when key is "name" or "output" || Configuration.IsIdle(key) => "this key does not affect the result; vary another key",
+        _ when Configuration.IsIn(key, SearchedKey.Section) => "a search cannot be varied; vary a key of the experiment",
+        _ => null,
+    };
+
+    private static bool Overlap(string one, string other) => Configuration.IsIn(one, other) || Configuration.IsIn(other, one);
+}

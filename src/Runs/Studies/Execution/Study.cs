@@ -1,0 +1,250 @@
+namespace Starling.Runs.Studies.Execution;
+
+/// <summary>Reports that a run of a study has ended.</summary>
+/// <param name="Run">The run.</param>
+/// <param name="Done">The number of runs that have ended.</param>
+/// <param name="IsTrial">Whether it is a tuning run.</param>
+/// <param name="IsReused">Whether it had ended before this invocation, or another process trained it.</param>
+internal sealed record StudyStep(PlannedRun Run, int Done, bool IsTrial, bool IsReused);
+
+/// <summary>
+/// Runs several experiments (arms) with the same seeds and compares them. The study directory holds the runs, study.json, the table in four
+/// formats and the figure in two. A sweep is a study whose arms are repeated in several settings.
+/// </summary>
+internal sealed class Study
+{
+    /// <summary>The subdirectory of the study that holds the tuning runs.</summary>
+    public const string TrialFolder = FirstRoundMarks.TrialFolder;
+
+    private readonly IReadOnlyList<PlannedArm> _arms;
+
+    // One arm for each set of runs. An arm to which a varied key does not apply shares its runs between settings.
+    private readonly PlannedArm[] _executed;
+    private readonly StudyFile _file;
+    private readonly PlannedRun[] _trials;
+    private readonly IRemoteRuns? _elsewhere;
+    private readonly Measure? _measure;
+    private StudyRunner _runner;
+    private StudySurvey? _survey;
+    private int _done;
+    private (long Done, long Run) _before;
+
+    /// <summary>Plans a new study, or the remaining runs of one that was interrupted or gains seeds or arms. Writes nothing.</summary>
+    /// <param name="folder">Full path of the study directory.</param>
+    /// <param name="arms">Its arms, the baseline first. A sweep lists them setting by setting.</param>
+    /// <param name="seeds">The number of consecutive seeds, starting at the seed of the first arm.</param>
+    /// <param name="elsewhere">Executes a run on a server; null runs everything in this process.</param>
+    /// <param name="measure">The metric for tuning and comparison; null selects the default.</param>
+    /// <exception cref="InputException">Two arms are the same, one lacks the metric, or the directory holds another study.</exception>
+    public Study(string folder, IReadOnlyList<PlannedArm> arms, int seeds, IRemoteRuns? elsewhere = null, Measure? measure = null)
+    {
+        (Folder, _arms, _elsewhere, _measure) = (folder, arms, elsewhere, measure);
+        _executed = [.. arms.DistinctBy(arm => (arm.Name, arm.OwnSetting))];
+        var former = StudyFile.Read(folder);
+        _file = Plan(seeds, former);
+        string[] faults = [.. StudyRules.ErrorsOf(arms, measure), .. StudyRules.ErrorsOf(_file, arms, former, folder)];
+        if (faults.Length > 0)
+            throw new InputException([.. faults.Distinct()]);
+        Warnings = [.. arms.GroupBy(arm => arm.Setting).SelectMany(same => StudyRules.WarningsOf([.. same])).Distinct()];
+        _trials =
+        [
+            .. from arm in _executed
+               where arm.Distinct.Count > 1
+               from one in arm.Distinct
+               select new PlannedRun(arm.Name, Search.Trial(one.Experiment, _file.Seeds[0])) { Setting = arm.OwnSetting },
+        ];
+        _runner = RunnerOf([.. _executed.Select(arm => arm.Experiment)]);
+        Rounds = _trials.Sum(run => (long)run.Experiment.Rounds) + _runner.Rounds;
+    }
+
+    /// <summary>Full path of the study directory.</summary>
+    public string Folder { get; }
+
+    /// <summary>What will limit the conclusions, as far as it is known before the first run; one sentence each.</summary>
+    public IReadOnlyList<string> Warnings { get; }
+
+    /// <summary>What is wrong with the table, such as an earlier format. It is set when the study has ended.</summary>
+    public IReadOnlyList<string> TableWarnings { get; private set; } = [];
+
+    /// <summary>Receives warnings about runs in progress, from one thread at a time.</summary>
+    public Action<string>? Warn { get; init; }
+
+    /// <inheritdoc cref="RunQueue.Waiting"/>
+    public Action<int>? Waiting { get; init; }
+
+    /// <inheritdoc cref="StudyRunner.RoundFinished"/>
+    public Action<PlannedRun, RoundRecord>? RoundFinished { get; set; }
+
+    /// <inheritdoc cref="StudyRunner.KeepsCheckpoints"/>
+    public bool KeepsCheckpoints { get; init; }
+
+    /// <summary>The number of runs, including tuning runs.</summary>
+    public int Runs => _trials.Length + (_executed.Length * _file.Seeds.Count);
+
+    /// <summary>The fraction of all rounds that are done, 0 to 1.</summary>
+    public double Progress => Math.Min(1, (double)(_before.Done + _runner.RoundsDone) / Rounds);
+
+    /// <summary>The fraction of all rounds computed by this invocation, 0 to 1. Reused rounds are not counted.</summary>
+    public double Worked => (double)(_before.Run + _runner.RoundsRun) / Rounds;
+
+    /// <summary>The number of runs that have ended or were reused so far.</summary>
+    public int FinishedRuns => _done;
+
+    /// <summary>Whether the runs in progress are tuning runs.</summary>
+    public bool IsTuning => _done < _trials.Length;
+
+    private long Rounds { get; }
+
+    private ProgramSource? Program => _arms[0].Experiment.Catalogue.Program;
+
+    /// <inheritdoc cref="StudyRunner.ListRunning"/>
+    public IReadOnlyList<(PlannedRun Run, int Round)> ListRunning() => _runner.ListRunning();
+
+    /// <summary>Extrapolates the time that this invocation has taken. Returns null before its first round and after its last.</summary>
+    public double? EstimateSecondsLeft(TimeSpan elapsed) =>
+        Worked > 0 && Progress < 1 ? elapsed.TotalSeconds * (1 - Progress) / Worked : null;
+
+    /// <summary>Describes the planned runs.</summary>
+    public override string ToString()
+    {
+        var trials = _trials.Length == 0 ? "" : $"{Count(_trials.Length, "tuning run")}, then ";
+        var settings = _file.Varied is null ? "" : $"{Count(_arms.DistinctBy(arm => arm.Setting).Count(), "setting")}, ";
+        return $"{trials}{Count(_arms.DistinctBy(arm => arm.Name).Count(), "arm")}, {settings}{Count(_file.Seeds.Count, "seed")}: "
+            + $"{Count(_executed.Length * _file.Seeds.Count, "run")}, {_runner.Places} at a time";
+    }
+
+    /// <summary>Finds out which runs the directory already has, and why others must be trained again. Writes nothing.</summary>
+    public StudyForecast Forecast(CancellationToken cancellation)
+    {
+        var trials = _trials.Length == 0 ? [] : CreateTrialRunner().Assess(cancellation);
+        var arms = _arms.Zip(_file.Arms, (arm, stored) => (Arm: arm, stored.Search)).DistinctBy(one => (one.Arm.Name, one.Arm.OwnSetting));
+        _survey = new(arms, trials, _measure, chosen => RunnerOf(chosen).Assess(cancellation));
+        return _survey.Forecast;
+    }
+
+    /// <summary>Checks the stored runs that <see cref="Forecast"/> has found, if a local study is about to add to them.</summary>
+    public StoredRunFindings CheckStoredRuns(TimeProvider time, CancellationToken cancellation) =>
+        _survey!.CheckStoredRuns(Folder, _elsewhere is null ? Program : null, time, cancellation);
+
+    /// <summary>Executes the missing runs, then writes the table and the figure.</summary>
+    /// <param name="ended">Called after each run, by one thread at a time.</param>
+    /// <param name="cancellation">Stops all runs. Running the same study again resumes them.</param>
+    /// <returns>The table.</returns>
+    public async Task<IStudyTable> RunAsync(Action<StudyStep> ended, CancellationToken cancellation)
+    {
+        var directory = new StudyDirectory(Folder);
+        await directory.WritePlanAsync(PlanAgain, cancellation);
+        if (!directory.HasLocks)
+            Warn?.Invoke($"{Folder}: this file system does not lock files; run only one process on this study at a time.");
+        var found = await ChooseAsync(ended, cancellation);
+        _runner = RunnerOf([.. found.Select(arm => arm.Best.Experiment)]);
+        var folders = await _runner.RunAsync((run, isReused) => ended(new(run, ++_done, IsTrial: false, isReused)), cancellation);
+        TuningResult?[] tunings = [.. found.Select(arm => arm.Tuning)];
+        var (file, table) = await directory.WriteResultsAsync(stored => AddRuns(PlanAgain(stored), tunings, folders), cancellation);
+        TableWarnings =
+        [
+            .. EarlierStudyNotes.Collect(file, Folder, table.Results),
+            .. InputWarnings.Collect(Folder, [.. table.Results.Select(result => result.Arm)], Program?.Opened),
+            .. _elsewhere?.ListWarnings() ?? [],
+        ];
+        return table;
+    }
+
+    private StudyFile AddRuns(StudyFile file, TuningResult?[] tunings, IReadOnlyList<string> folders)
+    {
+        var indices = _executed.Index().ToDictionary(arm => (arm.Item.Name, arm.Item.OwnSetting), arm => arm.Index);
+        var bySeed = folders.Chunk(_executed.Length).ToArray();
+        return file with
+        {
+            Format = Math.Max(file.Format, StudyFile.LastUncorrectedFormat),
+            Arms =
+            [
+                .. file.Arms.Zip(_arms.Select(arm => indices[(arm.Name, arm.OwnSetting)]), (arm, i) => arm with
+                {
+                    Search = tunings[i],
+                    Runs = [.. file.Seeds.Select((seed, j) => StudiedRun.FromDirectory(seed, bySeed[j][i], Folder))],
+                }),
+            ],
+        };
+    }
+
+    private StudyFile PlanAgain(StudyFile? stored)
+    {
+        var file = Plan(_file.Seeds.Count, stored);
+        string[] faults = [.. StudyRules.ErrorsOf(file, _arms, stored, Folder).Distinct()];
+        return faults.Length == 0 ? file : throw new InputException(faults);
+    }
+
+    // Until the study ends, its arms keep the runs that they had.
+    private StudyFile Plan(int seeds, StudyFile? former)
+    {
+        var before = (former?.Arms ?? []).ToLookup(arm => (arm.Name, former!.SettingOf(arm)));
+        var isSweep = _arms[0].Setting != Setting.None;
+        return new()
+        {
+            Format = former?.Format ?? StudyFile.NewestFormat,
+            TranslatesAllModules = former?.TranslatesAllModules ?? _arms[0].Experiment.Catalogue.Program?.Workers is not null,
+            TranslatesModules = former?.TranslatesModules ?? _arms[0].Experiment.Catalogue.Program?.Workers is not null,
+            Baseline = _arms[0].Name,
+            Measure = _measure?.Name,
+            Varied = isSweep ? [.. _arms[0].Setting.Values.Keys] : null,
+            Seeds = [.. Enumerable.Range(0, seeds).Select(i => _arms[0].Experiment.Seed + (ulong)i)],
+            Looks = former?.Looks ?? [],
+            Arms =
+            [
+                .. _arms.Select(arm => new StudyArm(arm.Name, arm.File, before[(arm.Name, arm.Setting)].FirstOrDefault()?.Runs ?? [])
+                {
+                    Setting = isSweep ? arm.Setting.Values : null,
+                    UnusedKeys = arm.UnusedKeys.Count > 0 ? arm.UnusedKeys : null,
+                    Experiment = StudyRules.HashOf(arm),
+                    Rounds = arm.Experiment.Rounds,
+                    Search = before[(arm.Name, arm.Setting)].FirstOrDefault()?.Search,
+                }),
+            ],
+        };
+    }
+
+    // Seed by seed, so that an early look compares all arms.
+    private StudyRunner RunnerOf(IReadOnlyList<Experiment> experiments) => new(
+        Folder,
+        [
+            .. from seed in _file.Seeds
+               from arm in _executed.Zip(experiments)
+               select new PlannedRun(arm.First.Name, arm.Second with { Seed = seed }) { Setting = arm.First.OwnSetting },
+        ],
+        _elsewhere)
+    {
+        Warn = Warn,
+        Waiting = Waiting,
+        KeepsCheckpoints = KeepsCheckpoints,
+        RoundFinished = RoundFinished,
+        Kept = _survey?.ListKeptRuns(experiments),
+    };
+
+    private StudyRunner CreateTrialRunner() => new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere)
+    {
+        Waiting = Waiting,
+        KeepsCheckpoints = KeepsCheckpoints,
+        RoundFinished = RoundFinished,
+        Kept = _survey?.KeptTrials,
+    };
+
+    private async Task<IReadOnlyList<(Candidate Best, TuningResult? Tuning)>> ChooseAsync(
+        Action<StudyStep> ended, CancellationToken cancellation)
+    {
+        if (_trials.Length == 0)
+            return [.. _executed.Select(arm => (arm.Candidates[0], (TuningResult?)null))];
+        _runner = CreateTrialRunner();
+        var folders = await _runner.RunAsync((run, isReused) => ended(new(run, ++_done, IsTrial: true, isReused)), cancellation);
+        _before = (_runner.Rounds, _runner.RoundsRun);
+        var runs = new Queue<StudyRun>(folders.Select(StudyRun.Read));
+        return
+        [
+            .. _executed.Select(arm => arm.Distinct.Count == 1
+                ? (arm.Candidates[0], (TuningResult?)null)
+                : Search.Choose(arm, [.. arm.Distinct.Select(_ => runs.Dequeue())], _measure)),
+        ];
+    }
+
+    private static string Count(int number, string what) => $"{number} {what}{(number == 1 ? "" : "s")}";
+}

@@ -1,0 +1,122 @@
+namespace Starling.Runs.Studies.Execution;
+
+/// <summary>What must hold between the arms of a study.</summary>
+internal static class StudyRules
+{
+    /// <summary>The reasons why arms cannot be studied: some are the same experiment, or do not record the selected metric.</summary>
+    public static IEnumerable<string> ErrorsOf(IReadOnlyList<PlannedArm> arms, Measure? measure) =>
+    [
+        .. from setting in arms.Where(arm => arm.Candidates.Count == 1).GroupBy(arm => arm.Setting)
+           from same in Duplicates(setting)
+           select $"{string.Join(", ", same.Select(arm => arm.File))}: these files describe the same experiment"
+               + $"{(setting.Key == Setting.None ? "" : " once the varied keys are set")}; remove {AllButOne(same)}.",
+        .. from same in arms.Where(arm => arm.Setting != Setting.None && arm.Candidates.Count > 1).GroupBy(arm => (arm.Name, arm.Setting))
+           where same.Count() > 1
+           select $"{same.First().File}: this file is listed more than once; remove {AllButOne([.. same])}.",
+        .. from file in arms.GroupBy(arm => arm.Name)
+           from same in Duplicates(file.DistinctBy(arm => arm.OwnSetting))
+           select $"--vary: {string.Join(" and ", same.Select(arm => arm.Setting))} give the same experiment; remove {AllButOne(same)}.",
+
+        // External clients name their metrics only when they report them.
+        .. arms.Where(arm => arm.Experiment.Data.ExternalClients == 0)
+            .Select(arm => measure?.ErrorFor(arm.File, [.. Measure.ColumnsOf(Simulator.Load(arm.Experiment))])).OfType<string>(),
+    ];
+
+    /// <summary>What will limit the conclusions of a study that can run.</summary>
+    public static IEnumerable<string> WarningsOf(IReadOnlyList<PlannedArm> arms) =>
+    [
+        .. arms.Where(arm => arm.Candidates.Count > 1).SelectMany(Search.WarningsOf),
+        .. from arm in arms
+           where arm.Distinct.Count < arm.Candidates.Count
+           select $"{arm.File}: several of the {arm.Candidates.Count} tuning candidates are the same experiment, so the choice is among "
+               + $"{arm.Distinct.Count}.",
+        .. arms.Count > 1 ? OtherTests(arms) : [],
+    ];
+
+    /// <summary>The reasons why a study cannot continue the one in its directory, if there are any.</summary>
+    /// <param name="study">The planned study.</param>
+    /// <param name="arms">Its arms.</param>
+    /// <param name="former">The study in the directory, or null.</param>
+    /// <param name="folder">The directory.</param>
+    public static IEnumerable<string> ErrorsOf(StudyFile study, IReadOnlyList<PlannedArm> arms, StudyFile? former, string folder)
+    {
+        if (former is null)
+            return [];
+        var remedy = $"choose another directory with --out, or delete {Path.Combine(folder, StudyFile.Name)} to start over (runs are kept)";
+        if (!(study.Varied ?? []).Order().SequenceEqual((former.Varied ?? []).Order()))
+        {
+            var varied = former.Varied is null ? "is not a sweep" : $"varies {string.Join(" and ", former.Varied)}";
+            return [$"{folder}: this study {varied}, and the varied keys cannot change; {remedy}."];
+        }
+
+        var changed = from arm in arms.Zip(study.Arms, (planned, listed) => (Planned: planned, Hash: listed.Experiment))
+                      join before in former.Arms on (arm.Planned.Name, arm.Planned.Setting) equals (before.Name, former.SettingOf(before))
+                      where before.Experiment is { } hash && hash != arm.Hash
+                      let conflict = ArmChanges.DescribeConflict(arm.Planned, before, folder)
+                      where conflict is not null
+                      select $"{arm.Planned.File}: the study already has an arm of this name with {conflict}; {remedy}.";
+        var plan = ChangedPlan(study, former).Select(change => $"{folder}: {change}, or {remedy}.");
+        return [.. plan, .. changed, .. former.ChangesIn(folder)];
+    }
+
+    /// <summary>SHA-256 of all that an arm may run, but for the seed, lower-case hexadecimal.</summary>
+    public static string HashOf(PlannedArm arm) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
+        string.Join('\n', arm.Candidates.Select(one => TextOf(one.Experiment))))));
+
+    // Dropping a part of a study after seeing its table would invalidate the tests. An arm lists runs once it has been in a table.
+    private static IEnumerable<string> ChangedPlan(StudyFile study, StudyFile former)
+    {
+        if (former.Baseline != study.Baseline)
+            yield return $"the baseline of this study is {former.Baseline}, not {study.Baseline}; list {former.Baseline} first";
+        if (former.Measure != study.Measure)
+        {
+            yield return $"this study measures {former.Measure ?? "the default metric"}; to see another metric, use "
+                + "`starling compare` with --measure";
+        }
+
+        StudyArm[] reported = [.. former.Arms.Where(arm => arm.Runs.Count > 0)];
+        if (reported.Select(arm => arm.Name).Except(study.Arms.Select(arm => arm.Name)).ToArray() is [_, ..] missing)
+            yield return $"this study also has {string.Join(", ", missing)}, and arms cannot be removed; list all arms";
+        if (former.Varied is null || reported.Length == 0)
+            yield break;
+
+        // A value may be spelt differently, such as 1e-1 for 0.1.
+        var settings = study.Arms.Select(study.SettingOf).ToHashSet();
+        var hashes = study.Arms.Select(arm => arm.Experiment).ToHashSet();
+        var removed = reported.GroupBy(former.SettingOf)
+            .Where(same => !settings.Contains(same.Key) && !same.Any(arm => arm.UnusedKeys is null && hashes.Contains(arm.Experiment)))
+            .Select(same => same.Key);
+        if (string.Join("; ", removed) is { Length: > 0 } values)
+            yield return $"this sweep also has {values}, and values cannot be removed; list all values";
+        else if (study.Arms.All(arm => arm.Name == former.Baseline) && former.Arms[0].Experiment != study.Arms[0].Experiment
+            && former.SettingOf(former.Arms[0]) is var first && first != study.SettingOf(study.Arms[0]))
+            yield return $"the baseline of this sweep is {first}; list it first";
+        var seeds = reported.Max(arm => arm.Runs.Count);
+        if (study.Seeds.Count < seeds)
+            yield return $"this sweep has {seeds} seeds, and seeds cannot be removed; use --seeds {seeds}";
+    }
+
+    // The groups of arms that differ only in their names, or in keys that do not affect the result.
+    private static IEnumerable<PlannedArm[]> Duplicates(IEnumerable<PlannedArm> arms) =>
+        from alike in arms.GroupBy(arm => TextOf(arm.Experiment))
+        where alike.Count() > 1
+        from same in alike.GroupBy(arm => string.Concat(new ResolvedFile(arm.Experiment).Inputs.Select(input => input.Hash())))
+        where same.Count() > 1
+        select same.ToArray();
+
+    private static string AllButOne(PlannedArm[] same) => same.Length == 2 ? "one" : "all but one";
+
+    private static string TextOf(Experiment experiment) =>
+        new ResolvedFile(experiment with { Name = "arm", Seed = 1, Parallelism = 1, MaxMemory = null }).Text;
+
+    private static IEnumerable<string> OtherTests(IReadOnlyList<PlannedArm> arms)
+    {
+        var seed = arms[0].Experiment.Seed;
+        var tests = arms.Select(arm => arm.Experiment)
+            .Select(experiment => experiment with { Seed = seed, Data = experiment.Data with { Normalise = null, Sha256 = null } })
+            .Select(experiment => ExperimentSetup.LoadData(experiment).Test?.Sha256).ToArray();
+        return arms.Zip(tests).Where(arm => arm.Second != tests[0])
+            .Select(arm => $"{arm.First.File}: data: the test set differs from that of {arms[0].File}, so they will not be compared; "
+                + "use the same one in both.");
+    }
+}

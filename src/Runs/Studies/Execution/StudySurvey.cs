@@ -1,0 +1,68 @@
+namespace Starling.Runs.Studies.Execution;
+
+/// <summary>Compares the runs that a study needs with those in its directory, before anything is trained.</summary>
+internal sealed class StudySurvey
+{
+    private readonly List<Experiment> _choices = [];
+    private readonly RunNeed[] _trials;
+    private readonly RunNeed[] _reported;
+
+    /// <param name="arms">One arm for each set of runs, with the values that its last tuning chose.</param>
+    /// <param name="trials">What the tuning runs need, arm by arm.</param>
+    /// <param name="assess">Returns what the reported runs need for one experiment per arm, seed by seed.</param>
+    public StudySurvey(
+        IEnumerable<(PlannedArm Arm, TuningResult? Former)> arms, RunNeed[] trials, Measure? measure,
+        Func<IReadOnlyList<Experiment>, RunNeed[]> assess)
+    {
+        _trials = trials;
+        var remaining = new Queue<RunNeed>(trials);
+        var openTrials = new List<RunNeed[]>();
+        foreach (var (arm, former) in arms)
+        {
+            RunNeed[] own = arm.Distinct.Count > 1 ? [.. arm.Distinct.Select(_ => remaining.Dequeue())] : [];
+            openTrials.Add(Array.FindAll(own, trial => trial.Kept is null));
+            _choices.Add(PredictChoice(arm, own, former, measure).Experiment);
+        }
+
+        _reported = assess(_choices);
+        Forecast = new([.. trials, .. _reported.Select((need, i) => AllowForTuning(need, openTrials[i % _choices.Count]))]);
+    }
+
+    public StudyForecast Forecast { get; }
+
+    /// <summary>The directory of each tuning run that is kept, and null for the others.</summary>
+    public IReadOnlyList<string?> KeptTrials => [.. _trials.Select(need => need.Kept)];
+
+    /// <summary>The same for the reported runs, once tuning has chosen each arm's experiment.</summary>
+    public IReadOnlyList<string?> ListKeptRuns(IReadOnlyList<Experiment> chosen) =>
+        [.. _reported.Select((need, i) => ReferenceEquals(chosen[i % chosen.Count], _choices[i % chosen.Count]) ? need.Kept : null)];
+
+    /// <summary>Repeats round 1 of some stored runs if the study will train, and returns the findings on reused runs.</summary>
+    /// <param name="folder">The study's directory.</param>
+    /// <param name="program">The plug-in, or null if there is none or a server trains.</param>
+    public StoredRunFindings CheckStoredRuns(string folder, ProgramSource? program, TimeProvider time, CancellationToken cancellation)
+    {
+        RunNeed[] needs = [.. _trials, .. _reported];
+        string[] notes = [.. needs.Select(need => need.Note).OfType<string>().Distinct()];
+        if (program?.Workers is null || Array.TrueForAll(needs, need => need.Action == RunAction.Keep))
+            return new(notes, []);
+        var check = new FirstRoundCheck(program, time);
+        check.Run(folder, needs, cancellation);
+        var warnings = needs.Select(need => need.Stored).OfType<StoredRun>().GroupBy(run => run.Manifest.Name, run => run.Inputs)
+            .Select(arm => FirstRoundMarks.Describe(folder, arm.Key, [.. arm]));
+        return new([.. notes, .. check.Notes], [.. warnings.OfType<string>()]);
+    }
+
+    private static Candidate PredictChoice(PlannedArm arm, RunNeed[] trials, TuningResult? former, Measure? measure)
+    {
+        if (trials.Length > 0 && trials.All(trial => trial.Kept is not null))
+            return Search.Choose(arm, [.. trials.Select(trial => StudyRun.Read(trial.Kept!))], measure).Best;
+        return arm.Distinct.FirstOrDefault(one => former?.Chosen.SequenceEqual(one.Values) == true, arm.Candidates[0]);
+    }
+
+    private static RunNeed AllowForTuning(RunNeed need, RunNeed[] openTrials) =>
+        openTrials.Length > 0 && need.Action != RunAction.Train ? new(RunAction.AwaitTuning) : need;
+}
+
+/// <summary>What a study says about its stored runs before it trains, one sentence each.</summary>
+internal sealed record StoredRunFindings(IReadOnlyList<string> Notes, IReadOnlyList<string> Warnings);

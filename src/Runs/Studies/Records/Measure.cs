@@ -1,0 +1,192 @@
+namespace Starling.Runs.Studies.Records;
+
+/// <summary>The metric by which runs are compared: an evaluation column of metrics.csv.</summary>
+/// <param name="Column">Its name there.</param>
+/// <param name="Title">Its name in tables.</param>
+/// <param name="IsShare">Whether it is a fraction, such as an accuracy, and is shown in per cent.</param>
+internal sealed record Measure(string Column, string Title, bool IsShare)
+{
+    private const string Max = ":max", Min = ":min";
+
+    private static readonly HashSet<string> _otherColumns =
+        [.. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Where(column => !column.IsEvaluated).Select(column => column.Name)];
+
+    /// <summary>Whether higher values are better.</summary>
+    public bool IsMaximised { get; init; } = IsShare;
+
+    /// <summary>Whether its unit depends on the loss function.</summary>
+    public bool IsLoss => Column == "perplexity" || Column.Split('_').Contains("loss");
+
+    /// <summary>Whether it is evaluated on the clients' training samples.</summary>
+    public bool IsOnTrainingData => this == TrainLoss || Column.StartsWith("client_", StringComparison.Ordinal);
+
+    /// <summary>The text that <see cref="Parse"/> reads.</summary>
+    public string Name => BuiltIn.Contains(this) ? Column : Column + (IsMaximised ? Max : Min);
+
+    /// <summary>The accuracy of the personalised models, each on its client's test samples.</summary>
+    public static Measure PersonalAccuracy { get; } = new("personal_accuracy", "personal accuracy", IsShare: true);
+
+    public static Measure Accuracy { get; } = new("test_accuracy", "accuracy", IsShare: true);
+
+    public static Measure TestLoss { get; } = new("test_loss", "test loss", IsShare: false);
+
+    public static Measure TrainLoss { get; } = new("train_loss", "training loss", IsShare: false);
+
+    /// <summary>The mean accuracy of the nodes' own models in decentralised training.</summary>
+    public static Measure NodeAccuracy { get; } = new("mean_node_accuracy", "mean node accuracy", IsShare: true);
+
+    /// <summary>The measures that are used without <c>--measure</c>, in order of preference.</summary>
+    public static IReadOnlyList<Measure> All { get; } = [PersonalAccuracy, Accuracy, TestLoss, TrainLoss];
+
+    /// <summary>All measures whose direction is known.</summary>
+    public static IReadOnlyList<Measure> BuiltIn => field ??=
+    [
+        .. All.Concat(RoundRecord.Columns.Where(column => column.IsEvaluated).Concat(RequestedMetrics.BuiltIn)
+            .Select(column => Named(column.Name, column.Unit == Unit.Share))).DistinctBy(measure => measure.Column),
+    ];
+
+    /// <summary>Whether a column of metrics.csv holds evaluations, as opposed to costs and counts.</summary>
+    public static bool IsEvaluation(string column) => !_otherColumns.Contains(column);
+
+    /// <summary>Reads the value of <c>--measure</c>: a built-in column, or another one followed by <c>:max</c> or <c>:min</c>.</summary>
+    /// <exception cref="InputException">It is not an evaluation column, or its direction is missing or wrong.</exception>
+    public static Measure Parse(string text)
+    {
+        var isMaximised = text.EndsWith(Max, StringComparison.Ordinal) ? true : text.EndsWith(Min, StringComparison.Ordinal) ? false
+            : (bool?)null;
+        var column = isMaximised is null ? text : text[..^Max.Length];
+        if (BuiltIn.FirstOrDefault(measure => measure.Column == column) is { } known)
+        {
+            return isMaximised != !known.IsMaximised ? known : throw new InputException(
+                $"--measure {text}: {(known.IsMaximised ? "higher" : "lower")} values of {column} are better; use --measure {column}.");
+        }
+
+        // Guessing the direction of a metric such as a Dice score would make tuning select the worst candidate.
+        return isMaximised is { } direction && column != "" && IsEvaluation(column)
+            ? Named(column, isShare: false) with { IsMaximised = direction }
+            : throw new InputException($"--measure: '{column}' is not a built-in evaluation column; allowed: "
+                + $"{string.Join(", ", BuiltIn.Select(measure => measure.Column))}. For a metric of your own, add the direction that is "
+                + $"better, as in test_dice{Max} or test_error{Min}.");
+    }
+
+    /// <summary>The evaluation columns that a run will record.</summary>
+    public static IEnumerable<string> ColumnsOf(RunSetup setup)
+    {
+        var hasTest = setup.Data.Test is { Count: > 0 };
+        var hasLoss = setup.Experiment.Task is not { HasLoss: false };
+        var hasAccuracy = hasTest && setup.Experiment.HasAccuracy;
+        (string Column, bool IsRecorded)[] standard =
+        [
+            (Accuracy.Column, hasAccuracy), (TestLoss.Column, hasTest && hasLoss), (TrainLoss.Column, hasLoss),
+            (NodeAccuracy.Column, hasAccuracy && setup.IsGossip), ("consensus_distance", setup.IsGossip),
+        ];
+        return standard.Where(one => one.IsRecorded).Select(one => one.Column)
+            .Concat(ExtraColumns.For(setup).Where(column => column.IsEvaluated).Select(column => column.Name));
+    }
+
+    /// <summary>Returns the measures of <c>evaluation.metrics</c> among some columns, with balanced accuracy first.</summary>
+    public static IEnumerable<Measure> SelectRequested(IEnumerable<string> columns)
+    {
+        var known = Catalogue.BuiltIn.Metrics.SelectMany(metric => metric.Columns).Select(column => column.Name);
+        var builtIn = known.Prepend(RequestedMetrics.Balanced.Name).Intersect(columns).Select(Parse);
+
+        // The metrics of tasks and sites begin with test_. All other unknown columns are those of a plug-in.
+        var added = columns.Where(column => IsEvaluation(column) && !column.StartsWith("test_", StringComparison.Ordinal))
+            .Except(BuiltIn.Select(measure => measure.Column).Append(SiteColumns.CountColumn));
+        return [.. builtIn, .. added.Order(StringComparer.Ordinal).Select(column => Named(column, isShare: false))];
+    }
+
+    /// <summary>Formats a single value. AUC and R² are not usually given in per cent.</summary>
+    public string FormatValue(double value) => Column switch
+    {
+        "auc" or "r2" => NumberFormat.Fixed(value, 3),
+        _ when IsShare => NumberFormat.Percent(value),
+        _ => NumberFormat.Number(value),
+    };
+
+    /// <summary>The error for an experiment or run that has only other evaluation columns, or null if it has this one.</summary>
+    public string? ErrorFor(string name, IEnumerable<string> columns) => columns.Contains(Column) ? null
+        : $"--measure: {name} does not record {Column}; use one of {string.Join(", ", columns)}"
+            + (this == NodeAccuracy || Column == "consensus_distance" ? "." : ", or request the metric in the evaluation section.");
+
+    /// <summary>The first measure that all runs have, or null. A run that diverged before its first evaluation does not count.</summary>
+    public static Measure? FirstInCommon(IReadOnlyList<StudyRun> runs) =>
+        runs.Any(run => All.Any(run.Has)) || !runs.All(run => run.IsDiverged)
+            ? All.FirstOrDefault(measure => runs.Any(run => run.Has(measure)) && runs.All(run => run.IsDiverged || run.Has(measure)))
+            : TrainLoss;
+
+    /// <summary>Whether it judges runs on a source of data: language models are compared by their loss.</summary>
+    public bool Judges(string? source) => !IsShare || source != Training.Data.Sources.TextSource.Name;
+
+    /// <summary>Whether a value is as good as a target.</summary>
+    public bool Reaches(double value, double target) => IsMaximised ? value >= target : value <= target;
+
+    /// <summary>Why a target is invalid, or null if it is valid or absent.</summary>
+    public string? TargetError(double? target) => target is null || (target > 0 && target <= (IsShare ? 1 : double.MaxValue)) ? null
+        : $"{target} is not a valid {Title}; use a number > 0{(IsShare ? " and <= 1" : "")}.";
+
+    /// <summary>Returns mean ± half-width, limited to the values that the metric can take. A user's metric has no known limits.</summary>
+    public (double Low, double High) ClipInterval(double mean, double halfWidth)
+    {
+        var (min, max) = Column switch
+        {
+            "r2" => (double.NegativeInfinity, 1),
+            "perplexity" => (1, double.PositiveInfinity),
+            _ when IsShare => (0, 1),
+
+            // The loss of a task or of a game can be negative.
+            _ when mean >= 0 && BuiltIn.Contains(this) => (0, double.PositiveInfinity),
+            _ => (double.NegativeInfinity, double.PositiveInfinity),
+        };
+        return (Math.Max(min, mean - halfWidth), Math.Min(max, mean + halfWidth));
+    }
+
+    /// <summary>Limits an end of the interval of a difference to the possible differences.</summary>
+    public double ClipDifference(double end) => IsShare && Column != "r2" ? Math.Clamp(end, -1, 1) : end;
+
+    /// <summary>The best of some values.</summary>
+    public double Best(IEnumerable<double> values) => IsMaximised ? values.Max() : values.Min();
+
+    private static Measure Named(string column, bool isShare) => new(column, column.Replace('_', ' '), isShare);
+}
+
+/// <summary>What is spent on a run, so that arms can be compared with equal budgets.</summary>
+internal enum Budget
+{
+    /// <summary>Rounds, or aggregations.</summary>
+    Rounds,
+
+    /// <summary>Encoded bytes of all messages.</summary>
+    Bytes,
+
+    /// <summary>Gradients of single samples that clients compute.</summary>
+    Gradients,
+
+    /// <summary>Simulated seconds.</summary>
+    Seconds,
+}
+
+internal static class Budgets
+{
+    /// <summary>What the horizontal axis of a curve over a budget measures.</summary>
+    public static Quantity ToQuantity(this Budget budget) => budget switch
+    {
+        Budget.Bytes => new("all messages", Unit.Bytes),
+        Budget.Seconds => new("simulated time", Unit.Seconds),
+        Budget.Gradients => new("per-sample gradients", Unit.Count),
+        _ => Quantity.Rounds,
+    };
+}
+
+/// <summary>What stands for a whole run.</summary>
+internal enum RunResultKind
+{
+    /// <summary>The mean over the evaluations in the last quarter of the budget.</summary>
+    Quarter,
+
+    /// <summary>The last evaluation within the budget.</summary>
+    Last,
+
+    /// <summary>The best evaluation within the budget: it flatters what fluctuates.</summary>
+    Best,
+}

@@ -1,0 +1,250 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Starling.Runs.Studies.Records;
+
+/// <summary>study.json: what was fixed before the first run, and which runs there are.</summary>
+internal sealed record StudyFile
+{
+    /// <summary>Its name.</summary>
+    public const string Name = "study.json";
+
+    /// <summary>The probability of any false claim in a study's first table.</summary>
+    public const double FirstLevel = 0.05;
+
+    /// <summary>The same after seeds were added. It is low enough that all tables together stay near <see cref="FirstLevel"/>.</summary>
+    public const double LaterLevel = 0.01;
+
+    /// <summary>
+    /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
+    /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
+    /// </summary>
+    public const int NewestFormat = 6;
+
+    /// <summary>The last format that scores each seed in its own rounds if arms stop early, and that ignores their objectives.</summary>
+    public const int FormatWithoutObjectives = 5;
+
+    /// <summary>
+    /// The last format in which the tables of a sweep have no times and are not fitted to the page.
+    /// </summary>
+    public const int FormatWithoutSweepTimes = 4;
+
+    /// <summary>The last format whose runs use no correction. A study of an earlier format is completed in this one.</summary>
+    public const int LastUncorrectedFormat = 3;
+
+    private static readonly JsonSerializerOptions _options = new()
+    {
+        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+        WriteIndented = true,
+        NewLine = "\n",
+    };
+
+    /// <summary>Version of the file.</summary>
+    [JsonPropertyOrder(-1)]
+    public int Format { get; init; } = 1;
+
+    /// <summary>Name of the arm that the others are compared with.</summary>
+    public required string Baseline { get; init; }
+
+    /// <summary>What stands for a whole run in table and figure.</summary>
+    public string Result { get; init; } = "mean of the evaluations in the last quarter of the rounds";
+
+    /// <summary>The value of <c>--measure</c>; null selects the default metric.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Measure { get; init; }
+
+    /// <summary>The keys that a sweep varies; null if the study is not a sweep.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Varied { get; init; }
+
+    /// <summary>Whether modules of a Python plug-in may run natively. In studies that earlier versions started, they do not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TranslatesModules { get; init; }
+
+    /// <summary>Whether that includes modules with their own loss or a Python algorithm.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool TranslatesAllModules { get; init; }
+
+    /// <summary>The seeds of every arm.</summary>
+    public required IReadOnlyList<ulong> Seeds { get; init; }
+
+    /// <summary>With how many seeds a table was made, one after another.</summary>
+    public IReadOnlyList<int> Looks { get; init; } = [];
+
+    /// <summary>The arms, in the order of the command. A sweep lists them once for each setting.</summary>
+    public required IReadOnlyList<StudyArm> Arms { get; init; }
+
+    /// <summary>The probability of any false claim in the table.</summary>
+    [JsonIgnore]
+    public double Level => Looks.Any(look => look < Seeds.Count) ? LaterLevel : FirstLevel;
+
+    /// <summary>Whether its runs, including those that have not started, keep the rules from before the corrections.</summary>
+    [JsonIgnore]
+    public bool IsUncorrected => Format <= LastUncorrectedFormat;
+
+    /// <summary>Whether its stored tables can differ from those that this version makes of the same runs.</summary>
+    [JsonIgnore]
+    public bool HasEarlierTables => Format < NewestFormat;
+
+    /// <summary>Reads the study of a folder; null where there is none.</summary>
+    /// <exception cref="InputException">It cannot be read.</exception>
+    public static StudyFile? Read(string folder)
+    {
+        var path = Path.Combine(folder, Name);
+        if (!File.Exists(path))
+            return null;
+        var content = SharedFile.ReadAllBytes(path);
+        if (DocumentVersion.IsNewer(content, NewestFormat))
+            throw new InputException($"{path}: a newer version of Starling wrote this study; upgrade Starling to read it.");
+        string cause;
+        try
+        {
+            var study = JsonSerializer.Deserialize<StudyFile>(content, _options);
+            if (study is { Seeds.Count: > 0, Arms.Count: > 0 } && study.Arms.All(study.IsComplete))
+                return study;
+            cause = "it lists no seeds, or its arms are incomplete";
+        }
+        catch (JsonException e)
+        {
+            cause = $"line {e.LineNumber + 1} is not valid JSON, or a field is missing or has the wrong type";
+        }
+
+        throw new InputException(
+            $"{path}: not a valid study file: {cause}. Restore it from a copy, or delete it from the study directory and rerun the study.");
+    }
+
+    /// <summary>
+    /// What the study above a run directory, STUDY/NAME/ID, knows about the run; null if there is none, or it does not list it.
+    /// </summary>
+    public static ArmOrigin? OriginOf(string directory)
+    {
+        if (!Path.IsPathRooted(directory) || Path.GetDirectoryName(Path.GetDirectoryName(directory)) is not { } folder)
+            return null;
+        var name = Path.GetRelativePath(folder, directory).Replace('\\', '/');
+        try
+        {
+            var study = Read(folder);
+            return study?.Arms.FirstOrDefault(arm => arm.Runs.Any(run => run.Folder == name)) is { } arm ? study.OriginOf(arm) : null;
+        }
+        catch (InputException)
+        {
+            // The runs were asked for, not the study.
+            return null;
+        }
+    }
+
+    /// <summary>Writes the file, whole or not at all.</summary>
+    public void Write(string folder) => AtomicFile.Write(Path.Combine(folder, Name), ToJson());
+
+    public string ToJson() => JsonSerializer.Serialize(this, _options) + "\n";
+
+    /// <summary>The setting of one of its arms.</summary>
+    public Setting SettingOf(StudyArm arm) =>
+        Varied is null ? Setting.None : new(Varied.ToDictionary(key => key, key => arm.Setting![key]));
+
+    /// <summary>Says which rounds are no longer those of the study; a run that is gone is not among them.</summary>
+    /// <param name="folder">The folder of the study.</param>
+    public IEnumerable<string> ChangesIn(string folder) =>
+        from run in Arms.SelectMany(arm => arm.Runs).Distinct()
+        let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
+        where File.Exists(metrics) && StudiedRun.HashOf(metrics) != run.MetricsSha256
+        select $"{metrics}: this file was changed after the study; delete its run directory and rerun the study command.";
+
+    /// <summary>Reads the runs of every arm.</summary>
+    /// <exception cref="InputException">A run is missing, or its metrics.csv was changed; all faults.</exception>
+    public IReadOnlyList<Arm> ReadArms(string folder)
+    {
+        var faults = ChangesIn(folder).ToList();
+        faults.AddRange(
+            from run in Arms.SelectMany(arm => arm.Runs).Distinct()
+            let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
+            where !File.Exists(metrics)
+            select $"{metrics}: this run of the study is missing; rerun the study command to recreate it.");
+
+        var missing = Arms.Where(arm => arm.Runs.Count < Seeds.Count).Select(arm => arm.Name).Distinct().ToArray();
+        if (missing.Length > 0)
+            faults.Add($"{folder}: runs of {string.Join(", ", missing)} are missing; rerun the study command to complete them.");
+        return faults.Count > 0 ? throw new InputException(faults) :
+        [
+            .. Arms.Select(arm => Arm.FromRuns(arm.Name, [.. arm.Runs.Select(run => StudyRun.Read(Path.Combine(folder, run.Folder)))]) with
+            {
+                Origin = OriginOf(arm),
+                Setting = SettingOf(arm),
+                UnusedKeys = arm.UnusedKeys ?? [],
+            }),
+        ];
+    }
+
+    private ArmOrigin OriginOf(StudyArm arm) => new(Level, [.. arm.Search?.Chosen.Keys ?? []]) { Tuning = arm.Search };
+
+    private bool IsComplete(StudyArm? arm) => arm?.Runs.All(run => run is not null) == true && (Varied is null
+        || (Varied.Count is 1 or 2 && arm.Setting?.Where(value => value.Value is not null).Select(value => value.Key).Order()
+            .SequenceEqual(Varied.Order()) == true));
+}
+
+/// <summary>An arm in study.json.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="File">Name of its experiment file.</param>
+/// <param name="Runs">Its runs, by seed; while a study goes on, those that it had before.</param>
+internal sealed record StudyArm(string Name, string File, IReadOnlyList<StudiedRun> Runs)
+{
+    /// <summary>The values of the varied keys, as YAML; null if the study is not a sweep.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Setting { get; init; }
+
+    /// <summary>The varied keys that do not apply to it, or null. It lists the same runs for all their values.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? UnusedKeys { get; init; }
+
+    /// <summary>SHA-256 of all that the arm may run, but for the seed; null where an earlier version wrote the file.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Experiment { get; init; }
+
+    /// <summary>The number of rounds in <see cref="Experiment"/>; null where an earlier version wrote the file.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Rounds { get; init; }
+
+    /// <summary>What a search found; null: nothing was tried.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TuningResult? Search { get; init; }
+}
+
+/// <summary>A run in study.json.</summary>
+/// <param name="Seed">Its seed.</param>
+/// <param name="Folder">Its run directory, relative to the study.</param>
+/// <param name="MetricsSha256">What its metrics.csv hashes to.</param>
+internal sealed record StudiedRun(ulong Seed, string Folder, string MetricsSha256)
+{
+    /// <summary>A run that is over.</summary>
+    /// <param name="seed">Its seed.</param>
+    /// <param name="directory">Its run directory.</param>
+    /// <param name="study">The folder of the study.</param>
+    public static StudiedRun FromDirectory(ulong seed, string directory, string study) =>
+        new(seed, Path.GetRelativePath(study, directory).Replace('\\', '/'), HashOf(new RunFolder(directory).Metrics));
+
+    /// <summary>SHA-256 of a file, lower-case hexadecimal.</summary>
+    public static string HashOf(string path)
+    {
+        using var file = File.OpenRead(path);
+        return Convert.ToHexStringLower(SHA256.HashData(file));
+    }
+}
+
+/// <summary>The outcome of a trial.</summary>
+/// <param name="Values">The values by their keys.</param>
+/// <param name="Result">Its result on validation samples; null if it diverged.</param>
+internal sealed record TrialResult(IReadOnlyDictionary<string, string> Values, double? Result);
+
+/// <summary>What a search found for an arm.</summary>
+/// <param name="Chosen">The best values.</param>
+/// <param name="Tried">All trials, in order.</param>
+internal sealed record TuningResult(IReadOnlyDictionary<string, string> Chosen, IReadOnlyList<TrialResult> Tried)
+{
+    /// <summary>A key whose values could not be ranked because they change the unit of the loss, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Unranked { get; init; }
+}

@@ -1,0 +1,199 @@
+namespace Starling.Runs.Studies.Records;
+
+/// <summary>The value of a measure after a round.</summary>
+/// <param name="Round">The round, 1-based.</param>
+/// <param name="Spent">The budget that was spent until then.</param>
+/// <param name="Value">The value.</param>
+internal readonly record struct Evaluation(int Round, double Spent, double Value);
+
+/// <summary>A run as a study sees it: its keys as names and values, and its rounds as columns of numbers.</summary>
+internal sealed class StudyRun
+{
+    /// <summary>Share of the budget whose evaluations make the result of a run.</summary>
+    public const double Late = 0.25;
+
+    private static readonly string[] _columns =
+        ["round", .. RoundCost.Columns, "simulated_seconds", .. Measure.All.Select(measure => measure.Column)];
+
+    private readonly Dictionary<string, double?[]> _values;
+    private readonly Dictionary<Budget, double?[]> _spent;
+
+    private StudyRun(string folder, Manifest manifest, string experiment, Dictionary<string, double?[]> values)
+    {
+        (Folder, Manifest, ExperimentText, _values) = (folder, manifest, experiment, values);
+        IsScoredOnSiteModels = manifest.Sites is not null && SiteColumns.UsePersonalColumns(values);
+        Keys = Configuration.Of(experiment).DistinctBy(key => key.Name).ToDictionary();
+
+        var isDecentralised = Configuration.IsDecentralised(experiment);
+        var costs = RoundCost.Accumulate(ValuesOf).ToArray();
+        _spent = new()
+        {
+            [Budget.Rounds] = values["round"],
+            [Budget.Bytes] = [.. costs.Select(cost => cost.SumBytes(isDecentralised))],
+            [Budget.Gradients] = [.. costs.Select(cost => cost.Gradients?.Total)],
+            [Budget.Seconds] = values["simulated_seconds"],
+        };
+    }
+
+    /// <summary>Full path of the run directory.</summary>
+    public string Folder { get; }
+
+    /// <summary>What ran.</summary>
+    public Manifest Manifest { get; }
+
+    /// <summary>The text of the resolved experiment file.</summary>
+    public string ExperimentText { get; }
+
+    /// <summary>The keys of the resolved experiment file.</summary>
+    public IReadOnlyDictionary<string, string> Keys { get; }
+
+    /// <summary>Whether its test metrics are those of the sites' own models, because the global model has an untrained part.</summary>
+    public bool IsScoredOnSiteModels { get; }
+
+    /// <summary>The experiment's seed.</summary>
+    public ulong Seed => Manifest.Seed;
+
+    /// <summary>Rounds finished.</summary>
+    public int Rounds => _values["round"].Length;
+
+    /// <summary>Whether a loss or parameter became infinite.</summary>
+    public bool IsDiverged => Manifest.Status == "diverged";
+
+    /// <summary>Whether the training or test loss is finite but has exploded.</summary>
+    public bool HasExploded => Exploded("train_loss") || Exploded("test_loss");
+
+    /// <summary>Whether the run may end early, at a target accuracy.</summary>
+    public bool Stops => Configuration.ValueOf("evaluation.stop_at_accuracy", Keys) != Configuration.Unset;
+
+    /// <summary>Whether clients keep a part of the model to themselves. The manifests of earlier versions do not say.</summary>
+    public bool HasPersonalPart => Manifest.HasPersonalPart || Keys.ContainsKey("model.parts.personal")
+        || (Manifest.Hashes.Test is null && Keys.GetValueOrDefault("model.parts.shared", "\"*\"") != "\"*\""
+            && !Keys.ContainsKey("model.parts.adapters.rank") && !Keys.ContainsKey("model.parts.frozen"));
+
+    /// <summary>The entry of its algorithm, or null for a plug-in.</summary>
+    public AlgorithmEntry? BuiltInAlgorithm =>
+        AlgorithmCatalogue.All.FirstOrDefault(entry => entry.Name == Keys.GetValueOrDefault("algorithm.name"));
+
+    /// <summary>The model that clients use. For an algorithm of a plug-in, only the manifest can tell.</summary>
+    public UsedModel UsedModel
+    {
+        get
+        {
+            if (Manifest.HasPersonalModels)
+                return UsedModel.Personal;
+            return BuiltInAlgorithm?.FindUsedModel(ReadCount) ?? UsedModel.Global;
+
+            int ReadCount(string option) => (int)(Setting.NumberOf(Configuration.ValueOf($"algorithm.{option}", Keys)) ?? 1);
+        }
+    }
+
+    /// <summary>Whether the run ended at chance level.</summary>
+    public bool HasLearnedNothing =>
+        !HasPersonalPart && Manifest.Observations.Any(text => text.Contains(ChanceLevel.Finding, StringComparison.Ordinal));
+
+    /// <summary>What the run depended on.</summary>
+    public RunInputs Inputs => field ??= RunInputs.Read(new(Folder), Manifest, ExperimentText);
+
+    /// <summary>The evaluation columns that have a value.</summary>
+    public IEnumerable<string> Evaluated => _values.Keys.Where(column => Measure.IsEvaluation(column) && IsEvaluated(column));
+
+    /// <summary>Whether the run has come to its end, good or bad.</summary>
+    public bool HasEnded => IsDiverged || Manifest.Hashes.Final is not null;
+
+    /// <summary>Reads a run directory.</summary>
+    /// <exception cref="InputException">It holds no run, or a damaged one.</exception>
+    public static StudyRun Read(string directory)
+    {
+        var folder = new RunFolder(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));
+        var manifest = Manifest.Read(folder.Manifest);
+        if (RunFolder.Lacks(folder.Experiment))
+            throw RunFolder.Lacking(folder.Experiment);
+        if (RunFolder.Lacks(folder.Metrics))
+            throw RunFolder.Lacking(folder.Metrics);
+        var names = ColumnsAmong(MetricsCsv.ReadNames(folder.Metrics));
+        var values = names.Zip(MetricsCsv.ReadNumbers(folder.Metrics, names)).ToDictionary();
+        return new(folder.Path, manifest, File.ReadAllText(folder.Experiment), values);
+    }
+
+    /// <summary>Makes a run from rounds that are in memory.</summary>
+    /// <param name="id">Its directory, or its id on a server.</param>
+    /// <param name="experiment">The text of its resolved experiment file.</param>
+    public static StudyRun From(string id, Manifest manifest, string experiment, IReadOnlyList<RoundRecord> records)
+    {
+        var names = RoundRecord.Columns.Select(column => column.Name).Concat(records.SelectMany(record => record.Extra?.Keys ?? []));
+        return new(id, manifest, experiment, ColumnsAmong(names).ToDictionary(name => name, name => ReadColumn(records, name)));
+    }
+
+    /// <summary>The value of a column of metrics.csv in each round, or null where it was not measured.</summary>
+    public static double?[] ReadColumn(IReadOnlyList<RoundRecord> records, string name)
+    {
+        var (values, column) = (new double?[records.Count], RoundRecord.Columns.FirstOrDefault(known => known.Name == name));
+        for (var i = 0; i < values.Length; i++)
+        {
+            var value = column is null ? records[i].ExtraOf(name) : column.Of(records[i]);
+            values[i] = value is null ? null : Convert.ToDouble(value, CultureInfo.InvariantCulture);
+        }
+
+        return values;
+    }
+
+    /// <summary>A run that diverged on a server, which writes no manifest for it.</summary>
+    public static StudyRun Diverged(string id, string experiment, IReadOnlyList<RoundRecord> records)
+    {
+        var seed = Configuration.Of(experiment).Where(key => key.Name == "seed").Select(key => key.Value).FirstOrDefault("0");
+        var manifest = new Manifest
+        {
+            Name = id,
+            Seed = ulong.Parse(seed, CultureInfo.InvariantCulture),
+            Status = "diverged",
+            Version = "",
+            KernelSignature = new("", null),
+            Hashes = new("", "", "", "", Final: null),
+            Packages = new Dictionary<string, string>(),
+            Rounds = records.Count,
+            WallSeconds = 0,
+        };
+        return From(id, manifest, experiment, records);
+    }
+
+    /// <summary>Whether something was evaluated, and says how good this run is.</summary>
+    public bool Has(Measure measure) => measure.Judges(Keys.GetValueOrDefault("data.source")) && IsEvaluated(measure.Column);
+
+    /// <summary>Returns the run with the budgets of study formats 1 to 3, in which discarded uploads and gradients were free.</summary>
+    public StudyRun WithoutDiscardedWork() =>
+        new(Folder, Manifest, ExperimentText, _values.ExceptBy(RoundCost.DiscardedColumns, column => column.Key).ToDictionary());
+
+    /// <summary>What the whole run took; null where nobody knows.</summary>
+    public double? Total(Budget budget) => _spent[budget].LastOrDefault();
+
+    /// <summary>What was spent until each round; null where it is unknown.</summary>
+    public IReadOnlyList<double?> Spent(Budget budget) => _spent[budget];
+
+    /// <summary>The evaluations, and what was spent until each; none where nobody knows that.</summary>
+    public IEnumerable<Evaluation> Curve(Measure measure, Budget budget) =>
+        from point in _spent[budget].Zip(ValuesOf(measure.Column)).Index()
+        where point.Item is (not null, not null)
+        select new Evaluation(point.Index + 1, point.Item.First!.Value, point.Item.Second!.Value);
+
+    /// <summary>Whether the run has no result: a value was not finite, or the measure is a loss and its loss exploded.</summary>
+    public bool DivergesIn(Measure measure) => IsDiverged || (!measure.IsShare && HasExploded)
+        || (!Measure.All.Contains(measure) && ValuesOf(measure.Column).Any(value => !double.IsFinite(value ?? 0)));
+
+    /// <summary>Whether this run had the round of another run's evaluation at the same cost, but did not evaluate it.</summary>
+    public bool Skips(Evaluation other, Measure measure, Budget budget) =>
+        other.Round <= Rounds && _spent[budget][other.Round - 1] == other.Spent && ValuesOf(measure.Column)[other.Round - 1] is null;
+
+    /// <summary>Whether two runs are evaluated after the same rounds.</summary>
+    public bool HasScheduleOf(StudyRun other) =>
+        Rounds == other.Rounds && Configuration.ValueOf("evaluation.every", Keys) == Configuration.ValueOf("evaluation.every", other.Keys);
+
+    private static string[] ColumnsAmong(IEnumerable<string> names) => [.. _columns.Union(names.Where(Measure.IsEvaluation))];
+
+    /// <summary>Returns the value of an evaluation column in each round.</summary>
+    public double?[] ValuesOf(string column) => _values.GetValueOrDefault(column) ?? new double?[Rounds];
+
+    private bool IsEvaluated(string column) => ValuesOf(column).Any(value => value is not null);
+
+    private bool Exploded(string column) =>
+        Explosion.Between(Array.Find(_values[column], loss => loss is not null), Array.FindLast(_values[column], loss => loss is not null));
+}

@@ -1,0 +1,85 @@
+namespace Starling.Runs.Studies.Tables;
+
+/// <summary>
+/// The results of a comparison for a spreadsheet. Accuracies are fractions, and numbers have ten decimals. A sweep adds a column for each
+/// varied key after the name of the arm.
+/// </summary>
+internal sealed class StudyCsv(IReadOnlyList<ArmResult> results)
+{
+    // Ten decimals leave too few digits of a smaller loss.
+    private const double Tiny = 1e-6;
+    private const string Recorded = $"{Setting.LabelDistance},{Setting.SpectralGap}";
+
+    private readonly Measure _measure = results[0].Comparison.Measure;
+    private readonly bool _asFormat1 = results[0].Comparison.Options.AsFormat1;
+    private readonly string[] _varied = [.. results[0].Arm.Setting.Values.Keys];
+
+    private readonly bool _hasRatios = results.Any(result => result.Row.RoundsRatio is not null);
+
+    private bool HasTimes => _varied.Length > 0 && results[0].Comparison.Options.Format > StudyFile.FormatWithoutSweepTimes
+        && results.Any(result => result.Row.Seconds is not null);
+
+    /// <summary>table.csv, with a row for each arm.</summary>
+    public string Arms() => File(
+        CreateArmsHeader(),
+        from result in results
+        let row = result.Row
+        select Line(result.Arm,
+        [
+            $"{row.Seeds}", $"{row.Diverged}", _measure.Column, Number(row.Mean), Number(row.Results is null ? null : row.Deviation),
+            Number(row.Difference?.Mean), Number(row.Difference?.Low), Number(row.Difference?.High),
+            Number(row.Difference?.HalfWidth is null ? null : 1 - row.Difference.Alpha), row.Verdict, Number(result.Comparison.Target),
+            $"{row.Reached}", Number(double.IsFinite(row.RoundsToTarget) ? row.RoundsToTarget : null),
+            Number(row.Bytes), Number(row.Gradients),
+            .. _varied.Length > 0 ? [Number(result.Arm.LabelDistance), Number(result.Arm.SpectralGap)] : (string[])[],
+            .. HasTimes ? [Number(row.Seconds), Number(double.IsFinite(row.SecondsToTarget) ? row.SecondsToTarget : null)] : (string[])[],
+            .. _hasRatios ? [Number(row.RoundsRatio?.Mean), Number(row.RoundsRatio?.Low), Number(row.RoundsRatio?.High)] : (string[])[],
+        ]));
+
+    /// <summary>runs.csv, with a row for each run and its result by each of the three definitions.</summary>
+    /// <param name="withRecorded">Whether to add the label distance and the spectral gap, which formats 1 and 2 did not have.</param>
+    public string Runs(bool withRecorded = true) => File(
+        "seed,status,measure,last_quarter,last,best" + (withRecorded ? $",{Recorded}" : ""),
+        from result in results
+        from run in result.Comparison.RunsOf(result.Arm)
+        select Line(result.Arm,
+        [
+            $"{run.Seed}", result.Comparison.HasDiverged(run) ? "diverged" : run.Manifest.Status, _measure.Column,
+            .. Enum.GetValues<RunResultKind>().Select(kind => Number(result.Comparison.ScoreOf(run, kind)?.Value)),
+            .. withRecorded ? [Number(run.Manifest.LabelDistance), Number(run.Manifest.SpectralGap)] : (string[])[],
+        ]));
+
+    private string File(string columns, IEnumerable<string> lines) =>
+        string.Join('\n', [string.Join(',', ["arm", .. _varied.Select(Text), columns]), .. lines]) + "\n";
+
+    private string Line(Arm arm, string[] cells) => string.Join(',',
+        [Text(arm.Name), .. arm.Setting.Labels.Select(label => Setting.NumberOf(label) is null ? Text(label) : label), .. cells]);
+
+    private string Number(double? number)
+    {
+        var isTiny = number is not 0 and > -Tiny and < Tiny && !_measure.IsShare && !_asFormat1;
+        return number?.ToString(isTiny ? "0.#####e0" : "0.##########", CultureInfo.InvariantCulture) ?? "";
+    }
+
+    // A spreadsheet runs a cell that begins like a formula, even in quotes. An apostrophe marks it as text.
+    private string Text(string name)
+    {
+        var text = TableCells.LooksLikeFormula(name) && !_asFormat1 ? $"'{name}" : name;
+        return text.AsSpan().IndexOfAny(_asFormat1 ? ",\"\n\r" : ",\"\n\r;\t") < 0
+            ? text
+            : $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+    }
+
+    private string CreateArmsHeader()
+    {
+        var header = "seeds,diverged,measure,result,deviation,difference,low,high,level,verdict,"
+            + "target,reached,rounds_to_target,bytes,gradients";
+        if (_varied.Length > 0)
+            header += $",{Recorded}";
+        if (HasTimes)
+            header += ",simulated_seconds,seconds_to_target";
+        if (_hasRatios)
+            header += ",rounds_ratio,rounds_ratio_low,rounds_ratio_high";
+        return header;
+    }
+}

@@ -1,0 +1,73 @@
+namespace Starling.Runs.Studies.Tables;
+
+/// <summary>Writes the table of a sweep as LaTeX, and arranges it to fit the width of a page.</summary>
+internal static class SweepLatex
+{
+    // In characters. At 10 points, 100 of them take about 170 mm.
+    private const int MaxWidth = 100, ColumnGap = 3;
+
+    /// <summary>Transposes a table that is too wide if that makes it narrower. Columns that still do not fit continue below.</summary>
+    public static IReadOnlyList<SweepBlock> FitToPage(IReadOnlyList<SweepBlock> blocks)
+    {
+        if (MeasureWidth(blocks) <= MaxWidth)
+            return blocks;
+        SweepBlock[] transposed = [.. blocks.Select(Transpose)];
+        var narrower = MeasureWidth(transposed) < MeasureWidth(blocks) ? transposed : blocks;
+        for (var columns = Math.Min(CountColumns(narrower), MaxWidth / ColumnGap); ; columns--)
+        {
+            SweepBlock[] parts = [.. narrower.SelectMany(block => Split(block, columns))];
+            if (columns == 1 || MeasureWidth(parts) <= MaxWidth)
+                return parts;
+        }
+    }
+
+    public static string Write(IReadOnlyList<SweepBlock> blocks)
+    {
+        var columns = CountColumns(blocks);
+        return $$"""
+            % \usepackage{booktabs}
+            \begin{tabular}{l{{new string('r', columns)}}}
+            \toprule
+            {{string.Join("\n\\midrule\n", blocks.Select(block => WriteBlock(block, columns)))}}
+            \bottomrule
+            \end{tabular}
+            """;
+    }
+
+    private static string WriteBlock(SweepBlock block, int columns)
+    {
+        string[] title = block.Title == "" ? [] : [$@"\multicolumn{{{columns + 1}}}{{l}}{{\textbf{{{Escapes.Latex(block.Title)}}}}} \\"];
+        return string.Join('\n', [.. title, .. block.Head.Select(WriteRow), @"\midrule", .. block.Rows.Select(WriteRow)]);
+    }
+
+    private static string WriteRow(SweepRow row) =>
+        $@"{(row.IsDetail ? @"\quad " : "")}{string.Join(" & ", row.Cells.Prepend(row.Name).Select(Escapes.Latex))} \\";
+
+    private static int CountColumns(IReadOnlyList<SweepBlock> blocks) => blocks.Max(block => block.Head[0].Cells.Count);
+
+    private static int MeasureWidth(IReadOnlyList<SweepBlock> blocks) => blocks.SelectMany(block => block.Head.Concat(block.Rows))
+        .SelectMany(row => row.Cells.Prepend(row.Name).Index())
+        .GroupBy(cell => cell.Index).Sum(column => ColumnGap + column.Max(cell => cell.Item.Length));
+
+    // The heading of a detail has the name of its arm above its own.
+    private static SweepBlock Transpose(SweepBlock block)
+    {
+        SweepRow[] columns = [.. block.Head.Skip(1), .. block.Rows];
+        var owners = columns.Select((_, i) => columns.Take(i + 1).Last(column => !column.IsDetail).Name);
+        List<SweepRow> head = [new(block.Head[0].Name, [.. owners])];
+        if (columns.Any(column => column.IsDetail))
+            head.Add(new("", Array.ConvertAll(columns, column => column.IsDetail ? column.Name : "")));
+        var rows = block.Head[0].Cells.Select((value, i) => new SweepRow(value, Array.ConvertAll(columns, column => column.Cells[i])));
+        return new(block.Title, head, [.. rows]);
+    }
+
+    private static IEnumerable<SweepBlock> Split(SweepBlock block, int columns)
+    {
+        for (var start = 0; start < block.Head[0].Cells.Count; start += columns)
+        {
+            yield return new(block.Title, [.. block.Head.Select(Slice)], [.. block.Rows.Select(Slice)]);
+
+            SweepRow Slice(SweepRow row) => row with { Cells = [.. row.Cells.Skip(start).Take(columns)] };
+        }
+    }
+}

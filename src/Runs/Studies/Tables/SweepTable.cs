@@ -1,0 +1,161 @@
+namespace Starling.Runs.Studies.Tables;
+
+/// <summary>A line of a sweep's table.</summary>
+/// <param name="Name">Its first cell.</param>
+/// <param name="Cells">A cell for each setting.</param>
+/// <param name="IsDetail">Whether it belongs to the arm above it.</param>
+internal sealed record SweepRow(string Name, IReadOnlyList<string> Cells, bool IsDetail = false);
+
+/// <summary>The part of a sweep's table that has one value of the second key.</summary>
+/// <param name="Title">The second key and its value; empty if there is none.</param>
+/// <param name="Head">The values of the first key, then the recorded values.</param>
+/// <param name="Rows">The arms and their details.</param>
+internal sealed record SweepBlock(string Title, IReadOnlyList<SweepRow> Head, IReadOnlyList<SweepRow> Rows);
+
+/// <summary>The table of a sweep, for a terminal, Markdown and LaTeX. Its rows are the arms, and its columns are the values.</summary>
+internal sealed class SweepTable : IStudyTable
+{
+    private const int Width = 79;
+
+    // The columns of a wider text table continue below it.
+    private const int TableWidth = 100;
+
+    private readonly StudyNumbers _numbers;
+
+    /// <summary>Makes the table of a comparison.</summary>
+    /// <param name="sweep">The arms in their settings.</param>
+    /// <param name="remarks">Further notes, one sentence each.</param>
+    public SweepTable(SweepComparison sweep, params IReadOnlyList<string> remarks)
+    {
+        (Sweep, _numbers) = (sweep, new(sweep.Comparisons[0], [.. sweep.Results.Select(result => result.Row)]));
+        var notes = new SweepNotes(sweep, _numbers);
+        RankedNotes = [.. notes.All(), .. StudyNote.RankAll(NoteRank.Invalid, remarks)];
+        Caption = notes.Caption();
+        Blocks =
+        [
+            .. from block in sweep.Blocks
+               select new SweepBlock(
+                   block.Title, [.. HeadOf(block.Settings)], [.. sweep.Names.SelectMany(name => RowsOf(name, block.Settings))]),
+        ];
+    }
+
+    /// <summary>The arms in their settings.</summary>
+    public SweepComparison Sweep { get; }
+
+    public IReadOnlyList<ArmResult> Results => Sweep.Results;
+
+    /// <summary>The cells.</summary>
+    public IReadOnlyList<SweepBlock> Blocks { get; }
+
+    /// <summary>The notes, one sentence each.</summary>
+    public IReadOnlyList<string> Notes => [.. RankedNotes.Select(note => note.Text)];
+
+    public IReadOnlyList<StudyNote> RankedNotes { get; }
+
+    /// <summary>Explains the numbers.</summary>
+    public string Caption { get; }
+
+    /// <summary>The table without its notes and caption, in the format of a file extension: .md, .tex, or else text.</summary>
+    public string BodyOf(string extension) => extension switch
+    {
+        ".md" => string.Join("\n\n", Blocks.Select(MarkdownOf)),
+        ".tex" when Options.Format <= StudyFile.FormatWithoutSweepTimes => SweepLatex.Write(Blocks),
+        ".tex" => SweepLatex.Write(SweepLatex.FitToPage(Blocks)),
+        _ => string.Join("\n\n", Blocks.SelectMany(TextOf)),
+    };
+
+    public override string ToString()
+    {
+        IEnumerable<string>[] paragraphs =
+        [
+            [BodyOf(".txt")], .. new OtherMetrics(Results).ListTables(),
+            Notes.SelectMany(note => TextLayout.Wrap(note, Width, indent: 2)), TextLayout.Wrap(Caption, Width),
+        ];
+        return string.Join("\n\n", paragraphs.Where(lines => lines.Any()).Select(lines => string.Join('\n', lines))) + "\n";
+    }
+
+    public string Markdown() => $"{BodyOf(".md")}\n\n{new OtherMetrics(Results).WriteMarkdown()}"
+        + $"{string.Join(" \n", Notes.Append(Caption).Select(Escapes.Markdown))}\n";
+
+    public string Latex() => $"{BodyOf(".tex")}\n{string.Concat(Notes.Append(Caption).Select(note => $"% {Escapes.OneLine(note)}\n"))}";
+
+    public Drawing Figure() => new SweepFigure(Sweep).Draw();
+
+    private ComparisonOptions Options => Sweep.Comparisons[0].Options;
+
+    private IEnumerable<SweepRow> HeadOf(Setting[] settings) =>
+    [
+        new(settings[0].Names[0], Array.ConvertAll(settings, setting => setting.Labels[0])),
+        .. SweepAxis.RecordedIn(Sweep, settings).Select(recorded => new SweepRow(recorded.Title, recorded.Texts)),
+    ];
+
+    private IEnumerable<SweepRow> RowsOf(string name, Setting[] settings)
+    {
+        var results = Array.ConvertAll(settings, setting => Sweep.ResultOf(name, setting));
+        var tuned = results.SelectMany(result => result?.Arm.Origin?.TunedKeys ?? []).Distinct();
+        var hasTarget = Options.Target is not null || Sweep.HasCommonStop;
+        SweepRow?[] details =
+        [
+            Sweep.Family == 0 || (name == Sweep.Baseline && Sweep.Names.Count > 1) ? null : Detail($"vs {Sweep.BaselineTitle}", Difference),
+            Detail(Sweep.OtherAccuracyTitle, result =>
+                result.Comparison.OtherAccuracies(result.Arm) is { } others ? _numbers.Summary(others) : null),
+            Sweep.ShowsTime ? Detail("simulated time", result => FormatTime(result.Row.Seconds)) : null,
+            hasTarget ? Detail($"rounds to {_numbers.Target}", result => StudyTable.Reached(result.Row)) : null,
+            Detail("ratio of rounds", result => result.Row.RoundsRatio?.ToString()),
+            hasTarget ? Detail($"time to {_numbers.Target}", result => FormatTime(result.Row.SecondsToTarget)) : null,
+            .. tuned.Select(key => Detail(key, result =>
+                result.Arm.Origin?.Tuning?.Chosen.GetValueOrDefault(key) is { } value ? Escapes.OneLine(value) : null)),
+        ];
+        return [new(Escapes.OneLine(name), Array.ConvertAll(results, Result)), .. details.OfType<SweepRow>()];
+
+        SweepRow? Detail(string title, Func<ArmResult, string?> cell) =>
+            Array.ConvertAll(results, result => result is null ? null : cell(result)) is var cells && cells.Any(text => text is not null)
+                ? new(title, Array.ConvertAll(cells, text => text ?? NumberFormat.Missing), IsDetail: true)
+                : null;
+    }
+
+    private static string? FormatTime(double? seconds) => seconds < double.PositiveInfinity ? NumberFormat.Duration(seconds, 3) : null;
+
+    private string Result(ArmResult? result) => result?.Row switch
+    {
+        { Results: { } results } => _numbers.Summary(results),
+        { Diverged: > 0 } row => $"{row.Diverged} of {row.Seeds} diverged",
+        _ => NumberFormat.Missing,
+    };
+
+    private string? Difference(ArmResult result) => result.Row switch
+    {
+        { Obstacle: { } obstacle, Difference: { } untested } => $"{_numbers.Signed(untested.Mean)} ({obstacle.Reason})",
+        { Verdict: "baseline" or "incomparable" or "same" } row => row.Wording,
+        { Difference: { } difference } row => row.Verdict switch { "better" => "▲ ", "worse" => "▼ ", _ => "" }
+            + _numbers.Signed(difference.Mean)
+            + (row.ShownInterval is null ? "" : $" [±{_numbers.Signed(difference.HalfWidth!.Value).TrimStart('+')}]"),
+        _ => null,
+    };
+
+    private static IEnumerable<string> TextOf(SweepBlock block)
+    {
+        SweepRow[] rows = [.. block.Head, .. block.Rows];
+        var names = Array.ConvertAll(rows, row => row.IsDetail ? $"  {row.Name}" : row.Name);
+        var (left, width) = (names.Max(name => name.Length), rows.Skip(1).Max(row => row.Cells.Max(cell => cell.Length)));
+        int[] widths = [.. rows[0].Cells.Select(value => Math.Max(width, value.Length) + 2)];
+        for (int start = 0, end = 1; start < widths.Length; start = end++)
+        {
+            while (end < widths.Length && left + widths[start..(end + 1)].Sum() <= TableWidth)
+                end++;
+            var columns = Enumerable.Range(start, end - start);
+            var cells = rows.Select(row => string.Concat(columns.Select(i => row.Cells[i].PadLeft(widths[i]))));
+            List<string> lines = [.. names.Zip(cells, (name, text) => name.PadRight(left) + text)];
+            lines.Insert(block.Head.Count, new string('─', lines[0].Length));
+            yield return string.Join('\n', block.Title == "" ? lines : lines.Prepend(block.Title));
+        }
+    }
+
+    private static string MarkdownOf(SweepBlock block)
+    {
+        var lines = block.Head.Concat(block.Rows).Select(row =>
+            $"| {(row.IsDetail ? "&emsp;" : "")}{string.Join(" | ", row.Cells.Prepend(row.Name).Select(Escapes.Markdown))} |").ToList();
+        lines.Insert(1, $"|---|{string.Concat(block.Head[0].Cells.Select(_ => "--:|"))}");
+        return (block.Title == "" ? "" : $"**{Escapes.Markdown(block.Title)}**\n\n") + string.Join('\n', lines);
+    }
+}

@@ -1,0 +1,26 @@
+namespace Starling.Runs.Studies.Tuning;
+
+/// <summary>An experiment that is run with several seeds.</summary>
+/// <param name="Name">Its name in the table.</param>
+/// <param name="File">Name of its file.</param>
+/// <param name="Candidates">The hyperparameter candidates, of which the best is chosen first. A single candidate means no tuning.</param>
+internal sealed record PlannedArm(string Name, string File, IReadOnlyList<Candidate> Candidates)
+{
+    /// <summary>The experiment of the first candidate.</summary>
+    public Experiment Experiment => Candidates[0].Experiment;
+
+    /// <summary>The values of the varied keys.</summary>
+    public Setting Setting { get; init; } = Setting.None;
+
+    /// <inheritdoc cref="Arm.UnusedKeys"/>
+    public IReadOnlyList<string> UnusedKeys { get; init; } = [];
+
+    /// <summary>The part of <see cref="Setting"/> that applies to it.</summary>
+    public Setting OwnSetting => Setting.Without(UnusedKeys);
+
+    /// <summary>The candidates that are different experiments.</summary>
+    public IReadOnlyList<Candidate> Distinct { get; } = Search.Distinct(Candidates);
+
+    /// <summary>The experiment as its file has it, without any tuned value; null if nothing is tuned, or if that is not valid.</summary>
+    public Experiment? Untuned { get; init; }
+}

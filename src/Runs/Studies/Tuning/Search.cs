@@ -1,0 +1,159 @@
+using Starling.Experiments.Writing;
+
+namespace Starling.Runs.Studies.Tuning;
+
+/// <summary>An experiment with some of the values that a search tries.</summary>
+/// <param name="Values">The values by their keys, such as <c>local.learning_rate</c>.</param>
+/// <param name="Experiment">The experiment that has them.</param>
+internal sealed record Candidate(IReadOnlyDictionary<string, string> Values, Experiment Experiment);
+
+/// <summary>
+/// Chooses hyperparameters by runs with a separate seed, scored on training samples that these runs hold out. Choosing on the reported
+/// seeds would inflate the accuracy by about a point, even on validation samples.
+/// </summary>
+internal static class Search
+{
+    /// <summary>The warning for trials whose global model has an untrained part.</summary>
+    public const string Untrained =
+        "tuning scores a global model whose personal part is untrained. Set evaluation.personalised to score the clients' models.";
+
+    private const ulong SeedOffset = 1_000_000;
+
+    /// <summary>
+    /// The experiment that tries a candidate. It runs all rounds: a stop at one accuracy would give all trials that result.
+    /// </summary>
+    /// <param name="seed">The first seed that is reported.</param>
+    public static Experiment Trial(Experiment experiment, ulong seed) => experiment with
+    {
+        Seed = seed + SeedOffset,
+        Evaluation = experiment.Evaluation with { Split = EvaluationSection.Validation, StopAtAccuracy = null },
+    };
+
+    /// <summary>The candidates without those that repeat an earlier one, such as 0.1 and 1e-1.</summary>
+    public static IReadOnlyList<Candidate> Distinct(IReadOnlyList<Candidate> candidates) =>
+    [
+        .. candidates.DistinctBy(one =>
+            Configuration.GroupOf(KeysOf(one.Experiment with { Name = "arm" }).Select(key => (key.Key, key.Value)))),
+    ];
+
+    /// <summary>What makes the search of an arm misleading, one sentence each.</summary>
+    public static IEnumerable<string> WarningsOf(PlannedArm arm)
+    {
+        string[] tuned = [.. arm.Candidates[0].Values.Keys];
+        var inside = Comparability.TunedProblemKeys(
+            tuned.Where(key => !ExperimentFacts.DefinesProblem(key)), [.. arm.Distinct.Select(one => KeysOf(one.Experiment))]);
+        var isUntrained = arm.Distinct.Any(one => one.Experiment is { Evaluation.Personalised: false, Model.Parts: { } parts }
+            && parts["personal"] is not null);
+        return tuned.Concat(inside).Select(key => WarningOf(key, arm.Candidates.Select(one => one.Values)))
+            .Append(isUntrained ? $"{arm.File}: {Untrained}" : null).OfType<string>();
+    }
+
+    /// <summary>The warning for a key that should not be tuned, or null.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="tried">The values of the candidates, if they are known.</param>
+    public static string? WarningOf(string key, params IEnumerable<IReadOnlyDictionary<string, string>> tried)
+    {
+        var values = string.Join(',', tried.Select(one => one.GetValueOrDefault(key)).OfType<string>().Distinct().DefaultIfEmpty("A,B"));
+        var option = values.AsSpan().ContainsAny(" {[") ? $"'{key}={values}'" : $"{key}={values}";
+        return key == "seed" ? "seed is not a hyperparameter, and a lucky seed is no result. Use --seeds to run several."
+            : ExperimentFacts.DefinesProblem(key)
+                ? $"{key} changes the problem, so tuning would select the easiest one. Use --vary {option} instead."
+            : null;
+    }
+
+    /// <summary>Chooses the candidate with the best result, the earlier one in a tie. Diverged trials are excluded.</summary>
+    /// <param name="arm">The arm.</param>
+    /// <param name="runs">The trial of each of its distinct candidates.</param>
+    /// <param name="selected">The metric; null selects the default.</param>
+    /// <exception cref="InputException">All of them diverged.</exception>
+    public static (Candidate Best, TuningResult Tuning) Choose(PlannedArm arm, IReadOnlyList<StudyRun> runs, Measure? selected = null)
+    {
+        var (candidates, (measure, results)) = (arm.Distinct, ResultsOf(runs, selected));
+        int[] finished = [.. Enumerable.Range(0, runs.Count).Where(i => results[i] is not null)];
+        if (finished.Length == 0)
+            throw new InputException($"{arm.Setting.Qualify(arm.Name)}: every tuning run diverged; try smaller learning rates.");
+
+        // Losses in different units cannot be ranked, so only those in the unit of the file compete, or else those in that of the first.
+        IReadOnlyDictionary<string, string> own = arm.Untuned is null ? runs[finished[0]].Keys : KeysOf(arm.Untuned);
+        var unit = runs[finished.FirstOrDefault(i => Comparability.OtherUnit(measure!, runs[i].Keys, own) is null, finished[0])].Keys;
+        var ranked = finished.ToLookup(i => Comparability.OtherUnit(measure!, runs[i].Keys, unit));
+        var result = measure!.Best(ranked[null].Select(i => results[i]!.Value));
+        var best = candidates[ranked[null].First(i => results[i] == result)];
+        return (best, new(best.Values, [.. candidates.Zip(results, (one, value) => new TrialResult(one.Values, value))])
+        {
+            Unranked = ranked.Select(group => group.Key).FirstOrDefault(key => key is not null),
+        });
+    }
+
+    /// <summary>The results of runs in the selected or the default metric; null for a run that diverged.</summary>
+    public static (Measure? Measure, double?[] Results) ResultsOf(IReadOnlyList<StudyRun> runs, Measure? selected)
+    {
+        var measure = selected ?? Measure.FirstInCommon(runs);
+        return (measure, [.. runs.Select(run => measure is null || run.DivergesIn(measure) ? null
+            : new Scoring(measure, RunResultKind.Quarter, Budget.Rounds, run.Rounds).Score(run, runs.Where(IsPeerOf(run)))?.Value)]);
+
+        static Func<StudyRun, bool> IsPeerOf(StudyRun run) => other => !other.IsDiverged && other.Rounds == run.Rounds;
+    }
+
+    /// <summary>The values that were chosen for the tuned arms, as notes below a table.</summary>
+    public static IEnumerable<string> Choices(IReadOnlyList<Arm> all)
+    {
+        foreach (var same in Tuned(all).GroupBy(arm => (arm.Tuning.Tried.Count, Keys: string.Join(' ', arm.Tuning.Chosen.Keys))))
+        {
+            var chosen = same.First().Tuning.Chosen.Keys.Select(key =>
+                $"{key} {string.Join(", ", same.Select(arm => $"{arm.Tuning.Chosen[key]} for {arm.Arm}"))}");
+            yield return $"Chosen among {same.Key.Count} tuning candidates: {string.Join("; ", chosen)}.";
+        }
+    }
+
+    /// <summary>What limits the searches of the tuned arms, as notes below a table.</summary>
+    public static IEnumerable<string> Caveats(IReadOnlyList<Arm> all)
+    {
+        var arms = Tuned(all);
+        if (arms.Length == 0)
+            yield break;
+        var tried = arms.SelectMany(arm => arm.Tuning.Tried).Select(trial => trial.Values);
+        var keys = arms.SelectMany(arm => arm.Tuning.Chosen.Keys).Distinct();
+        foreach (var warning in keys.Select(key => WarningOf(key, tried)).OfType<string>())
+            yield return warning;
+        foreach (var note in arms.SelectMany(arm => NotesOn(arm.Tuning, arm.IsPrivate).Select(note => $"{arm.Arm}: {note}")))
+            yield return note;
+        var (fewest, most) = (arms.Min(arm => arm.Tuning.Tried.Count), arms.Max(arm => arm.Tuning.Tried.Count));
+        var others = arms.Where(arm => arm.Tuning.Tried.Count < most).Select(arm => arm.Arm);
+        if (fewest < most)
+            yield return $"Fewer values were tried for {string.Join(", ", others)} than for the others.";
+    }
+
+    private static (string Arm, TuningResult Tuning, bool IsPrivate)[] Tuned(IReadOnlyList<Arm> arms) =>
+    [
+        .. from arm in arms
+           where arm.Origin?.Tuning is not null
+           select (arm.Name, arm.Origin!.Tuning!, arm.Runs.Any(run => run.Manifest.Privacy is not null)),
+    ];
+
+    private static IEnumerable<string> NotesOn(TuningResult found, bool isPrivate)
+    {
+        if (found.Unranked is { } unit)
+            yield return $"{unit} changes what the loss measures, so its values cannot be ranked, and only one was considered.";
+        foreach (var (key, value) in found.Chosen.Where(chosen => WarningOf(chosen.Key) is null))
+        {
+            if (EndOf(found, key) is var (end, further))
+                yield return $"the best {key}, {value}, is the {end} value tried; try {further} values.";
+        }
+
+        if (isPrivate)
+            yield return "ε covers a single run and does not include the hyperparameter search.";
+    }
+
+    private static Dictionary<string, string> KeysOf(Experiment experiment) =>
+        Configuration.Of(ResolvedExperimentWriter.Write(experiment, path => path)).DistinctBy(key => key.Name).ToDictionary();
+
+    private static (string End, string Further)? EndOf(TuningResult found, string key)
+    {
+        var values = found.Tried.Select(tried => Setting.NumberOf(tried.Values[key])).Distinct().ToArray();
+        return values.Length < 2 || values.Contains(null) ? null
+            : Setting.NumberOf(found.Chosen[key]) == values.Max() ? ("largest", "larger")
+            : Setting.NumberOf(found.Chosen[key]) == values.Min() ? ("smallest", "smaller")
+            : null;
+    }
+}

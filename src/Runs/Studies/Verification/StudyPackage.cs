@@ -1,0 +1,168 @@
+using System.IO.Compression;
+using System.Text.Json;
+
+namespace Starling.Runs.Studies.Verification;
+
+/// <summary>
+/// study.zip: what somebody else needs to repeat a study. It has study.json, table and figure; of each run its experiment, manifest and
+/// rounds; and the files that they read, but for those of a megabyte and more, of which it has the hash.
+/// </summary>
+internal static class StudyPackage
+{
+    /// <summary>Its name.</summary>
+    public const string Name = "study.zip";
+
+    private const int MostOfInput = 1 << 20;
+    private const string InputList = "inputs.json", InputFiles = "data";
+
+    private static readonly DateTimeOffset _earliest = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>The tables and figures of a study.</summary>
+    public static IReadOnlyList<string> Results { get; } =
+        ["table.txt", "table.md", "table.tex", "table.csv", "runs.csv", "figure.svg", "figure.pdf"];
+
+    /// <summary>Packs a study that is complete.</summary>
+    /// <param name="folder">Its folder.</param>
+    /// <param name="study">Its study.json.</param>
+    public static void Write(string folder, StudyFile study)
+    {
+        var inputs = new SortedDictionary<string, SortedDictionary<string, string>>(StringComparer.Ordinal);
+        using var file = new AtomicFile(Path.Combine(folder, Name));
+        using (var zip = new ZipArchive(file.Stream, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            foreach (var name in Results.Prepend(StudyFile.Name))
+                Add(zip, name, Path.Combine(folder, name));
+            foreach (var run in study.Arms.SelectMany(arm => arm.Runs).DistinctBy(run => run.Folder))
+            {
+                var from = new RunFolder(Path.Combine(folder, run.Folder));
+                foreach (var path in new[] { from.Experiment, from.Manifest, from.Metrics })
+                    Add(zip, $"{run.Folder}/{Path.GetFileName(path)}", path);
+                var manifest = Manifest.Read(from.Manifest);
+                if (ArmObjectives.FindClientTable(from.Path, manifest) is { } clients)
+                    Add(zip, $"{run.Folder}/{Path.GetFileName(clients)}", clients);
+                inputs[run.Folder] = new(StringComparer.Ordinal);
+                string[] files = Directory.Exists(from.Inputs) ? Directory.GetFiles(from.Inputs, "*", SearchOption.AllDirectories) : [];
+                foreach (var input in files.Order(StringComparer.Ordinal))
+                {
+                    var name = Path.GetRelativePath(from.Inputs, input).Replace('\\', '/');
+                    inputs[run.Folder][name] = AddInput(zip, input, manifest.Inputs?.Files.GetValueOrDefault(name), inputs.Values);
+                }
+            }
+
+            using var list = EntryOf(zip, InputList).Open();
+            JsonSerializer.Serialize(list, inputs);
+        }
+
+        file.Commit();
+    }
+
+    /// <summary>Unpacks a study, so that it can be repeated.</summary>
+    /// <param name="path">The archive. The files and directories that were too large for it are looked for next to it.</param>
+    /// <param name="folder">Full path of an empty folder.</param>
+    /// <exception cref="InputException">It is no package of a study, or a file is missing; all faults.</exception>
+    public static void Unpack(string path, string folder)
+    {
+        using var package = InputFolder.Open(path);
+        foreach (var name in package.Files)
+            Write(Within(folder, name, path), package.ReadBytes(name));
+        if (!package.Files.Contains(InputList) || !package.Files.Contains(StudyFile.Name))
+            throw new InputException($"{path}: not a study package; pass the {Name} that `starling run --seeds` writes.");
+        var inputs = from run in InputsOf(package.ReadBytes(InputList), path)
+                     from input in run.Value
+                     group $"{run.Key}/inputs/{input.Key}" by (Name: input.Key, Hash: input.Value);
+        string[] faults = [.. inputs.Select(input => Restore(input.Key.Name, input.Key.Hash, input, folder, path)).OfType<string>()];
+        if (faults.Length > 0)
+            throw new InputException(faults);
+    }
+
+    /// <summary>Returns the path that an input file has within a package.</summary>
+    public static string LocateInput(string file) => $"{InputFiles}/{StudiedRun.HashOf(file)}";
+
+    // Copies one input to all runs that read it. Returns the fault if it is neither in the package nor next to it.
+    private static string? Restore(string name, string hash, IEnumerable<string> targets, string folder, string path)
+    {
+        var packed = Within(folder, $"{InputFiles}/{hash}", path);
+
+        // Without its file, a translated module is translated again from the plug-in.
+        if (name == GraphFile.Name && !File.Exists(packed))
+            return null;
+        string[] candidates = File.Exists(packed) ? [packed] :
+        [
+            .. Directory.EnumerateFileSystemEntries(Path.GetDirectoryName(Path.GetFullPath(path))!).Order(StringComparer.Ordinal)
+                .Where(entry => ResolvedFile.StoredName(entry) is var stored && (name == stored || name.Split('-', 2)[^1] == stored)),
+        ];
+        if (candidates.Select(entry => new ResolvedInput(name, entry)).FirstOrDefault(input => input.Hash() == hash) is not { } found)
+        {
+            var original = name.EndsWith(".zip", StringComparison.Ordinal) ? $"the directory {name[..^4]}, or the archive {name}," : name;
+            return candidates.Length > 0
+                ? $"{path}: {Path.GetFileName(candidates[0])} is not what the study read (SHA-256 {hash}); use the original."
+                : $"{path}: {name} was too large to include; put {original} next to the package (SHA-256 {hash}).";
+        }
+
+        using var content = found.Open();
+        foreach (var target in targets.Select(target => Within(folder, target, path)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            using var copy = File.Create(target);
+            content.Position = 0;
+            content.CopyTo(copy);
+        }
+
+        return null;
+    }
+
+    private static Dictionary<string, Dictionary<string, string>> InputsOf(byte[] json, string path)
+    {
+        try
+        {
+            var runs = JsonSerializer.Deserialize<Dictionary<string, Dictionary<string, string>>>(json);
+            if (runs?.Values.All(inputs => inputs?.Values.All(hash => hash is not null) == true) == true)
+                return runs;
+        }
+        catch (JsonException)
+        {
+        }
+
+        throw new InputException($"{path}: {InputList} is corrupt; get a new copy of the package.");
+    }
+
+    // Once, however many runs read it.
+    private static string AddInput(ZipArchive zip, string path, string? recorded, IEnumerable<IReadOnlyDictionary<string, string>> known)
+    {
+        if (new FileInfo(path).Length >= MostOfInput)
+            return recorded ?? FileHashes.Compute(path).Sha256;
+        var hash = StudiedRun.HashOf(path);
+        if (!known.Any(run => run.Values.Contains(hash)))
+            Add(zip, $"{InputFiles}/{hash}", path);
+        return hash;
+    }
+
+    private static void Add(ZipArchive zip, string name, string path)
+    {
+        using var to = EntryOf(zip, name).Open();
+        using var from = File.OpenRead(path);
+        from.CopyTo(to);
+    }
+
+    private static ZipArchiveEntry EntryOf(ZipArchive zip, string name)
+    {
+        var entry = zip.CreateEntry(name, CompressionLevel.SmallestSize);
+        entry.LastWriteTime = _earliest;
+        return entry;
+    }
+
+    private static void Write(string path, byte[] content)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllBytes(path, content);
+    }
+
+    // Names come from whoever made the archive.
+    private static string Within(string folder, string name, string path)
+    {
+        var full = Path.GetFullPath(Path.Combine(folder, name));
+        return full.StartsWith(folder + Path.DirectorySeparatorChar, StringComparison.Ordinal)
+            ? full
+            : throw new InputException($"{path}: {name} points outside of the package; Starling did not create this archive.");
+    }
+}

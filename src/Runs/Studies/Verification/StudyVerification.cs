@@ -1,0 +1,115 @@
+namespace Starling.Runs.Studies.Verification;
+
+/// <summary>The result of re-running a study.</summary>
+/// <param name="Runs">The number of runs that were repeated.</param>
+/// <param name="Differing">One sentence per mismatch; empty if everything matches.</param>
+/// <param name="SameKernels">Whether every run could be compared bit for bit.</param>
+internal sealed record StudyVerification(int Runs, IReadOnlyList<string> Differing, bool SameKernels)
+{
+    /// <summary>How many of the repeated runs are recorded as diverged.</summary>
+    public required int Diverged { get; init; }
+
+    /// <summary>What is wrong with a study of an earlier version although it can be reproduced, and the notes of its runs.</summary>
+    public required IReadOnlyList<string> Notes { get; init; }
+
+    /// <summary>Re-runs a study in memory, compares every round, and checks the numbers and verdicts of its stored tables.</summary>
+    /// <param name="path">The study directory, or its package study.zip.</param>
+    /// <param name="most">The number of runs to repeat, spread evenly over the study; null repeats all.</param>
+    /// <param name="catalogue">The types that its experiment files may name; null uses the built-in catalogue.</param>
+    /// <param name="cancellation">Stops the runs.</param>
+    /// <exception cref="InputException">The path is not a study, or the study is incomplete.</exception>
+    public static StudyVerification Run(string path, int? most, Catalogue? catalogue, CancellationToken cancellation)
+    {
+        if (most < 0)
+            throw new InputException($"--runs: expected an integer >= 0, got {most}.");
+        if (Directory.Exists(path))
+            return VerifyFolder(path, Path.GetFullPath(path), most, catalogue, cancellation);
+        var folder = Directory.CreateTempSubdirectory("starling-study-");
+        try
+        {
+            StudyPackage.Unpack(path, folder.FullName);
+            return VerifyFolder(path, folder.FullName, most, catalogue, cancellation);
+        }
+        catch (InputException e)
+        {
+            throw new InputException([.. e.Faults.Select(fault => fault
+                .Replace(folder.FullName + Path.DirectorySeparatorChar, $"{path}, ", StringComparison.Ordinal)
+                .Replace(folder.FullName, path, StringComparison.Ordinal))]);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static StudyVerification VerifyFolder(
+        string path, string folder, int? most, Catalogue? catalogue, CancellationToken cancellation)
+    {
+        var study = StudyFile.Read(folder)
+            ?? throw new InputException($"{folder}: {StudyFile.Name} not found; pass a study directory.");
+        var arms = study.ReadArms(folder);
+        var table = study.Compare(folder, new() { Format = study.Format });
+        var tableErrors = table is SweepTable sweep
+            ? StoredResults.ErrorsIn(folder, sweep)
+            : StoredResults.ErrorsIn(folder, table.Results[0].Comparison);
+        var all = (from arm in arms from run in arm.Runs select (Arm: arm.Setting.Without(arm.UnusedKeys).Qualify(arm.Name), Run: run))
+            .DistinctBy(one => (one.Arm, one.Run.Folder)).ToArray();
+        var count = Math.Min(most ?? all.Length, all.Length);
+        var runs = Enumerable.Range(0, count).Select(i => all[(int)((long)i * all.Length / count)]).ToArray();
+        foreach (var run in runs)
+            RequirePlugIn(path, folder, new(run.Run.Folder), catalogue);
+        var results = Repeat([.. runs.Select(run => (run.Arm, run.Run))], catalogue, cancellation);
+        var differing = runs.Zip(results).Where(run => !run.Second.Agrees).Select(run => $"{run.First.Arm}, seed {run.First.Run.Seed}: "
+            + (run.Second.FirstDifference is { } round ? $"round {round} is the first that differs."
+                : run.First.Run.IsDiverged ? "it is recorded as diverged, but it does not diverge."
+                : "the final parameters differ."));
+        return new(count, [.. differing, .. tableErrors], results.All(result => result.SameKernels))
+        {
+            Diverged = runs.Count(run => run.Run.IsDiverged),
+            Notes =
+            [
+                .. EarlierStudyNotes.Collect(study, folder, table.Results),
+                .. runs.Zip(results).DistinctBy(run => (run.First.Arm, run.Second.Agrees)).SelectMany(run => run.Second.Notes.Select(note =>
+                    note.Replace(run.First.Run.Folder + Path.DirectorySeparatorChar, "", StringComparison.Ordinal))).Distinct(),
+            ],
+        };
+    }
+
+    // Stored code never runs by itself, so the user must review and name it.
+    private static void RequirePlugIn(string path, string folder, RunFolder run, Catalogue? catalogue)
+    {
+        if (RunProgram.FindMissing(run, catalogue) is not { Name: var name })
+            return;
+        var copy = Path.Combine(run.Inputs, name);
+        var source = $"Review its copy {copy}";
+        if (File.Exists(copy) && StudyPackage.LocateInput(copy) is var packed && File.Exists(Path.Combine(folder, packed)))
+            source = $"Extract it with `unzip -p {path} {packed} > {name}`, review it";
+        throw new InputException($"{path}: this study used the plug-in {name}. {source}, and run `starling verify {name} {path}`.");
+    }
+
+    private static VerificationResult[] Repeat((string Arm, StudyRun Run)[] runs, Catalogue? catalogue, CancellationToken cancellation)
+    {
+        var results = new VerificationResult[runs.Length];
+        var cores = Environment.ProcessorCount;
+        var budget = new RunBudget(cores, Math.Min(cores, runs.Length), MemoryEstimate.MaxWorkingBytes);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = cores, CancellationToken = cancellation };
+        try
+        {
+            Parallel.For(0, runs.Length, options, i => results[i] = RepeatRun(runs[i].Arm, runs[i].Run));
+        }
+        catch (AggregateException e) when (e.InnerExceptions.All(inner => inner is InputException))
+        {
+            throw new InputException([.. e.InnerExceptions.Cast<InputException>().SelectMany(inner => inner.Faults).Distinct()]);
+        }
+
+        return results;
+
+        VerificationResult RepeatRun(string arm, StudyRun run)
+        {
+            using var core = budget.Enter();
+            using var share = budget.Open(arm, cancellation);
+            var repetition = new RunRepetition(run.Folder, "verify", catalogue);
+            return run.IsDiverged ? repetition.VerifyDiverged(share, cancellation) : repetition.VerifyComplete(share, cancellation);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+namespace Starling.Simulation.Tests.Runs.Studies.Comparisons;
+
+public sealed class RoundsRatioTests : IDisposable
+{
+    private readonly StudyFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("Rounds")]
+    [InlineData("Bytes")]
+    public void ArmsThatStop_AreScoredInTheSameRoundWithEverySeed(string budget)
+    {
+        Arm[] arms = [CreateArm("fast", 10, 20, 40), CreateArm("slow", 80, 90, 100)];
+        var options = new ComparisonOptions { Result = RunResultKind.Last, At = Enum.Parse<Budget>(budget) };
+
+        Assert.Equal([0.01, 0.01, 0.01], new ArmComparison(arms, options).Rows[1].Results!);
+        Assert.Equal([0.01, 0.02, 0.04], new ArmComparison(arms, options with { Format = 5 }).Rows[1].Results!);
+    }
+
+    [Fact]
+    public void ACommonStop_IsTheTarget_AndTheRoundsGetAPairedRatio()
+    {
+        Arm[] arms = [CreateArm("fedavg", 40, 36, 42), CreateArm("fedsgd", 580, 580, 640)];
+
+        var table = new StudyTable(new(arms, new()));
+
+        // The logarithms have the mean 2.7258 and the deviation 0.0527, and t is 4.303.
+        Assert.Equal(
+            "Rounds to 97 % as a multiple of those of fedavg: 15.3 (13.4 to 17.4) for fedsgd.", StudyNote.SelectLeading(table.RankedNotes)[0]);
+        Assert.Contains("of 36 rounds,", table.Caption);
+        Assert.Matches(@"rounds_ratio_high\n.*,,,\n.*,15\.26\d+,13\.39\d+,17\.40\d+\n", new StudyCsv(table.Results).Arms());
+        Assert.DoesNotContain("ratio", new StudyCsv(new ArmComparison(arms, new() { Format = 5 }).Results).Arms());
+        StudyResults.Write(table, _folder.Path);
+        Assert.Empty(StoredResults.ErrorsIn(_folder.Path, table.Comparison));
+    }
+
+    [Fact]
+    public void ASeedThatMissesTheTarget_LeavesNoRatio()
+    {
+        var slow = CreateArm("slow", 20, 30);
+        slow = slow with { Runs = [.. slow.Runs, CreateRun(3, 40, last: 0.5)] };
+
+        var table = new StudyTable(new([CreateArm("fast", 8, 9, 10), slow], new()));
+
+        Assert.Null(table.Comparison.Rows[1].RoundsRatio);
+        Assert.Contains("Not all runs of slow reached 97 %, so their rounds are not compared.", table.Notes);
+    }
+
+    [Fact]
+    public void ASweep_HasTheRatioToo()
+    {
+        Arm[] arms = [CreateArm("a", 40, 36, 42), CreateArm("a", 580, 580, 640)];
+        var settings = arms.Select((arm, i) => arm with { Setting = new(new Dictionary<string, string> { ["local.steps"] = $"{i + 1}" }) });
+
+        Assert.Matches(@"ratio of rounds +– +15\.3 \(13\.4 to 17\.4\)", new SweepTable(new([.. settings], new())).ToString());
+    }
+
+    private Arm CreateArm(string name, params int[] rounds) => new(name, [.. rounds.Select((count, i) => CreateRun(i + 1, count, 0.98))]);
+
+    private StudyRun CreateRun(int seed, int rounds, double last) => _folder.Run(
+        "fedavg", (ulong)seed, [.. Enumerable.Range(1, rounds - 1).Select(round => round / 1000.0), last],
+        keys: "evaluation:\n  stop_at_accuracy: 0.97\n");
+}

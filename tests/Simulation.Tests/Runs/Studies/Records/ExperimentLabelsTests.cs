@@ -1,0 +1,36 @@
+namespace Starling.Simulation.Tests.Runs.Studies.Records;
+
+public sealed class ExperimentLabelsTests : IDisposable
+{
+    private readonly StudyFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("dfedavg topology grid")]
+    [InlineData("dfedavg kind grid")]
+    public void ALabelNamesTheSection_AndTheEarlierLabelStillSelectsTheBaseline(string baseline)
+    {
+        StudyRun[] runs = [CreateRun("dfedavg", "topology:\n  kind: ring\n"), CreateRun("dfedavg", "topology:\n  kind: grid\n")];
+
+        var table = StudyTable.FromRuns(runs, new() { Baseline = baseline })!;
+
+        Assert.Equal(["dfedavg topology grid", "dfedavg topology ring"], table.Comparison.Rows.Select(row => row.Name));
+    }
+
+    [Theory]
+    [InlineData("Net", 6, "python")]
+    [InlineData("Net", 5, "null")]
+    [InlineData("resnet18-gn", 6, "null")]
+    public void AModuleWithoutABackend_RanInPython_ButStoredTablesKeepTheirText(string kind, int format, string backend)
+    {
+        var model = $"model:\n  kind: {kind}\n";
+        StudyRun[] runs = [CreateRun("dfedavg", $"{model}  cpu_backend: native\n"), CreateRun("heavy", model)];
+
+        var table = StudyTable.FromRuns(runs, new() { Format = format })!;
+
+        Assert.Contains($"model.cpu_backend differs: native in dfedavg, {backend} in heavy.", table.Notes);
+    }
+
+    private StudyRun CreateRun(string algorithm, string keys) => _folder.Run(algorithm, 1, [0.5, 0.5], keys: keys);
+}
