@@ -1,4 +1,8 @@
-"""FedProto (Tan et al., AAAI 2022): each client keeps its own model, and shares only the mean representation of each class."""
+"""
+FedProto (Tan et al., AAAI 2022): each client keeps its own model, and shares only the mean representation of each class.
+
+A global prototype weights the clients by their samples of that class. The authors' code takes the plain mean over the clients that have it.
+"""
 import torch
 from torch import nn
 from torch.nn import functional as F
@@ -11,6 +15,7 @@ def net(features, classes, width: int = 32):
 
 class FedProto(starling.Algorithm):
     weight: float = 1.0     # of the distance to the global prototypes
+    nearest: bool = False   # predict the class of the nearest prototype, and not that of the local classifier
 
     def init(self, x, layout):
         classes, width = layout["3.weight"]
@@ -35,5 +40,10 @@ class FedProto(starling.Algorithm):
     def server(self, t, x, protos, *, sums, counts):
         return dict(x=x, protos=torch.where(counts > 0, sums / counts, protos))
 
-    def personal(self, x, *, own):
-        return own
+    def personal(self, x, protos, *, own):
+        if not self.nearest:
+            return own
+        # The nearest prototype p has the largest 2 p·h − ‖p‖², which a last layer can compute. Unseen classes have no prototype.
+        biases = (-protos.square().sum(1)).masked_fill(~protos.any(dim=1), -1e4)
+        head = torch.cat([2 * protos.flatten(), biases])
+        return torch.cat([own[:-len(head)], head])

@@ -23,7 +23,7 @@ class Batch(NamedTuple):
     labels: Optional[Tensor]
     """The labels. They are float32 unless the module's own `loss` needs int64, so call `labels.long()` for `F.cross_entropy`."""
     number: int
-    """The local step within the round, starting at 0. The numbers continue through later draws of `f.batches`."""
+    """The local step within the round, starting at 0. The numbers continue through later draws of `f.batches`. It is negative for `f.data`."""
 
 
 class Each:
@@ -35,7 +35,7 @@ class Each:
 
 
 class Local:
-    """The local problem of a client or node: the argument `f` of `client`, `send` and `mix`. Below, d is the number of model parameters."""
+    """The local problem of a client or node: the argument `f` of `client`, `personal`, `send` and `mix`. The model has d parameters."""
 
     round: int
     """The round number, starting at 1."""
@@ -45,10 +45,20 @@ class Local:
     """The total number of clients."""
     rate: float
     """The local learning rate in this round."""
+    momentum: float
+    """The value of `local.momentum`. Reading it lets an experiment set that key for your own loop, and so do the next two."""
+    weight_decay: float
+    """The value of `local.weight_decay`."""
+    clip_norm: Optional[float]
+    """The value of `local.clip_norm`, or None if it is unset."""
     steps: int
     """The number of local steps started so far. After the loop over `batches()`, it is this client's total for the round."""
     samples: int
     """The number of the client's training samples."""
+    label_counts: Tensor
+    """The number of those samples in each class, as float32 of shape (classes). The labels are those after `data.groups` or an attack."""
+    sends: List[str]
+    """In `client`, the names that the algorithm's `sends` has chosen for this round."""
     layout: Layout
     """The names and shapes of the parameters."""
     phase: int
@@ -64,6 +74,15 @@ class Local:
 
         A second call repeats the same batches. `draw=1` yields those that would follow them, and so on. Raises ValueError unless `draw` is
         an integer from 0 to 1023.
+        """
+        raise NotImplementedError
+
+    def data(self, batch_size: Optional[int] = None) -> Iterator[Batch]:
+        """
+        Yield every training sample once, in stored order and without `data.augment`. The size defaults to `local.batch_size`. With BatchNorm,
+        a single last sample joins the batch before it. Raises ValueError unless the size is a positive integer.
+
+        These batches are not local steps. `gradient` and `loss` accept them, and then change neither buffers nor personal layers.
         """
         raise NotImplementedError
 
@@ -91,13 +110,13 @@ class Local:
         """Return the parameter tensors in `v`, shape (d), by name. They are views, so changing one in place changes `v`."""
         return self.layout.split(v)
 
-    def model(self, x: Tensor) -> Module:
+    def model(self, x: Tensor, *, copy: bool = False) -> Module:
         """
         Return your module with its parameters set to `x`, shape (d), for an ordinary PyTorch training loop. You may convert it with `to`, assign
         to `p.data` or freeze layers. Starling restores `requires_grad` after each client.
 
-        Every call returns the same object. For a second model, such as a fixed reference, use `copy.deepcopy(f.model(x))`. Train the original,
-        because Starling collects only its buffers.
+        Every call returns the same object. For a second model, such as a fixed reference, pass `copy=True`, which returns an independent
+        module and leaves the shared one unchanged. Starling collects only the buffers of the shared one.
 
         Raises TypeError if the experiment has a setting that your loop would ignore: `model.parts`, `model.regulariser`, `local.adversarial`,
         `local.curriculum` or `precision: bfloat16`.
@@ -136,23 +155,23 @@ class _RoundFields(NamedTuple):
 # Later members are not fields of the tuple, because programs may unpack it.
 class Round(_RoundFields):
     """
-    The argument `t` of `Algorithm.server`. `t.round` is the round number (from 1), `t.participants` the number of clients that took part,
+    The argument `t` of `server` and `message`. `t.round` is the round number (from 1), `t.participants` the number of clients that take part,
     `t.clients` the total number of clients, and `t.rate` the local learning rate.
     """
 
     steps: Optional[int]
     """The value of `local.steps`, or None with `local.epochs`."""
     senders: List[int]
-    """The IDs of the participants, in the order of the rows of a `starling.Each` argument."""
+    """The IDs of the participants, in the order of the rows of a `starling.Each` argument. In `message`, those of the selected clients."""
     samples: List[int]
     """The participants' numbers of training samples, in the order of `senders`."""
     layout: Layout
     """The names and shapes of the parameters."""
 
-    def model(self, x: Tensor) -> Module:
+    def model(self, x: Tensor, *, copy: bool = False) -> Module:
         """
         Return your module in evaluation mode, with its parameters set to `x`, shape (d), and with this round's averaged buffers. You may
-        train it, but changes to its buffers are discarded. Every call returns the same object.
+        train it, but changes to its buffers are discarded. Every call returns the same object, unless you pass `copy=True`.
 
         Raises TypeError with `model.parts`, or if the model does not run in Python.
         """
@@ -178,12 +197,17 @@ class Algorithm:
     - Keyword-only arguments of `server` are the means of the updates that `client` returned under those names.
 
     All state except the global model starts at zero. An annotated class attribute, such as `mu: float = 0.1`, is a hyperparameter that you can
-    set in the `algorithm` section of the experiment file. Two further methods are optional:
+    set in the `algorithm` section of the experiment file. Four further methods are optional:
 
-    - `init(self, x, layout)` returns a dict with the initial values of state, and with tensors that have the shapes of updates. It runs
+    - `init(self, x, layout)` returns a dict with the initial values of state, and with tensors that have the shapes of messages. It runs
       once, with the initial model and a `Layout`. Add a keyword-only argument `clients` to receive the number of clients.
     - `personal(self, x, *, own)` returns a client's personal model, shape (d), from server state and keyword-only client state.
-      `evaluation.personalised` reports its `personal_accuracy`.
+      `evaluation.personalised` reports its `personal_accuracy`. With `f` as its first argument, it can read `f.client` and train on the
+      client's data. It changes no state and counts as no cost.
+    - `message(self, t, client, x)` takes any server state, and returns a dict for one client. It provides the positional arguments of `client`
+      that are not server state. It must not change its arguments, and cannot use `t.samples`, `t.model` or `t.log`.
+    - `sends(self, round, rng)` returns the names that travel in a round, in both directions, with at least one update. Other arguments of
+      `client` and updates of `server` are then None. `rng` is a NumPy generator that gives all parties the same numbers.
     """
 
     passes = 1
@@ -191,11 +215,14 @@ class Algorithm:
 
     def client(self, f: Local, x: Tensor) -> Dict[str, Tensor]:
         """Train on one client. Return the updates for `server` and the new client state, by name."""
+        # The worker sets this unless `local` describes plain SGD, for which `f.train` would round differently.
+        if getattr(self, "_starling_uses_solver", False):
+            return dict(dx=f.train(x) - x)
         y = x.clone()
         for batch in f.batches():
             y -= f.rate * f.gradient(y, batch)
         return dict(dx=y - x)
 
     def server(self, t: Round, x: Tensor, *, dx: Tensor) -> Dict[str, Tensor]:
-        """Apply the mean of the participants' updates. Return the new value of all server state, by name."""
+        """Apply the participants' mean updates, and return all new server state by name. It is not called in a round without participants."""
         return dict(x=x + dx)

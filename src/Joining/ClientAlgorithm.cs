@@ -134,4 +134,6 @@ internal sealed class CountedObjective(IObjective inner, Action<int> progress) :
     }
 
     SampleArrays? IObjective.SamplesOf(Batch batch) => inner.SamplesOf(batch);
+
+    int[] IObjective.CountLabels(Batch batch) => inner.CountLabels(batch);
 }

@@ -13,11 +13,12 @@ from .._reflection.method_errors import create_method_error
 _MAX_NUMBERS = 1 << 28
 
 
-def copy_results(owner: Any, method: str, result: Any, targets: Dict[str, Tensor]) -> None:
-    """Copy a returned dict to tensors with the same names and shapes. Raises TypeError if they differ."""
+def copy_results(owner: Any, method: str, result: Any, targets: Dict[str, Tensor], sent: Optional[List[str]] = None) -> None:
+    """Copy a returned dict to tensors with the same names and shapes. Raises TypeError if they differ. `sent` is the result of `sends`."""
     if not isinstance(result, dict) or set(result) != set(targets):
         wanted = ", ".join(f"{name}=…" for name in targets)
-        raise create_method_error(owner, method, f" must return dict({wanted}), but {_describe_difference(result, targets)}")
+        condition = "" if sent is None else f" if f.sends is {sent}"
+        raise create_method_error(owner, method, f" must return dict({wanted}){condition}, but {_describe_difference(result, targets)}")
     for name, target in targets.items():
         value = convert_to_tensor(result[name])
         if value is None or (isinstance(result[name], (int, float)) and target.dim() > 0):

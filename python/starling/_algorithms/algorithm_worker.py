@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import functools
-from contextlib import closing
 from typing import Any, Dict, List
 
 from torch import Tensor
@@ -11,6 +10,7 @@ from torch import Tensor
 from .._common import seeds
 from .._common.copying import copy_all
 from .._plugin.plugin_loader import Program
+from .._protocol import logged_values
 from .._protocol.areas import Area, Areas, Cursor
 from .._protocol.calls import engine_call, training_call
 from .._protocol.connection import Connection
@@ -21,13 +21,20 @@ from ..layout import read_layout
 from .algorithm_results import check_initial_values, copy_results, copy_vector
 from .engine_requests import EngineRequests
 from .objective import Objective
-from .server_round import open_round
+from .own_messages import list_sent_names, write_messages
+from .server_round import MessageRound, create_round, open_round
 
 _MAX_PHASES = 1024
 
 _CLIENT_REMEDY = "keep a client's state in a keyword-only argument, as in client(self, f, x, *, state), and read f.round or f.steps for a schedule"
 _SERVER_REMEDY = "keep the server's state in a positional argument, as in server(self, t, x, state, *, dx), and read t.round for a schedule"
+_PERSONAL_REMEDY = "compute the personal model from the arguments of personal alone, and keep state in client or server"
 _NODE_REMEDY = "keep a node's state in a positional argument, as in send(self, f, x, state), and read f.round for a schedule"
+
+
+def _take_argument(cursor: Cursor, shape: List[int]) -> Any:
+    """Return the next tensor, or None for one that was not sent in this round."""
+    return None if shape == [0] else cursor.take(shape)
 
 
 class _Frame:
@@ -37,8 +44,8 @@ class _Frame:
         cursor = Cursor(area)
         self.request = cursor.take([dim])
         self.reply = cursor.take([dim])
-        self.positional = [cursor.take(shape) for _, shape in shapes["positional"]]
-        self.keywords = {name: cursor.take(shape) for name, shape in shapes["keywords"]}
+        self.positional = [_take_argument(cursor, shape) for _, shape in shapes["positional"]]
+        self.keywords = {name: _take_argument(cursor, shape) for name, shape in shapes["keywords"]}
         self.results: Dict[str, Tensor] = {}
         self.result_places: List[slice] = []
         for name, shape in shapes["results"]:
@@ -65,10 +72,12 @@ class AlgorithmWorker:
         return self._areas.by_purpose["algorithm"]
 
     @engine_call
-    def use(self, kind: str, options: Dict[str, Any], layout: List[Any], is_earlier: bool) -> None:
+    def use(self, kind: str, options: Dict[str, Any], layout: List[Any], is_earlier: bool, uses_solver: bool) -> None:
         if not is_earlier:
             seeds.seed_all(0)
         self._algorithm: Any = self._program.algorithm(kind, options)
+        if uses_solver:
+            vars(self._algorithm)["_starling_uses_solver"] = True
         self._layout = read_layout(layout)
         self._dim = self._layout.dim
         self._is_earlier = is_earlier
@@ -113,6 +122,20 @@ class AlgorithmWorker:
         with open_round(self._worker, self._layout, frame.buffers, call) as t:
             copy_results(self._algorithm, "server", self._algorithm.server(t, *frame.positional, **frame.keywords), frame.results)
 
+    @training_call(_SERVER_REMEDY, uses_model=False)
+    def messages(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> None:
+        frame = self._open_frame(shapes)
+        write_messages(self._algorithm, create_round(MessageRound, self._layout, call["t"]), frame.keywords, frame.results, call)
+
+    @engine_call
+    def list_sent(self, first_round: int, round_seeds: List[int], down: List[str], up: List[str]) -> List[List[str]]:
+        return list_sent_names(self._algorithm, first_round, round_seeds, down, up)
+
+    @training_call(_PERSONAL_REMEDY)
+    def adapt_personal(self, shapes: Dict[str, Any], call: Dict[str, Any]) -> int:
+        with logged_values.muted():
+            return self._call_with_objective("personal", shapes, call)
+
     @engine_call
     def personal(self, shapes: Dict[str, Any], call: None) -> None:
         seeds.seed_step(0, stage=0)
@@ -129,7 +152,7 @@ class AlgorithmWorker:
         if not self._worker.strict_mode.applies:
             return self._worker.strict_mode.run(run)
         frame = self._open_frame(shapes)
-        arguments = [*frame.positional, *frame.keywords.values(), frame.buffers]
+        arguments = [tensor for tensor in (*frame.positional, *frame.keywords.values(), frame.buffers) if tensor is not None]
         originals = [argument.clone() for argument in arguments]
 
         def undo() -> None:
@@ -151,13 +174,17 @@ class AlgorithmWorker:
         self.requests.begin_call(frame.request, frame.reply, frame.buffers, call["are_frozen"])
         with self._worker.lent(call["are_frozen"], frame.buffers):
             f = Objective(self._worker, self.requests, self._layout, call)
-            with closing(f.count):
+            with f.watches:
                 result = getattr(self._algorithm, method)(f, *frame.positional, **frame.keywords)
             f.check_device(place)
-            copy_results(self._algorithm, method, result, frame.results)
+            if method == "personal":
+                copy_vector(self._algorithm, method, result, *frame.results.values())
+            else:
+                copy_results(self._algorithm, method, result, frame.results, call["sends"])
         self.requests.end_call()
         f.check_packed(place, *next(iter(frame.results.items())))
-        f.check_solver_use(place)
+        if method != "personal":
+            f.check_solver_use(place)
         return f.count.total
 
     def _open_frame(self, shapes: Dict[str, Any]) -> _Frame:

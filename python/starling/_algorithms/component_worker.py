@@ -33,11 +33,12 @@ class ComponentWorker:
         self._find_code = functools.lru_cache(maxsize=64)(self._create_code)
 
     @engine_call
-    def list_graphs(self, component: str, nodes: int, seed: int) -> Dict[str, Any]:
+    def list_graphs(self, component: str, nodes: int, seed: int, label_counts: Optional[List[List[int]]]) -> Dict[str, Any]:
         results = []
         for _ in range(2):
             topology = self._create_component(component)
-            results.append(GraphConverter(topology, nodes).convert(topology.graphs(nodes, seeds.create_generator(seed))))
+            further = {} if label_counts is None else {"label_counts": np.array(label_counts, np.int64)}
+            results.append(GraphConverter(topology, nodes).convert(topology.graphs(nodes, seeds.create_generator(seed), **further)))
         if results[0] != results[1]:
             raise create_method_error(topology, "graphs", " gives different graphs for the same seed; draw random numbers from rng")
         return results[0]

@@ -69,16 +69,27 @@ class EngineRequests:
 
     def fetch_sizes(self, count: int) -> List[int]:
         """Return the sizes of the first batches of this call. A repeated call gets the same batches without a recording."""
-        self.fetches += 1
-        self._connection.ask("sizes", count)
-        cursor = Cursor(self._areas.by_purpose["samples"])
-        steps = int(cursor.take([1], is_integer=True))
-        return cursor.take([steps], is_integer=True)[:count].tolist()
+        return self._fetch_integers("sizes", count)[:count].tolist()
+
+    def fetch_label_counts(self) -> Tensor:
+        """Return the client's number of samples in each class as float32, or an empty tensor if they are not known."""
+        return self._fetch_integers("label_counts").float()
 
     def fetch_samples(self, steps: range) -> Cursor:
         """Return the samples of some steps, as LocalSamples.cs writes them. They are valid until the next fetch."""
+        return self._fetch("samples", steps.start, len(steps))
+
+    def fetch_rows(self, first: int, count: int) -> Cursor:
+        """Like `fetch_samples`, for consecutive samples in stored order."""
+        return self._fetch("rows", first, count)
+
+    def _fetch_integers(self, *request: Any) -> Tensor:
+        cursor = self._fetch(*request)
+        return cursor.take([int(cursor.take([1], is_integer=True))], is_integer=True)
+
+    def _fetch(self, *request: Any) -> Cursor:
         self.fetches += 1
-        self._connection.ask("samples", steps.start, len(steps))
+        self._connection.ask(*request)
         return Cursor(self._areas.by_purpose["samples"])
 
     def compute(self, y: Tensor, request: List[Any]) -> Tensor:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import Any, Iterator, List, Tuple
+from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 import torch
 from torch import Tensor, nn
@@ -12,23 +12,42 @@ from torch import Tensor, nn
 class GradientCount:
     """The gradients of one call of `client`: those of `f.gradient`, and those of your own loop over the module from `f.model`."""
 
-    def __init__(self) -> None:
+    def __init__(self, counts_batches_once: bool) -> None:
+        self._counts_batches_once = counts_batches_once
         self._requested = 0
         self._steps = 0
         self._samples = 0
         self._forward = _ForwardRows()
         self._backward: List[_BackwardPasses] = []
         self._handles: List[Any] = []
+        self._sizes: Dict[int, int] = {}
+        self._module: Optional[nn.Module] = None
+        # The rest is used from the first batch of `f.data` on, because the steps then no longer tell the size of a backward pass.
+        self._before_data: Optional[int] = None
+        self._increment = 1
+        self._differentiated = _DifferentiatedRows()
 
-    def add_step(self, samples: int) -> None:
+    def add_step(self, number: int, samples: int) -> None:
         self._steps += 1
         self._samples += samples
+        self._sizes[number] = samples
+        if self._before_data is not None:
+            self._set_batch_size(samples)
+
+    def add_data(self, samples: int) -> None:
+        """Record a batch of `f.data`, which counts only if a backward pass follows."""
+        if self._before_data is None:
+            self._before_data = self._estimate_from_steps()
+            for hook in self._backward:
+                hook.count = 0
+            self._watch_outputs()
+        self._set_batch_size(samples)
 
     @contextmanager
     def request(self, samples: int) -> Iterator[None]:
         """Count a call of `f.gradient`, and hide its passes from the hooks."""
         self._requested += samples
-        hooks: List[Any] = [self._forward, *self._backward]
+        hooks: List[Any] = [self._forward, self._differentiated, *self._backward]
         counts = [hook.count for hook in hooks]
         yield
         for hook, count in zip(hooks, counts):
@@ -41,10 +60,12 @@ class GradientCount:
         # Hooks on all parameters would slow small models down. A loop may freeze either end of the model.
         trainable = [p for p in module.parameters() if p.requires_grad]
         for parameter in trainable[:1] + trainable[-1:]:
-            self._backward.append(_BackwardPasses())
+            self._backward.append(_BackwardPasses(self._increment))
             self._handles.append(parameter.register_hook(self._backward[-1]))  # type: ignore[no-untyped-call]
         if not isinstance(module, torch.jit.ScriptModule):
             self._handles.append(module.register_forward_pre_hook(self._forward))
+            self._module = module
+            self._watch_outputs()
 
     def close(self) -> None:
         for handle in self._handles:
@@ -56,24 +77,57 @@ class GradientCount:
         # The parameters of a copied module have no hooks.
         if any(hook.count for hook in self._forward.copies):
             return 0
-        passes = max((hook.count for hook in self._backward), default=0)
+        if self._before_data is None:
+            return self._requested + self._estimate_from_steps()
+        # A loop that calls the layers one by one is taken to differentiate the latest batch.
+        return self._requested + self._before_data + (self._differentiated.count or self._count_backward())
+
+    def _count_backward(self) -> int:
+        return max((hook.count for hook in self._backward), default=0)
+
+    def _set_batch_size(self, samples: int) -> None:
+        self._increment = samples
+        for hook in self._backward:
+            hook.increment = samples
+
+    def _watch_outputs(self) -> None:
+        if self._module is not None and self._before_data is not None:
+            self._handles.append(self._module.register_forward_hook(self._differentiated))
+
+    def _estimate_from_steps(self) -> int:
+        passes = self._count_backward()
         if passes == 0 or self._steps == 0:
-            return self._requested
+            return 0
         # A loop may take one backward pass for several batches, or one for each part of a batch.
         own = self._samples * passes // self._steps
         if self._forward.count:
             own = min(own, self._forward.count)
-        return self._requested + max(own, self._samples)
+        return max(own, sum(self._sizes.values()) if self._counts_batches_once else self._samples)
 
 
 class _BackwardPasses:
     __torch_unserializable__ = True
 
+    def __init__(self, increment: int) -> None:
+        self.count = 0
+        self.increment = increment
+
+    def __call__(self, gradient: Tensor) -> None:
+        self.count += self.increment
+
+
+class _DifferentiatedRows:
+    """Counts the samples of the forward passes that a backward pass reaches."""
+
     def __init__(self) -> None:
         self.count = 0
 
-    def __call__(self, gradient: Tensor) -> None:
-        self.count += 1
+    def __call__(self, module: nn.Module, inputs: Tuple[Any, ...], output: Any) -> None:
+        if isinstance(output, Tensor) and output.requires_grad and (rows := _count_rows(inputs)):
+            output.register_hook(lambda _: self._add_rows(rows))  # type: ignore[no-untyped-call]
+
+    def _add_rows(self, rows: int) -> None:
+        self.count += rows
 
 
 class _ForwardRows:
@@ -88,5 +142,9 @@ class _ForwardRows:
         return self.copies[-1]
 
     def __call__(self, module: nn.Module, inputs: Tuple[Any, ...]) -> None:
-        if torch.is_grad_enabled() and inputs and isinstance(inputs[0], Tensor) and inputs[0].dim() > 0:
-            self.count += len(inputs[0])
+        if torch.is_grad_enabled():
+            self.count += _count_rows(inputs)
+
+
+def _count_rows(inputs: Tuple[Any, ...]) -> int:
+    return len(inputs[0]) if inputs and isinstance(inputs[0], Tensor) and inputs[0].dim() > 0 else 0

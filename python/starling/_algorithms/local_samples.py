@@ -20,7 +20,7 @@ _WINDOW = 1 << 20
 
 
 class LocalSamples:
-    """Consecutive batches with the given sizes, from the number `offset` on. For a task, they hold references."""
+    """Consecutive batches with the given sizes, from the number `offset` on, which is negative for `f.data`. A task gets references."""
 
     def __init__(self, requests: EngineRequests, network: Union[Network, TaskNetwork], sizes: List[int], offset: int) -> None:
         self._offset = offset
@@ -57,8 +57,11 @@ class LocalSamples:
 
     def _fetch_window(self, first: int) -> None:
         self._window = range(first, min(first + self._window_steps, len(self._sizes)))
-        cursor = self._requests.fetch_samples(range(self._offset + first, self._offset + self._window.stop))
-        self._fetch_number = self._requests.fetches
         rows = self._starts[self._window.stop] - self._starts[first]
+        if self._offset < 0:
+            cursor = self._requests.fetch_rows(self._starts[first], rows)
+        else:
+            cursor = self._requests.fetch_samples(range(self._offset + first, self._offset + self._window.stop))
+        self._fetch_number = self._requests.fetches
         self._inputs, self._labels = self._network.batch(cursor.take([rows, *self._network.shape]), cursor.take([rows]))
         self._order = torch.arange(rows, device=self._inputs.device)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numbers
 import sys
-from contextlib import contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from typing import Any, Dict, Iterable, Iterator, List, Optional
 
 import torch
@@ -20,9 +20,11 @@ from .._worker.model_calls import Worker
 from ..algorithm import Batch, Local
 from ..layout import Layout
 from ..task import Step
+from .data_batches import DataBatches
 from .engine_requests import EngineRequests
 from .gradient_count import GradientCount
 from .local_samples import LocalSamples
+from .module_aliases import ModuleAliases, copy_module
 
 # The engine draws all earlier batches too.
 _MAX_DRAW = 1023
@@ -35,32 +37,61 @@ class Objective(Local):
         self._requests = requests
         self._worker = worker
         self._call = call
-        self.count = GradientCount()
+        self.watches = ExitStack()
+        """Must be closed when the algorithm's method has ended."""
+        self.count = self.watches.enter_context(closing(GradientCount(call["counts_batches_once"])))
         self.round, self.client, self.clients, self.rate = call["round"], call["client"], call["clients"], call["rate"]
         self.steps = 0
         self.samples = call["samples"]
         self.phase = call["phase"]
+        self.momentum = float(call["momentum"])
+        self.weight_decay = float(call["weight_decay"])
+        self.clip_norm = call["clip_norm"]
         self.layout = layout
+        if call["sends"] is not None:
+            self.sends = list(call["sends"])
         if call["senders"] is not None:
             self.senders = call["senders"]
             self.weights = torch.tensor(call["weights"], dtype=torch.float32)
         self._sizes: List[int] = []
         # By draw. It is empty if the engine computes the gradients.
         self._samples: Dict[int, LocalSamples] = {}
+        self._data = DataBatches(worker, requests, call)
+        self._is_in_step = False
         self._has_trained = False
         # Only the first gradient of the call and of each step moves the buffers.
         self._moves_buffers = True
         # The argument and the result of the last call of `pack`.
         self._packed: List[Tensor] = []
         self._model_calls = 0
+        self._has_copies = False
+
+    # Python calls this for attributes that are not set, so labels are counted only on request.
+    def __getattr__(self, name: str) -> Tensor:
+        if name == "sends":
+            raise AttributeError("f.sends exists only in client, and only if the class defines sends(self, round, rng) and does not call it")
+        if name != "label_counts":
+            raise AttributeError(f"f has no attribute '{name}'; see starling.Local for its members")
+        counts = self._requests.fetch_label_counts()
+        if len(counts) == 0:
+            raise TypeError("f.label_counts needs class labels that all clients number alike; count your own labels in a loop over f.data()")
+        self.label_counts = counts
+        return counts
 
     def batches(self, *, draw: int = 0) -> Iterator[Batch]:
         for batches in self._fetch_groups(draw):
             self._announce(batches)
             for batch in batches:
                 self.steps += 1
-                self.count.add_step(self._sizes[batch.number])
+                self.count.add_step(batch.number, self._sizes[batch.number])
                 self._moves_buffers = True
+                yield self._with_samples(batch)
+                self._is_in_step = False
+
+    def data(self, batch_size: Optional[int] = None) -> Iterator[Batch]:
+        for batches in self._data.fetch_groups(batch_size):
+            for batch in batches:
+                self.count.add_data(len(self._data.rows[batch.number]))
                 yield self._with_samples(batch)
 
     def _fetch_groups(self, draw: int) -> Iterable[List[Batch]]:
@@ -88,26 +119,46 @@ class Objective(Local):
     def _with_samples(self, batch: Batch) -> Batch:
         if batch.labels is None or not isinstance(network := self._worker.own, TaskNetwork):
             return batch
-        network.step = Step(self.round, self.client, batch.number % self._call["steps"], is_training=True)
+        network.step = self._locate_step(batch)
         with seeds.preserved():
             piece = network.piece(references(batch.inputs))
         targets = targets_of(piece)
         labels = targets.float() if targets is not None else batch.labels if network.has_labels else None
         return Batch(piece.batch, None if labels is None else labels.to(network.device), batch.number)
 
+    def _locate_step(self, batch: Batch) -> Step:
+        return Step(self.round, self.client, max(batch.number, 0) % self._call["steps"], is_training=True)
+
     def gradient(self, y: Tensor, batch: Batch) -> Tensor:
-        moves, self._moves_buffers = self._moves_buffers, False
+        moves = False
+        if batch.number in self._data.rows:
+            request = self._request_rows("rows_gradient", batch)
+        else:
+            moves, self._moves_buffers = self._moves_buffers, False
+            self._is_in_step = True
+            request = ["gradient", batch.number, moves]
         if batch.inputs is None:
-            return self._requests.compute(y, ["gradient", batch.number, moves])
-        is_whole = batch.labels is None or isinstance(self._worker.own, TaskNetwork)
-        with self.count.request(self._sizes[batch.number] if is_whole else len(batch.inputs)), self._keeping_module():
+            return self._requests.compute(y, request)
+        with self.count.request(self._count_samples(batch)), self._keeping_module():
             return self._compute_gradient(y, batch, moves).to(y.device, copy=True)
+
+    def _count_samples(self, batch: Batch) -> int:
+        if batch.labels is not None and not isinstance(self._worker.own, TaskNetwork):
+            return len(batch.inputs)
+        return len(self._data.rows[batch.number]) if batch.number in self._data.rows else self._sizes[batch.number]
+
+    def _request_rows(self, name: str, batch: Batch) -> List[Any]:
+        rows = self._data.rows[batch.number]
+        return [name, rows.start, len(rows), not self._is_in_step]
 
     def loss(self, y: Tensor, batch: Optional[Batch] = None) -> float:
         self._require_vector("loss", y)
         lent = self._worker.own.memory.vector() if self._model_calls and not self._call["keeps_lent_module"] else None
+        request: List[Any] = ["loss", None if batch is None else batch.number]
+        if batch is not None and batch.number in self._data.rows:
+            request = self._request_rows("rows_loss", batch)
         with self._keeping_module():
-            loss = float(self._requests.compute(y, ["loss", None if batch is None else batch.number])[0])
+            loss = float(self._requests.compute(y, request)[0])
         if lent is not None:
             self._worker.own.memory.load(lent, lend=True)
             self._worker.own.buffers.train()
@@ -163,9 +214,9 @@ class Objective(Local):
         if isinstance(network, TaskNetwork):
             # The algorithm may have changed the batch, so it is used as it is. The task's seeds must not reset the algorithm's.
             draw, number = divmod(batch.number, self._call["steps"])
-            samples, labels, _ = self._samples[draw].copy_batch(number)
+            samples, labels, _ = self._data.copy_batch(batch.number) if draw < 0 else self._samples[draw].copy_batch(number)
             assert labels is not None
-            network.step = Step(self.round, self.client, number, is_training=True)
+            network.step = self._locate_step(batch)
             with seeds.preserved():
                 network.gradient(samples, labels, 1 / len(labels), batch=batch.inputs)
         else:
@@ -175,26 +226,37 @@ class Objective(Local):
             network.buffers.write(before)
         return network.memory.grad
 
-    def model(self, x: Tensor) -> nn.Module:
+    def model(self, x: Tensor, *, copy: bool = False) -> nn.Module:
         if self._worker.own.autocast.is_enabled:
             raise TypeError("precision: bfloat16 does not reach a loop around f.model; use f.gradient, or remove this key and use torch.autocast")
         if not self._call["has_module"]:
             raise TypeError(
                 "a loop around f.model would ignore model.parts, model.regulariser, local.adversarial or local.curriculum; use f.gradient or "
                 "f.train, or remove that key")
+        network = self._worker.own
+        if copy:
+            self._has_copies = True
+            self.count.watch(network.module)
+            return copy_module(network.module, self.layout, x).train()
+        if not self._model_calls:
+            self._aliases = self.watches.enter_context(closing(ModuleAliases("f", network.module, network.memory.vector)))
+        self._aliases.record_load(x, sys._getframe(1))
         self._model_calls += 1
-        self._worker.own.memory.load(x, lend=True)
-        self.count.watch(self._worker.own.module)
-        return self._worker.own.buffers.train()
+        network.memory.load(x, lend=True)
+        self.count.watch(network.module)
+        return network.buffers.train()
 
     def vector(self) -> Tensor:
+        if self._has_copies and not self._model_calls:
+            raise TypeError("f.vector does not read a module from copy=True; use torch.nn.utils.parameters_to_vector(module.parameters())")
         if self._model_calls > 1:
-            self._note_aliases(sys._getframe(1).f_locals)
+            self._aliases.check_variables(sys._getframe(1).f_locals)
         return self._worker.own.memory.vector()
 
     def pack(self, v: Tensor) -> Tensor:
         if not self._call["may_pack"]:
-            raise TypeError("f.pack compresses the first message, which must have the model's shape; call it in client or send")
+            raise TypeError(
+                "f.pack compresses the first message, which must have the model's shape; call it in client or send, in a round that sends it")
         if self._packed:
             notes.add("f.pack is called more than once per client, but only the last result is sent compressed; call it for the first update only.")
         self._packed = [v.detach().to("cpu", copy=True), self._requests.send(v, ["pack"])]
@@ -202,6 +264,10 @@ class Objective(Local):
 
     def check_packed(self, place: str, name: str, update: Tensor) -> None:
         """Reject a first update that differs by more than rounding from the packed one, which the engine sends in its place."""
+        if self._call["expects_pack"] and not self._packed:
+            notes.add(
+                f"{place} returned without calling f.pack, but '{name}' is still compressed. To send dense updates in some rounds, an "
+                "Algorithm can choose between two updates in sends(self, round, rng).")
         if self._packed and all((update.detach().cpu() - v).abs().max() > 1e-3 * v.abs().max() + 1e-7 for v in self._packed):
             notes.reject(
                 f"{place}: the returned update '{name}' is not the packed one, which would be sent in its place; call f.pack once, on "
@@ -217,13 +283,5 @@ class Objective(Local):
 
     def check_solver_use(self, place: str) -> None:
         """Tell the user if the method took its own steps, to which the experiment's optimiser does not apply."""
-        if self.steps and not self._has_trained and not self._call["is_plain_sgd"]:
+        if self.steps and not self._has_trained and self._call["needs_solver"]:
             notes.add(f"{place} uses f.batches, but the optimiser, momentum, weight decay and clipping in `local` apply only to f.train.")
-
-    def _note_aliases(self, variables: Dict[str, Any]) -> None:
-        names = [name for name, value in variables.items() if value is self._worker.own.module]
-        if len(names) > 1:
-            notes.add(
-                f"{' and '.join(names)} are the same module, because f.model always returns one object; for a separate model, use "
-                "copy.deepcopy(f.model(x))."
-            )

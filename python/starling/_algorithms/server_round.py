@@ -1,15 +1,20 @@
-"""The argument `t` that a worker passes to the server of a Python algorithm."""
+"""The argument `t` that a worker passes to `server` and `message` of a Python algorithm."""
 
 from __future__ import annotations
 
-from contextlib import ExitStack, contextmanager
-from typing import Any, Dict, Iterator
+import sys
+from contextlib import ExitStack, closing, contextmanager
+from types import FrameType
+from typing import Any, Dict, Iterator, Optional, Type, TypeVar
 
 from torch import Tensor, nn
 
 from .._worker.model_calls import Worker
 from ..algorithm import Round
 from ..layout import Layout
+from .module_aliases import ModuleAliases, copy_module
+
+SomeRound = TypeVar("SomeRound", bound=Round)
 
 
 class _ServerModule(ExitStack):
@@ -21,28 +26,42 @@ class _ServerModule(ExitStack):
         self._buffers = buffers
         self._call = call
         self._is_lent = False
+        self._aliases: Optional[ModuleAliases] = None
 
-    def load_parameters(self, x: Tensor) -> nn.Module:
+    def load_parameters(self, x: Tensor, caller: FrameType) -> nn.Module:
+        self._borrow()
+        network = self._worker.own
+        if self._aliases is None:
+            self._aliases = self.enter_context(closing(ModuleAliases("t", network.module, network.memory.vector)))
+        self._aliases.record_load(x, caller)
+        self._worker.load_buffers(self._call["are_frozen"], self._buffers)
+        network.memory.load(x, lend=True)
+        return network.module.eval()
+
+    def create_copy(self, x: Tensor, layout: Layout) -> nn.Module:
+        self._borrow()
+        return copy_module(self._worker.own.module, layout, x).eval()
+
+    def read_parameters(self) -> Tensor:
+        if self._aliases is None:
+            raise TypeError("t.vector returns the parameters of the module from t.model; call that first, without copy=True")
+        return self._worker.own.memory.vector()
+
+    def _borrow(self) -> None:
         if not self._call["has_module"]:
             raise TypeError("t.model needs a whole module of your own; select one, set model.cpu_backend: python, and remove model.parts")
         if not self._is_lent:
             self.enter_context(self._worker.lent(self._call["are_frozen"], self._buffers))
             self._is_lent = True
-        self._worker.load_buffers(self._call["are_frozen"], self._buffers)
-        self._worker.own.memory.load(x, lend=True)
-        return self._worker.own.module.eval()
-
-    def read_parameters(self) -> Tensor:
-        if not self._is_lent:
-            raise TypeError("t.vector returns the parameters of the module from t.model; call that first")
-        return self._worker.own.memory.vector()
 
 
 class _ServerRound(Round):
     _module: _ServerModule
 
-    def model(self, x: Tensor) -> nn.Module:
-        return self._module.load_parameters(x)
+    def model(self, x: Tensor, *, copy: bool = False) -> nn.Module:
+        if copy:
+            return self._module.create_copy(x, self.layout)
+        return self._module.load_parameters(x, sys._getframe(1))
 
     def vector(self) -> Tensor:
         return self._module.read_parameters()
@@ -52,14 +71,29 @@ class _ServerRound(Round):
         return Round, tuple(self), {name: value for name, value in vars(self).items() if name != "_module"}
 
 
+class MessageRound(Round):
+    """The round before any client has replied."""
+
+    def __getattribute__(self, name: str) -> Any:
+        if name in ("samples", "model", "vector", "log"):
+            raise AttributeError(f"t.{name} is not available in message; use it in server, and keep what message needs as server state")
+        return super().__getattribute__(name)
+
+
+def create_round(kind: Type[SomeRound], layout: Layout, values: Dict[str, Any]) -> SomeRound:
+    """Return `t` with the members that `server` and `message` share."""
+    t = kind(values["round"], values["participants"], values["clients"], values["rate"])
+    t.steps = values["steps"]
+    t.senders = values["senders"]
+    t.layout = layout
+    return t
+
+
 @contextmanager
 def open_round(worker: Worker, layout: Layout, buffers: Tensor, call: Dict[str, Any]) -> Iterator[Round]:
     """Provide `t` for one call of `server`."""
-    t = _ServerRound(call["round"], call["participants"], call["clients"], call["rate"])
-    t.steps = call["steps"]
-    t.senders = call["senders"]
+    t = create_round(_ServerRound, layout, call["t"])
     t.samples = call["samples"]
-    t.layout = layout
     t._module = _ServerModule(worker, buffers, call)
     try:
         with t._module:

@@ -36,7 +36,7 @@ def find_ignored_methods(kind: type, base: type) -> List[str]:
     if base is Task:
         hooks += ["fit", "optimizer", "evaluate", "sample_weights"]
     if base is Algorithm:
-        hooks += ["init", "personal"]
+        hooks += ["init", "personal", "message", "sends"]
     if base is Gossip:
         hooks += ["init"]
     defined = {name: method for name, method in list_methods(kind) if is_user_file(method.__code__.co_filename)}
@@ -48,6 +48,8 @@ def find_ignored_methods(kind: type, base: type) -> List[str]:
     if unused and base is Gossip and all(getattr(kind, hook) is getattr(base, hook) for hook in ("send", "mix")):
         return [f"{kind.__name__} defines neither send nor mix, so it runs plain DFedAvg, and nothing calls {', '.join(unused)}."]
     found = []
+    if base is Gossip and "personal" in unused:
+        found.append(f"{kind.__name__}.personal has no effect, because a node's first state is the model that is evaluated.")
     for name in unused:
         meant = [hook for hook in hooks if name in _OTHER_NAMES.get(hook, "").split()] or difflib.get_close_matches(name, hooks, 1, 0.8)
         if meant:

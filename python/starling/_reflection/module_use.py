@@ -135,10 +135,10 @@ class _Function:
     def _follow_member(self, member: ast.Attribute) -> bool:
         self._use.members.add(member.attr)
         call = self._parents[member]
-        if member.attr == "batches" and isinstance(call, ast.Call) and call.func is member:
+        if member.attr in ("batches", "data") and isinstance(call, ast.Call) and call.func is member:
             self._follow(call, _BATCHES)
             return True
-        return member.attr not in ("batches", "model", "vector") and not member.attr.startswith("_")
+        return member.attr not in ("batches", "data", "model", "vector") and not member.attr.startswith("_")
 
     def _follow_call(self, call: ast.Call, argument: Any, role: str) -> bool:
         callee = call.func

@@ -65,6 +65,23 @@ def list_uses_of_variable(method: FunctionType, own: str) -> Iterator[Tuple[str,
             yield "pass", ""
 
 
+def calls_method(function: FunctionType, name: str) -> bool:
+    """Whether a function calls a method of this name on any object, as opposed to reading such an attribute."""
+    for step in _list_instructions(function.__code__):
+        # From Python 3.12 on, the lowest bit of the argument marks a call.
+        is_marked = sys.version_info >= (3, 12) and step.opname == "LOAD_ATTR" and (step.arg or 0) % 2 == 1
+        if (is_marked or step.opname in ("LOAD_METHOD", "LOAD_SUPER_ATTR")) and step.argval == name:
+            return True
+    return False
+
+
+def passes_keyword(code: CodeType, name: str) -> bool:
+    """Whether a function may pass a keyword argument of this name."""
+    if any(isinstance(constant, tuple) and name in constant for constant in code.co_consts):
+        return True
+    return any(isinstance(constant, CodeType) and passes_keyword(constant, name) for constant in code.co_consts)
+
+
 class References:
     """What some classes and functions refer to, directly or through other code of the user's. Methods named in `skipped` are left out."""
 

@@ -189,6 +189,15 @@ public sealed record AlgorithmEntry(
     /// <summary>Whether personal models are computed from the server and client states, as a Python algorithm does it.</summary>
     internal bool ComputesPersonalModels { get; init; }
 
+    /// <summary>Whether it needs the client's objective for that. Such an algorithm checks the keys that it excludes itself.</summary>
+    internal bool AdaptsPersonalModels { get; init; }
+
+    /// <summary>Whether it excludes other ways to personalise the model.</summary>
+    internal bool ExcludesPersonalisation => (HasPersonalModels && !AdaptsPersonalModels) || AdaptationOption is not null;
+
+    /// <summary>Whether the columns of W need not sum to 1, because nothing relies on the average of the nodes.</summary>
+    internal bool TakesRowStochastic { get; init; }
+
     /// <summary>Whether a plug-in leaves whole rounds to the local solver, so that a task's own training loop can run them.</summary>
     internal bool TakesOwnTraining { get; init; }
 

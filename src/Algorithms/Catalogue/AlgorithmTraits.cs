@@ -26,7 +26,8 @@ internal static class AlgorithmTraits
             (!entry.TakesAggregation, Trait.PlainAveraging.NotSupported),
             (!entry.TakesHierarchy, isGossip ? Trait.ModelOnlyServer.RuledOut("is decentralised") : Trait.ModelOnlyServer.NotSupported),
             (entry is { AddsOneVector: false, AllReduce: null }, Trait.SingleVector.NotSupported),
-            (IsPersonalised(entry) && !entry.NeedsLevels, Trait.SingleModel.RuledOut("personalises it").WithRemedy("use multiblock")),
+            (entry.ExcludesPersonalisation && !entry.NeedsLevels,
+                Trait.SingleModel.RuledOut("personalises it").WithRemedy("use multiblock")),
         ];
         return claims.Where(each => each.Applies).Select(each => each.Claim);
     }
@@ -41,8 +42,6 @@ internal static class AlgorithmTraits
         CheckTime(v, entry, entry.Name);
         CheckOptions(v, entry);
     }
-
-    private static bool IsPersonalised(AlgorithmEntry entry) => entry.HasPersonalModels || entry.AdaptationOption is not null;
 
     private static void CheckSections(Validation v, AlgorithmEntry entry, string name)
     {
@@ -60,7 +59,7 @@ internal static class AlgorithmTraits
             v.Reject("bilevel", $"missing; {name} needs this section, such as {{ upper: {{ kind: weights, ridge: 0.01 }} }}");
         if (entry.NeedsModel is { } model && v.Get<string>("model.kind") != model)
             v.Reject("algorithm.name", $"{name} needs model: {{ kind: {model} }}");
-        if (!v.HasServer || IsPersonalised(entry))
+        if (!v.HasServer || entry.ExcludesPersonalisation)
             v.Forbid($"{name} already has a personalised model for each client; remove this key", "evaluation.fine_tune");
     }
 

@@ -32,6 +32,7 @@ internal enum Rule
     RepeatsCalls,           // The check for such state repeats no call.
     CompressorChecks,       // Hidden state of a Python compressor gets a note, and not an error.
     GpuChecksums,           // Vectors on a GPU are copied to the host for the state hash.
+    DistinctBatches,        // A second pass over f.batches() counts as training, even if it computes no gradient.
 
     // All rules from here on are corrections. Resolved files list them in kebab case, so their names must never change.
     DownlinkFeedback,       // The compression error of downloads is fed back twice.
@@ -54,4 +55,5 @@ internal enum Rule
     LentModule,             // f.gradient, f.train and f.loss can overwrite the module from f.model.
     AbsentNodes,            // The mean model includes external nodes that were dropped.
     ProbabilityOutputs,     // Metrics take a model's probabilities for logits.
+    PersonalData,           // A Python algorithm's method `personal` is ignored if it takes f.
 }

@@ -47,7 +47,14 @@ public interface IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart>
     internal string? StateNames => null;
 
     /// <summary>Returns a personal model, shape (d), that also depends on the server state, or null if there is none.</summary>
-    internal Vector? ComputePersonalModel(TServer server, Func<TClient> readClient) => null;
+    /// <param name="open">Returns the client's objective and a context whose changes are discarded. Null outside an evaluation.</param>
+    internal Vector? ComputePersonalModel(TServer server, Func<TClient> readClient, Func<(IObjective, LocalContext)>? open) => null;
+
+    /// <summary>The size of the tensors in one message of <see cref="BroadcastToEach"/>, or null if all clients get the same.</summary>
+    internal long? OwnMessageBytes => null;
+
+    /// <summary>Returns equally long messages for the clients in <see cref="RoundContext.Who"/>, in place of one broadcast.</summary>
+    internal TDown[] BroadcastToEach(TServer server, RoundContext ctx) => throw new NotSupportedException();
 }
 
 /// <summary>The state type for a client or server that keeps no state.</summary>

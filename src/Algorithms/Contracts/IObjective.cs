@@ -85,6 +85,9 @@ public interface IObjective
     /// </summary>
     internal SampleArrays? SamplesOf(Batch batch) => null;
 
+    /// <summary>Counts the samples of a batch in each class of their dataset. The result is empty if they have no classes.</summary>
+    internal int[] CountLabels(Batch batch) => [];
+
     /// <summary>Returns the same client's objective for one of the <see cref="Problem.SubModels"/>.</summary>
     /// <param name="width">The sub-model's width r.</param>
     /// <param name="scale">The factor on the output of each hidden layer, greater than 0.</param>

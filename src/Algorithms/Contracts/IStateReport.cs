@@ -5,6 +5,9 @@ namespace Starling.Algorithms.Contracts;
 /// <typeparam name="TClient">The state that a client keeps between rounds.</typeparam>
 public interface IStateReport<TServer, TClient>
 {
+    /// <summary>Whether this instance has nothing to report.</summary>
+    internal bool IsEmpty => false;
+
     /// <summary>Returns the server's values after a round. Also called after rounds without participants.</summary>
     IEnumerable<StateValue> Report(TServer server, RoundContext ctx) => [];
 
@@ -23,6 +26,9 @@ public interface IStateReport<TServer, TClient>
 /// <param name="IsMean">For client values: whether the array stores the mean over clients instead of one entry per client.</param>
 public sealed record StateValue(string Name, double[] Numbers, bool IsRow = false, bool IsMean = false)
 {
+    /// <summary>The shape of a server's value if it has one of its own, and otherwise null.</summary>
+    internal int[]? Shape { get; init; }
+
     /// <summary>Creates a scalar entry.</summary>
     public static StateValue Of(string name, double number) => new(name, [number]);
 

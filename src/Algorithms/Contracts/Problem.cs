@@ -39,6 +39,9 @@ public sealed record Problem(Vector X0, ParameterLayout Layout, int Clients, Sur
     /// <summary>If the algorithm trains several models, the initial parameters of all but the first, shape (d) each.</summary>
     internal float[][] FurtherModels { get; init; } = [];
 
+    /// <summary>The number of classes of all clients together, or 0 if it is unknown or there are none.</summary>
+    internal int Classes { get; init; }
+
     /// <summary>The module's buffers that every message ends with, or null if there are none.</summary>
     internal BufferGroup? AveragedBuffers => Parts?.Layout.Buffers?.Averaged is { Dim: > 0 } group ? group : null;
 

@@ -13,6 +13,7 @@ internal sealed class DFedAvg(int gossipSteps) : IGossipAlgorithm<NodeState, Nod
     {
         TakesOptimizer = true,
         TakesAggregation = true,
+        TakesRowStochastic = true,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(DFedAvg),
         PaperTitles = ["Decentralized federated averaging"],

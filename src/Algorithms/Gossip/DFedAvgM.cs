@@ -12,6 +12,7 @@ internal sealed class DFedAvgM(double theta, int gossipSteps) : IGossipAlgorithm
         [Mixing.Steps, Option.Decay("theta", 0.9, "Local momentum θ.")],
         (o, s) => GossipRuntime.Of(new DFedAvgM(o.Number("theta"), o.Integer("gossip_steps")), s))
     {
+        TakesRowStochastic = true,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(DFedAvgM),
         PaperTitles = ["Decentralized federated averaging"],

@@ -38,6 +38,7 @@ internal sealed class DFedSam(double rho, int gossipSteps, GossipOrder order) : 
         Validate = v => v.Forbid(
             "dfedsam already takes a second gradient in each step; remove this key, or use dfedavg",
             "local.optimizer.sam", "local.optimizer.extragradient"),
+        TakesRowStochastic = true,
         Objective = GlobalObjective.Clients,
         Implementation = typeof(DFedSam),
         PaperTitles = ["Improving the model consistency of decentralized federated learning"],

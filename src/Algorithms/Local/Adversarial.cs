@@ -16,4 +16,6 @@ internal sealed class Adversarial(IObjective f, Perturbation how, RandomStream r
     public void Gradient(Vector x, Batch batch, Vector into) => f.Gradient(x, batch, how, random, into);
 
     public double Loss(Vector x, Batch batch) => f.Loss(x, batch);
+
+    int[] IObjective.CountLabels(Batch batch) => f.CountLabels(batch);
 }

@@ -94,6 +94,8 @@ internal sealed class Curriculum
 
         SampleArrays? IObjective.SamplesOf(Batch batch) => f.SamplesOf(Of(batch));
 
+        int[] IObjective.CountLabels(Batch batch) => f.CountLabels(Of(batch));
+
         private Batch Of(Batch batch)
         {
             if (batch.IsFull)

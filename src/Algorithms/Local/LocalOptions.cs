@@ -87,6 +87,9 @@ public sealed record LocalOptions
     /// <summary>What <see cref="Schedule"/> makes for the rounds of a run; see <see cref="For"/>.</summary>
     internal RateSchedule? Rates { get; init; }
 
+    /// <summary>Whether every step of a round is y ← y − η g with the same η.</summary>
+    internal bool IsPlainSgd => this is { Momentum: 0, WeightDecay: 0, ClipNorm: null, Optimizer: null, Groups: null, CountsSteps: false };
+
     /// <summary>Whether <see cref="Rates"/> counts local steps, over all rounds, and not rounds.</summary>
     internal bool CountsSteps => Schedule?.Text("clock") == "step";
 

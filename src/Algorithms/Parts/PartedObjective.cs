@@ -111,6 +111,8 @@ internal sealed class PartedObjective : IObjective, ILayers
     // If only buffers are set apart, a Python algorithm can still compute its gradients from the samples.
     SampleArrays? IObjective.SamplesOf(Batch batch) => HasOnlyBuffersApart ? _f.SamplesOf(batch) : null;
 
+    int[] IObjective.CountLabels(Batch batch) => _f.CountLabels(batch);
+
     // The shared part is the start of the whole model, so its gradient needs no vector of its own.
     private void DescendInWholeGradient(Vector y, Batch batch, in Step step)
     {
@@ -131,10 +133,10 @@ internal sealed class PartedObjective : IObjective, ILayers
 
     private void StepAloneAt(Vector x)
     {
-        if (_stepsAlone == 0)
+        if (_stepsAlone == 0 || _personal!.IsPaused)
             return;
         var movesNext = _buffers?.MovesNext == true;
-        _personal!.StepAlone(this, _stepsAlone, batch =>
+        _personal.StepAlone(this, _stepsAlone, batch =>
         {
             _f.Gradient(Whole(x), ForGradient(batch), _wholeGradient);
             Pulled();

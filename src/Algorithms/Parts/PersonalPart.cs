@@ -43,6 +43,9 @@ internal sealed class PersonalPart
     /// <summary>The optimiser of v_i, or null for SGD.</summary>
     public PersonalOptimizer? Optimizer { get; }
 
+    /// <summary>Whether gradients only measure, and leave v_i and its current step alone.</summary>
+    public bool IsPaused { get; set; }
+
     private int ScheduleTime => _ctx.Options.TimeOf(_ctx.Round, Math.Max(1, _ctx.Steps));
 
     /// <summary>Makes steps of v_i alone, on batches of their own, and then holds it.</summary>
@@ -109,7 +112,7 @@ internal sealed class PersonalPart
 
     private void Keep(Vector all, Kept what)
     {
-        if (!_isInStep)
+        if (!_isInStep || IsPaused)
             return;
         _part.Take(all, _kept);
         _what = what;

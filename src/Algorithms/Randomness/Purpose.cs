@@ -125,4 +125,10 @@ public enum Purpose
 
     /// <summary>The order in which clients are assigned to <c>data.groups</c>.</summary>
     Groups = 51,
+
+    /// <summary>The message that a Python algorithm makes for one client.</summary>
+    Message = 52,
+
+    /// <summary>The adaptation of a personal model for an evaluation.</summary>
+    PersonalModel = 53,
 }

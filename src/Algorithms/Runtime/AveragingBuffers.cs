@@ -16,6 +16,9 @@ internal sealed class AveragingBuffers<TServer, TClient, TDown, TUp, TPart>(
     string? IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.StateNames =>
         inner.StateNames is { } names ? $"buffers, {names}" : null;
 
+    long? IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.OwnMessageBytes =>
+        inner.OwnMessageBytes + buffers.Averaged.MessageBytes;
+
     public WithBuffers<TServer> Init(Problem problem) =>
         new(inner.Init(problem), buffers.Averaged.Extract(buffers.Read(problem.Parts!.Start)));
 
@@ -58,7 +61,12 @@ internal sealed class AveragingBuffers<TServer, TClient, TDown, TUp, TPart>(
     public Vector Model(WithBuffers<TServer> server) => inner.Model(server.Value);
 
     Vector? IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.ComputePersonalModel(
-        WithBuffers<TServer> server, Func<TClient> readClient) => inner.ComputePersonalModel(server.Value, readClient);
+        WithBuffers<TServer> server, Func<TClient> readClient, Func<(IObjective, LocalContext)>? open) =>
+        inner.ComputePersonalModel(server.Value, readClient, open);
+
+    WithBuffers<TDown>[] IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>
+        .BroadcastToEach(WithBuffers<TServer> server, RoundContext ctx) =>
+        Array.ConvertAll(inner.BroadcastToEach(server.Value, ctx), message => new WithBuffers<TDown>(message, server.Buffers));
 
     public string? Remedy(int round) => inner.Remedy(round);
 

@@ -13,4 +13,18 @@ public sealed record Broadcast(int Round, WireBuffer Dense, WireBuffer? Delta, i
         Dense.Recycle();
         Delta?.Recycle();
     }
+
+    /// <summary>Checks that one broadcast can hold a message for each participant.</summary>
+    /// <exception cref="InputException">It cannot.</exception>
+    internal static void CheckSize(long participants, long messageBytes)
+    {
+        // This leaves room for the lengths of tensors, and for the receiver's ID.
+        var limit = WireBuffer.MostBytes / (messageBytes + 256);
+        if (participants > limit)
+        {
+            throw new InputException(
+                $"participation: {participants} clients each get their own message of {messageBytes / 1e6:0.#} MB, but the messages of a "
+                + $"round may take {WireBuffer.MostBytes / 1e9:0.0} GB; select at most {limit} clients per round, or send less.");
+        }
+    }
 }

@@ -1,7 +1,8 @@
 namespace Starling.Algorithms.Runtime;
 
 /// <summary>Encodes the server's message, selects a client's own message from it, and decodes what a client receives.</summary>
-internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOptions options)
+/// <param name="isAddressed">Whether broadcasts come from <see cref="Address"/>.</param>
+internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOptions options, bool isAddressed)
     where TDown : class
 {
     // An external client receives a message that the server has already selected.
@@ -25,11 +26,20 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
         return message;
     }
 
-    /// <summary>Encodes the equally long broadcasts of all edge servers, one after another.</summary>
-    public WireBuffer Concatenate(TDown[] broadcasts)
+    /// <summary>
+    /// Encodes one message for each receiver, followed by the receivers' IDs and their number. A client's message can then be found without
+    /// decoding the others, which would take quadratic time in a round.
+    /// </summary>
+    /// <param name="receivers">In ascending order.</param>
+    public WireBuffer Address(TDown[] messages, IReadOnlyList<int> receivers) =>
+        Concatenate(messages, MemoryMarshal.AsBytes<int>([.. receivers, receivers.Count]));
+
+    /// <summary>Encodes equally long messages, such as those of all edge servers, one after another.</summary>
+    public WireBuffer Concatenate(TDown[] broadcasts, ReadOnlySpan<byte> trailer)
     {
         var length = Messages.Size(broadcasts[0]);
-        var all = new WireBuffer(checked(length * broadcasts.Length)) { IsKnownFinite = true };
+        var all = new WireBuffer(checked((length * broadcasts.Length) + trailer.Length)) { IsKnownFinite = true };
+        trailer.CopyTo(all.Bytes[^trailer.Length..]);
         for (var edge = 0; edge < broadcasts.Length; edge++)
         {
             var message = Encode(broadcasts[edge]);
@@ -45,13 +55,9 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
     public WireBuffer? MessageFor(Broadcast broadcast, int client)
     {
         if (settings.Problem.Hierarchy is { } hierarchy)
-        {
-            var length = broadcast.Dense.Length / hierarchy.EdgeServers;
-            var own = WireBuffer.Of(broadcast.Dense.Bytes.Slice(hierarchy.EdgeOf(client) * length, length));
-            own.IsKnownFinite = broadcast.Dense.IsKnownFinite;
-            return own;
-        }
-
+            return CopyMessage(broadcast.Dense, hierarchy.EdgeOf(client), broadcast.Dense.Length / hierarchy.EdgeServers);
+        if (isAddressed && !settings.IsExternal)
+            return CopyAddressed(broadcast.Dense, client);
         if (_perClient is null)
             return null;
         using var scope = new VectorScope();
@@ -87,5 +93,22 @@ internal sealed class BroadcastCodec<TDown>(RuntimeSettings settings, RuntimeOpt
             return opened;
         });
         return (message, model);
+    }
+
+    private static WireBuffer CopyAddressed(WireBuffer all, int client)
+    {
+        var count = MemoryMarshal.Read<int>(all.Bytes[^sizeof(int)..]);
+        var end = all.Length - (sizeof(int) * (count + 1));
+        var index = MemoryMarshal.Cast<byte, int>(all.Bytes[end..^sizeof(int)]).BinarySearch(client);
+        if (index < 0)
+            throw new InvalidOperationException($"The broadcast has no message for client {client}.");
+        return CopyMessage(all, index, end / count);
+    }
+
+    private static WireBuffer CopyMessage(WireBuffer all, int index, int length)
+    {
+        var own = WireBuffer.Of(all.Bytes.Slice(index * length, length));
+        own.IsKnownFinite = all.IsKnownFinite;
+        return own;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     {
         (_algorithm, _options, _slots) = (algorithm, options, new(settings, settings.Local.KeepsState, isNode: false));
         (_servers, _clients) = (new(X0), new(X0, _slots));
-        (_down, _up) = (new(settings, options), new(algorithm.Contribute, settings, options));
+        (_down, _up) = (new(settings, options, OwnMessageBytes is not null), new(algorithm.Contribute, settings, options));
         (SecureSum, _sum) = (secure, (IUploadSum?)secure ?? _up);
         KeepsClientState = typeof(TClient) != typeof(None) || !_slots.IsEmpty
             || settings.Up is { Compressor: not null, ErrorFeedback: true } || settings.Down.Compressor is not null;
@@ -54,7 +54,11 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     internal override SecureSum? SecureSum { get; }
 
     internal override bool HasPerClientBroadcast =>
-        _options.PerClient is IPerClientBroadcast<TDown> || _algorithm is IEdgeBroadcasts<TServer, TDown>;
+        _options.PerClient is IPerClientBroadcast<TDown> || _algorithm is IEdgeBroadcasts<TServer, TDown> || OwnMessageBytes is not null;
+
+    internal override long? OwnMessageBytes => _algorithm.OwnMessageBytes;
+
+    internal override Func<int, string>? DescribeMessages => (_options.Algorithm as IVariesMessages)?.DescribeMessages;
 
     internal override int KeptVectors => (_options.Algorithm as IKeepsUploads)?.VectorsOfUpload ?? 0;
 
@@ -110,8 +114,13 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     public override Vector? PersonalModel(object? row, int client) =>
         (_options.Algorithm as IPersonalised<TClient>)?.PersonalModel(RowOf(row, client).State);
 
-    internal override Vector? FindPersonalModel(object server, object? row, int client) =>
-        PersonalModel(row, client) ?? _algorithm.ComputePersonalModel(StateOf(server), () => RowOf(row, client).State);
+    internal override Vector? FindPersonalModel(object server, object? row, int client, EvaluatedClient? evaluated)
+    {
+        return PersonalModel(row, client) ?? _algorithm.ComputePersonalModel(
+            StateOf(server), () => RowOf(row, client).State, evaluated is null ? null : () => evaluated.Open(Settings, client, LoadSlots));
+
+        void LoadSlots(LocalContext ctx) => _slots.Load(RowOf(row, client).Slots, ctx, StateOf(server) as IHasBuffers);
+    }
 
     internal override ChosenModel? ModelFor(object server, IObjective f) =>
         (_algorithm as IChoosesModel<TServer>)?.ModelFor(StateOf(server), f);
@@ -156,7 +165,9 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         using var scope = new VectorScope();
         var (row, ctx) = ((ServerRow<TServer>)server, Settings.ContextOf(round, who));
         if (_algorithm is IEdgeBroadcasts<TServer, TDown> edges)
-            return (new(round, _down.Concatenate(edges.Broadcasts(row.State, ctx)), null, 0), server);
+            return (new(round, _down.Concatenate(edges.Broadcasts(row.State, ctx), []), null, 0), server);
+        if (OwnMessageBytes is not null)
+            return (new(round, _down.Address(_algorithm.BroadcastToEach(row.State, ctx), who), null, 0), server);
         if (_options.OpensOwnPackets && !HasPerClientBroadcast)
             return Follow(round, row, Encode(ctx), Encode(ctx with { InStep = true }), scope);
         if (Settings.Down.Compressor is null)

@@ -25,8 +25,14 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     /// <summary>The type of an upload's contribution.</summary>
     internal abstract Type PartType { get; }
 
-    /// <summary>Whether the algorithm implements <see cref="IPerClientBroadcast{TDown}"/>.</summary>
+    /// <summary>Whether clients receive different messages, as with <see cref="IPerClientBroadcast{TDown}"/>.</summary>
     internal abstract bool HasPerClientBroadcast { get; }
+
+    /// <inheritdoc cref="IFederatedAlgorithm{TServer,TClient,TDown,TUp,TPart}.OwnMessageBytes"/>
+    internal abstract long? OwnMessageBytes { get; }
+
+    /// <inheritdoc cref="IVariesMessages.DescribeMessages"/>
+    internal abstract Func<int, string>? DescribeMessages { get; }
 
     internal override FederatedRuntime Federated => this;
 
@@ -48,7 +54,8 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         where TUp : class
         where TPart : class
     {
-        var options = new RuntimeOptions(algorithm, algorithm is IStateReport<TServer, TClient>, opensOwnPackets, dampsItself);
+        var reportsState = algorithm is IStateReport<TServer, TClient> { IsEmpty: false };
+        var options = new RuntimeOptions(algorithm, reportsState, opensOwnPackets, dampsItself);
         if (settings.DampsOnlyModel)
         {
             var damped = new DampingOnlyModel<TServer, TClient, TDown, TUp, TPart>(algorithm);
@@ -80,7 +87,7 @@ public abstract class FederatedRuntime : AlgorithmRuntime
     public abstract Vector? PersonalModel(object? row, int client);
 
     /// <summary>Like <see cref="PersonalModel"/>, but also for a personal model that depends on the server state.</summary>
-    internal abstract Vector? FindPersonalModel(object server, object? row, int client);
+    internal abstract Vector? FindPersonalModel(object server, object? row, int client, EvaluatedClient? evaluated);
 
     /// <summary>Returns the server's model that a client with this objective chooses, or null if the server has only one.</summary>
     internal abstract ChosenModel? ModelFor(object server, IObjective f);

@@ -10,7 +10,7 @@ internal sealed class PlugInRun
     /// evaluated a task in batches of 64, and did not unfreeze what a training loop had frozen.
     /// Up to version 4, the check for hidden state missed objects such as slots, and the rules of device_rules.py did not apply.
     /// </summary>
-    public const int NewestVersion = 5;
+    public const int NewestVersion = 6;
 
     private readonly ConcurrentDictionary<string, long> _calls = [];
     private readonly OrderedDictionary<string, string> _notes = [];

@@ -1,7 +1,7 @@
 namespace Starling.Algorithms.Topology;
 
 /// <summary>
-/// Builds a cycle of P ≥ 1 column-stochastic mixing matrices from edges or weights. A single graph need not be connected, but the union of
+/// Builds a cycle of P ≥ 1 mixing matrices from edges or weights. A single graph need not be connected, but the union of
 /// all must be strongly connected.
 /// </summary>
 internal static class GraphSequence
@@ -25,15 +25,30 @@ internal static class GraphSequence
             "edges");
     }
 
-    /// <summary>Creates the cycle from dense matrices, which are not renormalised.</summary>
+    /// <summary>Creates the cycle from dense matrices, which are not renormalised. All their rows or all their columns sum to 1.</summary>
     /// <param name="w">The matrices, shape (P, N, N), row-major.</param>
     /// <exception cref="InputException">A matrix is invalid, or the union is not strongly connected.</exception>
     public static MixingSchedule FromWeights(Nodes nodes, ReadOnlyMemory<float> w)
     {
         var size = nodes.Count * nodes.Count;
-        var matrices = Enumerable.Range(0, w.Length / size)
-            .Select(p => MatrixCheck.ColumnStochastic(w.Slice(p * size, size), nodes.Count, w.Length == size ? "W" : $"W[{p}]"));
-        return Cycle(nodes, [.. matrices], "positive entries");
+        var matrices = new MixingMatrix[w.Length / size];
+        string[] columnFaults = [];
+        string? unbalanced = null;
+        for (var p = 0; p < matrices.Length; p++)
+        {
+            var name = matrices.Length == 1 ? "W" : $"W[{p}]";
+            matrices[p] = MatrixCheck.Read(w.Slice(p * size, size), nodes.Count, name);
+            if (columnFaults.Length == 0)
+                columnFaults = MatrixCheck.CheckColumns(w.Slice(p * size, size), nodes.Count, name);
+            if (matrices[p].FirstUnbalancedRow() is var (row, sum))
+                unbalanced ??= $"Alternatively, all rows must sum to 1, but row {row} of {name} sums to {sum:G8}.";
+        }
+
+        if (columnFaults.Length > 0 && unbalanced is not null)
+            throw new InputException([.. columnFaults, unbalanced]);
+        var cycle = Cycle(nodes, matrices, "positive entries");
+        cycle.ColumnFault = columnFaults.FirstOrDefault();
+        return cycle;
     }
 
     // A sender gives 1/(out-degree + 1) to itself and to each receiver.

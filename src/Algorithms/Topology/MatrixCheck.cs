@@ -24,10 +24,13 @@ public static class MatrixCheck
             : matrix;
     }
 
-    /// <summary>Like <see cref="Validate"/>, but the rows may have any sums, and the matrix need not be connected.</summary>
+    /// <summary>Like <see cref="Validate"/>, but checks only the entries.</summary>
     /// <param name="name">What errors call the matrix.</param>
-    internal static MixingMatrix ColumnStochastic(ReadOnlyMemory<float> w, int nodes, string name) =>
-        Create(w, nodes, Entries(w, nodes, name).Concat(Sums(w, nodes, name, checksRows: false)));
+    internal static MixingMatrix Read(ReadOnlyMemory<float> w, int nodes, string name) => Create(w, nodes, Entries(w, nodes, name));
+
+    /// <summary>Returns an error for each of the first columns that do not sum to 1.</summary>
+    internal static string[] CheckColumns(ReadOnlyMemory<float> w, int nodes, string name) =>
+        [.. Sums(w, nodes, name, checksRows: false).Take(MaxFaults)];
 
     private static MixingMatrix Create(ReadOnlyMemory<float> w, int nodes, IEnumerable<string> faults) =>
         faults.Take(MaxFaults).ToArray() is { Length: > 0 } some

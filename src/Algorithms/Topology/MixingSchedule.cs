@@ -26,8 +26,13 @@ public sealed class MixingSchedule
     /// <summary>Whether all rounds and phases have the same W.</summary>
     public bool IsFixed { get; internal init; }
 
-    /// <summary>Whether the rows of all matrices sum to 1. Their columns always do.</summary>
-    internal bool IsDoublyStochastic => Period.Distinct().All(w => w.FirstUnbalancedRow() is null);
+    /// <summary>A sentence on the first column that does not sum to 1, or null. If there is one, all rows do.</summary>
+    internal string? ColumnFault { get; set; }
+
+    internal bool PreservesAverage => ColumnFault is null;
+
+    /// <summary>Whether the rows and the columns of all matrices sum to 1.</summary>
+    internal bool IsDoublyStochastic => PreservesAverage && Period.Distinct().All(w => w.FirstUnbalancedRow() is null);
 
     /// <summary>The cached results of <see cref="TopologyReport"/>, or null if they have not been computed yet.</summary>
     internal TopologyReport? Report { get; set; }

@@ -37,6 +37,9 @@ public sealed class Nodes
 
     internal RunRules Rules { get; init; } = RunRules.Current;
 
+    /// <summary>Counts a node's samples in each class. Null without data, or if the samples have no classes.</summary>
+    internal Func<int, IReadOnlyList<int>>? ClassCounts { get; init; }
+
     /// <summary>Creates a fixed topology from undirected edges, with Metropolis weights.</summary>
     /// <param name="edges">Pairs of distinct nodes, 0-based. Duplicates are ignored.</param>
     /// <exception cref="InputException">An edge has an invalid node or is a self-loop, or the graph is not connected.</exception>

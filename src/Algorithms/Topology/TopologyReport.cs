@@ -21,14 +21,22 @@ public sealed record TopologyReport(
     public double MeanDegree => (double)Messages / Nodes;
 
     /// <summary>A remark for the user, or null.</summary>
-    public string? Note => !IsDoublyStochastic
-        ? "The rows of W do not all sum to 1, so the spectral gap is not defined, and the algorithm must be sgp."
-        : Symmetric ? null
-        : "W is doubly stochastic but not symmetric. Mixing preserves the average, but results that assume a symmetric W may not hold. λ "
-            + "is the second largest singular value of W.";
+    public string? Note => this switch
+    {
+        { PreservesAverage: false } =>
+            "The columns of W do not all sum to 1, so mixing does not preserve the average model, and the spectral gap is not defined.",
+        { IsDoublyStochastic: false } =>
+            "The rows of W do not all sum to 1, so the spectral gap is not defined, and the algorithm must be sgp.",
+        { Symmetric: false } =>
+            "W is doubly stochastic but not symmetric. Mixing preserves the average, but results that assume a symmetric W may not hold. λ "
+            + "is the second largest singular value of W.",
+        _ => null,
+    };
 
-    /// <summary>Whether the rows of all matrices sum to 1. If not, λ says nothing.</summary>
+    /// <summary>Whether the rows and the columns of all matrices sum to 1. If not, λ says nothing.</summary>
     public bool IsDoublyStochastic { get; private init; } = true;
+
+    internal bool PreservesAverage { get; private init; } = true;
 
     /// <summary>Looks at a schedule.</summary>
     public static TopologyReport Of(MixingSchedule schedule) => Of(schedule, CancellationToken.None);
@@ -54,6 +62,7 @@ public sealed record TopologyReport(
             lambda, period, period == 1 || !isBalanced ? lambda : Spectrum.Lambda(schedule.Period, cancellation))
         {
             IsDoublyStochastic = isBalanced,
+            PreservesAverage = schedule.PreservesAverage,
         };
     }
 

@@ -41,7 +41,7 @@ internal static class RunOrigins
     /// The server has applied its corrections to a site's configuration. The site cannot tell which version started the experiment, so
     /// its workers report notes and not errors.
     /// </summary>
-    public static RunRules ForSite() => Uncorrected.Without(CycleGap, RejectsHiddenState, RepeatsCalls).With(LentModule);
+    public static RunRules ForSite() => Uncorrected.Without(CycleGap, RejectsHiddenState, RepeatsCalls).With(LentModule, PersonalData);
 
     /// <summary>For a stored run, and for the model of a site, whose server has made these choices.</summary>
     public static RunRules KeepStoredChoices(RunRules rules) => rules
@@ -64,7 +64,8 @@ internal static class RunOrigins
         // Sites create the module themselves, and cannot follow this correction.
         if (hasSites)
             rules = rules.Without(ModuleConstruction);
-        (Rule Rule, int Since)[] ofWorkers = [(SeededWorkers, 2), (RejectsHiddenState, 3), (GpuChecksums, 4), (RepeatsCalls, 5)];
+        (Rule Rule, int Since)[] ofWorkers =
+            [(SeededWorkers, 2), (RejectsHiddenState, 3), (GpuChecksums, 4), (RepeatsCalls, 5), (DistinctBatches, 6)];
         return rules.Without([.. ofWorkers.Where(one => workerVersion < one.Since).Select(one => one.Rule)]);
     }
 }

@@ -33,6 +33,10 @@ internal static class PlugInChecks
     /// <summary>Returns the Python class of the experiment's algorithm, or null.</summary>
     public static PlugInClass? FindAlgorithm(Experiment experiment) => FindClass(experiment, experiment.Algorithm.Name);
 
+    /// <summary>Whether a Python class of the experiment has one of these <see cref="Kind.PythonFeatures"/>.</summary>
+    public static bool UsesInPython(Experiment experiment, params string[] features) =>
+        PlugInUse.SelectKinds(experiment, experiment.Catalogue).SelectMany(kind => kind.PythonFeatures).Intersect(features).Any();
+
     /// <summary>Returns the names of the topologies, compressors and participation schemes that are Python classes.</summary>
     public static IEnumerable<string> ListPythonNames(IEnumerable<Kind> kinds) =>
         kinds.Where(kind => kind.Place is not null).Select(kind => kind.Name);

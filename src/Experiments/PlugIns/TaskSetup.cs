@@ -12,6 +12,7 @@ internal static class TaskSetup
 
         // Labels are part of the data's hash, so they are read from the samples only where their absence would be an error.
         NeedsLabels = experiment.Data.Partition?.Kind is "dirichlet" or "dirichlet-per-client" or "pathological" or "shards"
+            || PlugInChecks.UsesInPython(experiment, "f.label_counts", "graphs(label_counts)")
             || experiment.Metrics.Any(metric => metric.OfClasses && metric != TestMetrics.Perplexity),
     };
 
@@ -41,6 +42,7 @@ internal static class TaskSetup
         var context = new TaskContext(experiment.Model.Options, 0, client)
         {
             Methods = TaskMethods.GetListed(experiment) ?? [],
+            NeedsLabels = PlugInChecks.UsesInPython(experiment, "f.label_counts"),
             ReadsOwnTest = readsTest,
         };
         var task = new DataTask(default, new(DataFolders.Default)) { Context = context, Rules = experiment.Rules };

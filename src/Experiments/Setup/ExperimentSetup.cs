@@ -53,7 +53,7 @@ public static class ExperimentSetup
             TargetEpsilon = PrivacyAccount.TargetOf(model.Experiment),
             Time = TimeSetup.Create(
                 experiment, clients.Population, clients.Participation, initial.Data.Partition.Count, algorithm.Secure, algorithm.Problem),
-            Mixing = algorithm.Runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, model.Clients, gossip.Phases) : null,
+            Mixing = algorithm.Runtime.Gossip is { } gossip ? GraphSetup.MixingOf(experiment, clients.Population, gossip.Phases) : null,
             Kernels = KernelSignature.From(model.Architecture, device.Target),
             DeviceNotes = device.Notes,
             Requested = requested,

@@ -12,7 +12,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
 {
     private readonly bool _computesInWorker = rule.Model is not null && f.SamplesOf(new Batch([], 0, 0)) is not null;
     private readonly OptimizerState? _firstOptimizer = ctx.Optimizer;
-    private LocalSamples? _samples;
+    private readonly LocalSamples _samples = new(f, ctx);
     private int _lastStep = -1;
 
     /// <summary>The result of the last <c>f.pack</c>, or null.</summary>
@@ -26,8 +26,16 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
 
     private float[] Buffers => rule.Model is null ? [] : ctx.Buffers?.Values ?? [];
 
+    // Whether the experiment has a setting that the class's own steps would ignore.
+    private bool NeedsSolver => f.HasOwnTraining || !(ctx.Options with
+    {
+        Momentum = rule.Signature.SolverKeys.Contains("momentum") ? 0 : ctx.Options.Momentum,
+        WeightDecay = rule.Signature.SolverKeys.Contains("weight_decay") ? 0 : ctx.Options.WeightDecay,
+        ClipNorm = rule.Signature.SolverKeys.Contains("clip_norm") ? null : ctx.Options.ClipNorm,
+    }).IsPlainSgd;
+
     /// <summary>Returns the values of <c>f</c>. The senders and their weights are given only for <c>mix</c>.</summary>
-    public object DescribeObjective(IEnumerable<int>? senders = null, IEnumerable<float>? weights = null) => new
+    public object DescribeObjective(IEnumerable<int>? senders = null, IEnumerable<float>? weights = null, string[]? sends = null) => new
     {
         round = ctx.Round,
         phase = ctx.Phase,
@@ -42,8 +50,16 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
         has_module = _computesInWorker,
         keeps_lent_module = rule is { Model: not null, Signature.MixesModelAndRequests: true } && rule.Run.Rules.Has(Rule.LentModule),
         may_pack = pack is not null,
-        is_plain_sgd = !f.HasOwnTraining
-            && ctx.Options is { Momentum: 0, WeightDecay: 0, ClipNorm: null, Optimizer: null, Groups: null, CountsSteps: false },
+        expects_pack = pack is not null && rule.ExpectsPack,
+        is_plain_sgd = !f.HasOwnTraining && ctx.Options.IsPlainSgd,
+        needs_solver = NeedsSolver,
+        momentum = ctx.Options.Momentum,
+        weight_decay = ctx.Options.WeightDecay,
+        clip_norm = ctx.Options.ClipNorm,
+        batch_size = ctx.Options.BatchSize,
+        has_batch_norm = ctx.Options.DropsSingleSample,
+        counts_batches_once = rule.Run.Rules.Has(Rule.DistinctBatches),
+        sends,
         seed = PythonComponent.DrawSeed(ctx.Key, Purpose.Python),
     };
 
@@ -66,12 +82,21 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
         switch (request[0].GetString())
         {
             case "sizes":
-                _samples ??= new(f, ctx);
                 _samples.SendSizes(frame.Process, request[1].GetInt32());
                 ctx.Steps = StepCount;
                 break;
             case "samples":
-                _samples!.SendSamples(frame.Process, request[1].GetInt32(), request[2].GetInt32());
+                _samples.SendSamples(frame.Process, request[1].GetInt32(), request[2].GetInt32());
+                break;
+            case "rows":
+                _samples.SendRows(frame.Process, request[1].GetInt32(), request[2].GetInt32());
+                break;
+            case "label_counts":
+                _samples.SendLabelCounts(frame.Process);
+                break;
+            case "rows_gradient" or "rows_loss":
+                ReceiveBuffers(frame);
+                MeasureRows(frame, request, reply);
                 break;
             case "pack":
                 // No scope here, because the residual of error feedback must outlive this request.
@@ -108,14 +133,37 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
         var y = ReadArgument(frame);
         var g = y.Empty();
         ctx.Buffers?.MovesNext = isFirstOfStep;
-        f.Gradient(y, _samples!.GetBatch(step), g);
+        f.Gradient(y, _samples.GetBatch(step), g);
+        reply.WriteVector(g);
+    }
+
+    // The batches of f.data are not steps, so they move neither the buffers nor the personal part.
+    private void MeasureRows(CallFrame frame, JsonElement request, AreaCursor reply)
+    {
+        using var scope = new VectorScope();
+        var batch = LocalSamples.SelectRows(request[1].GetInt32(), request[2].GetInt32());
+        var hasStepEnded = request[3].GetBoolean();
+        if (hasStepEnded)
+            ctx.Personal?.EndStep();
+        var y = ReadArgument(frame);
+        if (request[0].ValueEquals("rows_loss"))
+        {
+            reply.Write<float>([(float)f.Loss(y, batch)]);
+            return;
+        }
+
+        var g = y.Empty();
+        ctx.Buffers?.MovesNext = false;
+        ctx.Personal?.IsPaused = true;
+        f.Gradient(y, batch, g);
+        ctx.Personal?.IsPaused = false;
         reply.WriteVector(g);
     }
 
     private float ComputeLoss(CallFrame frame, JsonElement step)
     {
         using var scope = new VectorScope();
-        var batch = step.ValueKind == JsonValueKind.Null ? Batch.Full(f.SampleCount) : _samples!.GetBatch(step.GetInt32());
+        var batch = step.ValueKind == JsonValueKind.Null ? Batch.Full(f.SampleCount) : _samples.GetBatch(step.GetInt32());
         return (float)f.Loss(ReadArgument(frame), batch);
     }
 

@@ -13,6 +13,10 @@ internal sealed record TensorArgument(TensorSpec Spec, params Vector[] Parts)
 {
     /// <summary>Returns a tensor with a new first dimension, given the shape of one row.</summary>
     public static TensorArgument StackRows(TensorSpec row, Vector[] rows) => new(row with { Shape = [rows.Length, .. row.Shape] }, rows);
+
+    /// <summary>Returns one argument for each name. Those that were not sent have no elements, and become None.</summary>
+    public static TensorArgument[] AddAbsent(string[] names, TensorArgument[] sent) =>
+        Array.ConvertAll(names, name => Array.Find(sent, argument => argument.Spec.Name == name) ?? new(new TensorSpec(name, [0])));
 }
 
 /// <summary>

@@ -2,20 +2,27 @@ namespace Starling.Python.Algorithms;
 
 /// <summary>A <c>starling.Algorithm</c>: one call for each participant, and one for each round.</summary>
 internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
-    PythonRule rule, DeclaredTensors tensors, Weighting weighting, RecordForm<TState> states, RecordForm<TDown> down, RecordForm<TUp> up,
-    SumForm<TSum> sums) : IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>, IKeepsUploads, IRuntimeFactory
+    PythonRule rule, DeclaredTensors tensors, SentNames sentNames, Weighting weighting, RecordForm<TState> states, RecordForm<TDown> down,
+    RecordForm<TUp> up, SumForm<TSum> sums)
+    : IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>, IStateReport<TState, TState>, IVariesMessages, IKeepsUploads, IRuntimeFactory
     where TState : class
     where TDown : class
     where TUp : class
     where TSum : class
 {
     private readonly AlgorithmSignature _names = rule.Signature;
-    private readonly string[] _averaged = [.. rule.Signature.Up.Except(rule.Signature.Each)];
 
     public int VectorsOfUpload => (int)(_names.Each.Sum(name => tensors[name].Length) / tensors[_names.Kept[0]].Length);
 
     string? IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>.StateNames =>
         $"{tensors.DescribeState(_names.Kept)} on the server and {tensors.DescribeState(_names.Own)} with clients";
+
+    public long? OwnMessageBytes { get; } =
+        rule.Signature.Addressed is [] ? null : sizeof(float) * rule.Signature.Down.Sum(name => tensors[name].Length);
+
+    public Func<int, string>? DescribeMessages => _names.HasSends ? round => string.Join(' ', sentNames.Find(round).All) : null;
+
+    bool IStateReport<TState, TState>.IsEmpty => _names.Kept.Length == 1;
 
     public AlgorithmRuntime CreateRuntime(RuntimeSettings settings) => FederatedRuntime.Of(this, settings);
 
@@ -23,37 +30,46 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
 
     public TState InitClient(Problem problem, int client) => states.Create(null, tensors.CreateInitial(_names.Own, problem.X0));
 
-    public TDown Broadcast(TState server, RoundContext ctx)
+    public TDown Broadcast(TState server, RoundContext ctx) => CreateDownload(_names.Kept, states.ListTensors(server), ctx);
+
+    public TDown[] BroadcastToEach(TState server, RoundContext ctx)
     {
-        var sent = SelectByName(_names.Down, _names.Kept, states.ListTensors(server));
-        return _names.SendsModel ? down.Create(ctx.Pack(sent[0]), sent[1..]) : down.Create(null, sent);
+        Starling.Algorithms.Runtime.Broadcast.CheckSize(ctx.Who.Count, OwnMessageBytes!.Value + ctx.Problem.BufferBytes);
+        string[] own = [.. sentNames.Find(ctx.Round).Down.Intersect(_names.Addressed)];
+        if (own.Length == 0)
+            return [.. Enumerable.Repeat(Broadcast(server, ctx), ctx.Who.Count)];
+        var state = states.ListTensors(server);
+        var messages = ComputeMessages(server, own, ctx).Chunk(own.Length);
+        return [.. messages.Select(message => CreateDownload([.. _names.Kept, .. own], [.. state, .. message], ctx))];
     }
 
     public (TState State, TUp Message) Local(TState state, TDown message, IObjective f, LocalContext ctx)
     {
+        var sent = sentNames.Find(ctx.Round);
         var received = down.ListTensors(message);
-        tensors.CheckLengths(_names.Down, received);
+        tensors.CheckLengths(sent.Down, received);
         if (LengthProbe.IsActive)
-            return (state, CreateUpload([.. _names.Up.Select(name => CreateStandIn(name, ctx.Problem.X0))], packed: null, ctx));
+            return (state, CreateUpload([.. sent.Up.Select(name => CreateStandIn(name, ctx.Problem.X0))], packed: null, ctx));
 
-        var requests = new LocalRequests(f, ctx, rule, tensors.HasModelShape(_names.Up[0]) ? ctx.Pack : null);
+        var requests = new LocalRequests(f, ctx, rule, HasPacket(sent) ? ctx.Pack : null);
+        var positional = TensorArgument.AddAbsent(_names.Down, tensors.CreateArguments(sent.Down, received));
         var own = tensors.CreateArguments(_names.Own, states.ListTensors(state));
-        var wanted = tensors.GetSpecs(_names.Up.Concat(_names.Own));
         ctx.Steps = requests.StepCount;
-        var results = rule.Call(new(WorkerCall.RunClient, tensors.CreateArguments(_names.Down, received), own, wanted)
+        var results = rule.Call(new(WorkerCall.RunClient, positional, own, tensors.GetSpecs(sent.Up.Concat(_names.Own)))
         {
-            Details = requests.DescribeObjective(),
+            Details = requests.DescribeObjective(sends: _names.HasSends ? sent.All : null),
             Requests = requests,
         });
-        return (states.Create(null, results[_names.Up.Length..]), CreateUpload(results[.._names.Up.Length], requests.Packed, ctx));
+        return (states.Create(null, results[sent.Up.Length..]), CreateUpload(results[..sent.Up.Length], requests.Packed, ctx));
     }
 
     public TSum Contribute(Upload<TUp> upload, RoundContext ctx)
     {
+        var sent = sentNames.Find(ctx.Round);
         var received = up.ListTensors(upload.Message);
-        tensors.CheckLengths(_names.Up, received);
-        var parts = Array.ConvertAll(SelectByName(_averaged, _names.Up, received), tensor => weighting.Part(upload, tensor));
-        var rows = _names.Each is [] ? null : new GatheredTensors([upload.Client], new(SelectByName(_names.Each, _names.Up, received)));
+        tensors.CheckLengths(sent.Up, received);
+        var parts = Array.ConvertAll(SelectByName(sent.Averaged, sent.Up, received), tensor => weighting.Part(upload, tensor));
+        var rows = sent.Each is [] ? null : new GatheredTensors([upload.Client], new(SelectByName(sent.Each, sent.Up, received)));
         return sums.Create(new(new([.. parts.Select(part => part.Delta)]), parts is [] ? 1 : parts[0].Weight, rows));
     }
 
@@ -67,18 +83,14 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
         var details = new
         {
             seed = PythonComponent.DrawSeed(ctx.Key, Purpose.Python),
-            round = ctx.Round,
-            participants = ctx.Participants,
-            clients = ctx.Clients,
-            rate = ctx.LearningRate,
-            steps = ctx.Local.Steps,
-            senders,
+            t = DescribeRound(ctx, senders),
             samples = senders.Select(ctx.CountSamples),
             has_module = HasWholeModule(ctx.Problem),
             are_frozen = ctx.Problem.Parts?.Layout.Buffers?.AreFrozenIn(ctx.Round) == true,
         };
         var state = tensors.CreateArguments(_names.Kept, states.ListTensors(server));
-        var call = new MethodCall(WorkerCall.RunServer, state, [.. ListUpdates(total, ctx)], tensors.GetSpecs(_names.Kept))
+        var updates = TensorArgument.AddAbsent(_names.Up, [.. ListUpdates(total, ctx)]);
+        var call = new MethodCall(WorkerCall.RunServer, state, updates, tensors.GetSpecs(_names.Kept))
         {
             Details = details,
             ServerBuffers = ReadBuffers(ctx),
@@ -88,17 +100,69 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
 
     public Vector Model(TState server) => states.ListTensors(server)[0];
 
-    Vector? IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>.ComputePersonalModel(TState server, Func<TState> readClient)
+    public IEnumerable<StateValue> Report(TState server, RoundContext ctx) => _names.Kept.Skip(1)
+        .Zip(states.ListTensors(server).Skip(1), (name, tensor) => StateValue.Of(name, tensor) with { Shape = tensors[name].Shape });
+
+    public Vector? ComputePersonalModel(TState server, Func<TState> readClient, Func<(IObjective, LocalContext)>? open)
     {
         if (_names.Personal is not [var ofServer, var ofClient])
             return null;
-        var positional = tensors.CreateArguments(ofServer, SelectByName(ofServer, _names.Kept, states.ListTensors(server)));
+        if (_names.AdaptsPersonal && (open is null || !rule.Run.Rules.Has(Rule.PersonalData)))
+            return null;
         var keywords = tensors.CreateArguments(ofClient, SelectByName(ofClient, _names.Own, states.ListTensors(readClient())));
-        return rule.Call(new(WorkerCall.RunPersonal, positional, keywords, [tensors[_names.Kept[0]]]))[0];
+        var call = new MethodCall(WorkerCall.RunPersonal, SelectState(server, ofServer), keywords, [tensors[_names.Kept[0]]]);
+        if (!_names.AdaptsPersonal)
+            return rule.Call(call)[0];
+        var (f, ctx) = open!();
+        var requests = new LocalRequests(f, ctx, rule, pack: null);
+        call = call with { Method = WorkerCall.AdaptPersonal, Details = requests.DescribeObjective(), Requests = requests };
+        try
+        {
+            return rule.Call(call)[0];
+        }
+        catch (NotFiniteNumberException)
+        {
+            throw new DivergedException("personal model", ctx.Client, ctx.Round, null);
+        }
     }
+
+    private static object DescribeRound(RoundContext ctx, IReadOnlyList<int> senders) => new
+    {
+        round = ctx.Round,
+        participants = ctx.Participants,
+        clients = ctx.Clients,
+        rate = ctx.LearningRate,
+        steps = ctx.Local.Steps,
+        senders,
+    };
 
     private static Vector[] SelectByName(string[] wanted, string[] names, Vector[] values) =>
         Array.ConvertAll(wanted, name => values[Array.IndexOf(names, name)]);
+
+    private TensorArgument[] SelectState(TState server, string[] names) =>
+        tensors.CreateArguments(names, SelectByName(names, _names.Kept, states.ListTensors(server)));
+
+    // Returns the tensors of one client after another. One call serves all clients, so that the state is copied once.
+    private Vector[] ComputeMessages(TState server, string[] names, RoundContext ctx)
+    {
+        TensorSpec[] wanted = [.. from client in ctx.Who from name in names select tensors[name] with { Name = $"{name} {client}" }];
+        if (LengthProbe.IsActive)
+            return Array.ConvertAll(wanted, tensor => Vector.Zeros((int)tensor.Length));
+        var seeds = ctx.Who.Select(client => PythonComponent.DrawSeed(ctx.Key.ForClient(client), Purpose.Message));
+        return rule.Call(new(WorkerCall.RunMessages, [], SelectState(server, _names.MessageState), wanted)
+        {
+            Details = new { t = DescribeRound(ctx, ctx.Who), seeds, names, unsent = _names.Addressed.Except(names) },
+        });
+    }
+
+    private TDown CreateDownload(string[] names, Vector[] values, RoundContext ctx)
+    {
+        var wanted = sentNames.Find(ctx.Round).Down;
+        var sent = SelectByName(wanted, names, values);
+        return wanted.Contains(_names.Kept[0]) ? down.Create(ctx.Pack(sent[0]), sent[1..]) : down.Create(null, sent);
+    }
+
+    private bool HasPacket(RoundNames sent) => sent.Up[0] == _names.Up[0] && tensors.HasModelShape(sent.Up[0]);
 
     private bool HasWholeModule(Problem problem) =>
         rule.Model is { } model && (problem.Parts is not { } parts || parts.Layout.Dim == problem.Layout.Dim + model.BufferDim);
@@ -117,15 +181,16 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
         tensors[name].Length == x0.Length ? x0.Clone() : Vector.Zeros((int)tensors[name].Length);
 
     private TUp CreateUpload(Vector[] updates, Packet? packed, LocalContext ctx) =>
-        tensors.HasModelShape(_names.Up[0]) ? up.Create(packed ?? ctx.Pack(updates[0]), updates[1..]) : up.Create(null, updates);
+        HasPacket(sentNames.Find(ctx.Round)) ? up.Create(packed ?? ctx.Pack(updates[0]), updates[1..]) : up.Create(null, updates);
 
     private IEnumerable<TensorArgument> ListUpdates(TensorSums total, RoundContext ctx)
     {
-        foreach (var (name, sum) in _averaged.Zip(total.Tensors.Items))
+        var sent = sentNames.Find(ctx.Round);
+        foreach (var (name, sum) in sent.Averaged.Zip(total.Tensors.Items))
             yield return new(tensors[name], sum / weighting.Divisor(new(sum, total.Weight), ctx));
-        foreach (var (index, name) in _names.Each.Index())
+        foreach (var (index, name) in sent.Each.Index())
         {
-            var rows = total.Rows!.Tensors.Items.Chunk(_names.Each.Length).Select(ofClient => ofClient[index]);
+            var rows = total.Rows!.Tensors.Items.Chunk(sent.Each.Length).Select(ofClient => ofClient[index]);
             yield return TensorArgument.StackRows(tensors[name], [.. rows]);
         }
     }

@@ -10,13 +10,19 @@ namespace Starling.Python.Algorithms;
 internal sealed class PythonRule(PythonProgram program, string kind, Dictionary<string, object?> options, Problem problem)
 {
     /// <summary>The call that creates it in a worker.</summary>
-    public WorkerCall Creation => field ??=
-        WorkerCall.UseAlgorithm(kind, options, PythonComponent.DescribeLayout(problem.Layout), !Run.Rules.Has(Rule.SeededWorkers));
+    public WorkerCall Creation => field ??= WorkerCall.UseAlgorithm(
+        kind, options, PythonComponent.DescribeLayout(problem.Layout), !Run.Rules.Has(Rule.SeededWorkers), UsesSolver);
 
     public required AlgorithmSignature Signature { get; init; }
 
     /// <summary>The experiment that uses it.</summary>
     public required PlugInRun Run { get; init; }
+
+    /// <summary>Whether its inherited <c>client</c> trains with <c>f.train</c>.</summary>
+    public bool UsesSolver { get; init; }
+
+    /// <summary>Whether uploads are compressed, and the class calls <c>f.pack</c> somewhere.</summary>
+    public bool ExpectsPack { get; init; }
 
     /// <summary>The module that it trains, or null if the engine computes the model.</summary>
     public PythonModel? Model { get; } = program.ModelOf(problem);
@@ -27,6 +33,9 @@ internal sealed class PythonRule(PythonProgram program, string kind, Dictionary<
     /// <summary>Calls a method in a worker that has the model, and returns its results.</summary>
     /// <exception cref="StarlingException">The method failed, or returned other names or shapes.</exception>
     public Vector[] Call(MethodCall call) => program.With(Model, process => call.Run(PrepareWorker(process), problem.X0).Results);
+
+    /// <summary>Makes a call without tensors.</summary>
+    public JsonElement Ask(WorkerCall call) => program.With(Model, process => PrepareWorker(process).Ask(call));
 
     /// <summary>Makes calls before the first round.</summary>
     /// <exception cref="InputException">The user's code failed.</exception>

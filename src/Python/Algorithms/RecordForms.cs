@@ -28,10 +28,13 @@ internal static class RecordForms
         : CreateUncompressed();
 
     /// <summary>Returns the <see cref="RecordForm{T}"/> of a message.</summary>
-    public static object ChooseMessage(DeclaredTensors tensors, string[] names, bool hasPacket, bool isUpdate)
+    /// <param name="varies">Whether each round sends only some of the tensors.</param>
+    public static object ChooseMessage(DeclaredTensors tensors, string[] names, bool hasPacket, bool isUpdate, bool varies)
     {
         if (!hasPacket)
             return CreateUncompressed();
+        if (varies)
+            return new RecordForm<SomeTensors>((first, others) => new(new(others), first), sent => (sent.First, sent.Others.Items));
         if (!names.All(tensors.HasModelShape))
             return new RecordForm<PacketWithTensors>((first, others) => new(new(others), first!), sent => (sent.First, sent.Others.Items));
         return names.Length switch
@@ -45,7 +48,7 @@ internal static class RecordForms
 
     /// <summary>Returns the <see cref="SumForm{T}"/> of the updates.</summary>
     public static object ChooseSum(DeclaredTensors tensors, AlgorithmSignature signature) =>
-        signature.Each is [] && signature.Up.All(tensors.HasModelShape)
+        signature is { Each: [], HasSends: false } && signature.Up.All(tensors.HasModelShape)
             ? new SumForm<Sums>(sum => new(sum.Tensors.Items, sum.Weight), sum => new(new(sum.Vectors), sum.Weight, null))
             : new SumForm<TensorSums>(sum => sum, sum => sum);
 
@@ -69,6 +72,9 @@ internal sealed record AnyTensors(TensorList Tensors);
 
 /// <summary>A message with a compressible vector and tensors of any shapes.</summary>
 internal sealed record PacketWithTensors(TensorList Others, Packet First);
+
+/// <summary>The same for the tensors of one round, which need not include the compressible vector.</summary>
+internal sealed record SomeTensors(TensorList Others, Packet? First);
 
 /// <summary>Weighted sums of any shapes, the sum of the weights, and the updates that the server gets individually.</summary>
 internal sealed record TensorSums(TensorList Tensors, double Weight, GatheredTensors? Rows);

@@ -12,8 +12,11 @@ internal sealed record AlgorithmSignature
     /// <summary>The server state, the model first.</summary>
     public string[] Kept { get; init; } = [];
 
-    /// <summary>The server state that clients receive. If it includes the model, that is the first.</summary>
+    /// <summary>What clients receive: server state, and the results of <c>message</c>. The model, if any, is the first.</summary>
     public string[] Down { get; init; } = [];
+
+    /// <summary>The server state that <c>message</c> takes.</summary>
+    public string[] MessageState { get; init; } = [];
 
     /// <summary>The state of a client, or that of a node with its model first.</summary>
     public string[] Own { get; init; } = [];
@@ -39,6 +42,19 @@ internal sealed record AlgorithmSignature
     /// <inheritdoc cref="Experiments.PlugInClass.MixesModelAndRequests"/>
     public bool MixesModelAndRequests { get; init; }
 
+    /// <summary>The keys of <c>local</c> that the class's own steps read from <c>f</c>, such as <c>momentum</c>.</summary>
+    public string[] SolverKeys { get; init; } = [];
+
+    /// <summary>Whether <c>personal</c> takes <c>f</c>.</summary>
+    public bool AdaptsPersonal { get; init; }
+
+    /// <summary>Whether the local steps are those of the base class's <c>client</c>.</summary>
+    public bool InheritsClient { get; init; }
+
+    public bool CopiesModel { get; init; }
+
+    public bool HasSends { get; init; }
+
     public bool HasInit { get; init; }
 
     public bool InitTakesClients { get; init; }
@@ -50,24 +66,37 @@ internal sealed record AlgorithmSignature
     public int Passes { get; init; } = 1;
 
     /// <summary>The names of all tensors, the model first.</summary>
-    public string[] Names => [.. Kept.Union(Own).Union(Up)];
+    public string[] Names => [.. Kept.Union(Own).Union(Up).Union(Down)];
+
+    /// <summary>Those of <see cref="Down"/> that <c>message</c> makes for each client.</summary>
+    public string[] Addressed => field ??= [.. Down.Except(Kept)];
+
+    public bool TakesNoMeans => !IsGossip && Each.Length == Up.Length;
 
     public bool SendsModel => Down.Length > 0 && Down[0] == Kept[0];
 
     public bool CallsSolver => Members.Contains("train");
 
     /// <summary>Whether it uses only the first API: vectors of the model's shape, and their means.</summary>
-    public bool IsBasic => this is { SendsModel: true, HasInit: false, Each: [], Personal: null }
+    public bool IsBasic => this is { SendsModel: true, HasInit: false, Each: [], Personal: null, Addressed: [], HasSends: false }
         && !Members.Intersect(["train", "loss", "named", "samples", "layout", "phase"]).Any()
         && !RoundMembers.Intersect(["steps", "senders", "layout"]).Any();
 
     /// <inheritdoc cref="Kind.PythonFeatures"/>
-    public List<string> ListFeatures()
+    public string[] ListFeatures()
     {
-        List<string> features = [.. Members.Select(name => $"f.{name}"), .. RoundMembers.Select(name => $"t.{name}")];
-        if (InitTakesClients)
-            features.Add("init(clients)");
-        return IsBasic ? features : [.. features, "extended signature"];
+        (string Name, bool IsUsed)[] others =
+        [
+            ("extended signature", !IsBasic), ("init(clients)", InitTakesClients), ("message", Addressed.Length > 0), ("sends", HasSends),
+            ("model(copy)", CopiesModel), ("default client", InheritsClient), ("no means", TakesNoMeans),
+            ("no global model", !IsGossip && !SendsModel), ("server state", Kept.Length > 1),
+        ];
+        return
+        [
+            .. Members.Select(name => $"f.{name}"),
+            .. RoundMembers.Select(name => $"t.{name}"),
+            .. others.Where(feature => feature.IsUsed).Select(feature => feature.Name),
+        ];
     }
 
     public static AlgorithmSignature Read(PythonDefinition kind) =>

@@ -99,8 +99,8 @@ internal sealed class WorkerCall
     public static WorkerCall EvaluateClient(int rows, string[] names) => new("evaluate", [rows, names]);
 
     // Algorithms. MethodCall provides the shapes.
-    public static WorkerCall UseAlgorithm(string kind, object options, object layout, bool isEarlier) =>
-        new("use", [kind, options, layout, isEarlier]);
+    public static WorkerCall UseAlgorithm(string kind, object options, object layout, bool isEarlier, bool usesSolver) =>
+        new("use", [kind, options, layout, isEarlier, usesSolver]);
     public static WorkerCall DeclareTensors(object shapes, object? details) => new("declare", [shapes, details]);
     public static WorkerCall WriteInitialTensors(object shapes, object? details) => new("write_initial", [shapes, details]);
     public static WorkerCall RunClient(object shapes, object? details) => new("client", [shapes, details], CallTraining.Round);
@@ -108,10 +108,14 @@ internal sealed class WorkerCall
     public static WorkerCall RunSend(object shapes, object? details) => new("send", [shapes, details], CallTraining.Round);
     public static WorkerCall RunMix(object shapes, object? details) => new("mix", [shapes, details], CallTraining.Round);
     public static WorkerCall RunPersonal(object shapes, object? details) => new("personal", [shapes, details]);
+    public static WorkerCall AdaptPersonal(object shapes, object? details) => new("adapt_personal", [shapes, details], CallTraining.Round);
+    public static WorkerCall RunMessages(object shapes, object? details) => new("messages", [shapes, details], CallTraining.Step);
+    public static WorkerCall ListSent(int first, IEnumerable<long> seeds, string[] down, string[] up) =>
+        new("list_sent", [first, seeds, down, up]);
 
     // Topologies, participation schemes and compressors.
-    public static WorkerCall ListGraphs(string component, int nodes, long seed) =>
-        new("list_graphs", [component, nodes, seed]);
+    public static WorkerCall ListGraphs(string component, int nodes, long seed, object? labelCounts) =>
+        new("list_graphs", [component, nodes, seed, labelCounts]);
     public static WorkerCall ListProbabilities(string component, int clients) =>
         new("list_probabilities", [component, clients]);
     public static WorkerCall SelectClients(string component, int clients, int first, IEnumerable<long> seeds, string? losses) =>

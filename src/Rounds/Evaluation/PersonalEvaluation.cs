@@ -38,7 +38,8 @@ internal sealed class PersonalEvaluation
             {
                 CompleteModels parted when _setup.Experiment.Evaluation.FineTune is not null => parted.FineTuned(client, round, f, Adapted),
                 CompleteModels parted when _adaptation.Steps > 0 => parted.Adapted(client, round, f, Adapted),
-                _ => models.PersonalModel(client) ?? Adapted((models as ClientModels)?.ModelFor(f)?.Parameters ?? common, f),
+                _ => models.AdaptPersonalModel(client, new(f, round, _workers.Cancellation))
+                    ?? Adapted((models as ClientModels)?.ModelFor(f)?.Parameters ?? common, f),
             };
             Take(objective.Evaluate(own, tests.Samples, rows), results.Personal, place);
             Take(objective.Evaluate(common, tests.Samples, rows), results.Common, place);

@@ -10,7 +10,10 @@ internal sealed class ClientModels(RunSetup setup, FederatedServer server, Func<
 
     public double? StateNumber(string name, int round) => server.StateNumber(name, round);
 
-    public Vector? PersonalModel(int client) => setup.IsExternal(client) ? null : server.FindPersonalModel(stateOf(client), client);
+    public Vector? PersonalModel(int client) => AdaptPersonalModel(client, evaluated: null);
+
+    public Vector? AdaptPersonalModel(int client, EvaluatedClient? evaluated) =>
+        setup.IsExternal(client) ? null : server.FindPersonalModel(stateOf(client), client, evaluated);
 
     /// <inheritdoc cref="FederatedRuntime.ModelFor"/>
     public ChosenModel? ModelFor(IObjective f) => server.ModelFor(f);

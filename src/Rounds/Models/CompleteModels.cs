@@ -58,13 +58,10 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
         }
     }
 
-    public Vector? PersonalModel(int client) => (shared.PersonalModel(client), personal(client)) switch
-    {
-        (null, null) => null,
-        (null, var own) => Whole(shared.Model, own),
-        ({ } x, var own) when setup.IsGossip => Whole(x, own),
-        ({ } x, var own) => WithFreshStatistics(Whole(x, own), client),
-    };
+    public Vector? PersonalModel(int client) => CompletePersonalModel(shared.PersonalModel(client), client);
+
+    public Vector? AdaptPersonalModel(int client, EvaluatedClient evaluated) =>
+        CompletePersonalModel(shared.AdaptPersonalModel(client, evaluated), client);
 
     /// <summary>The common model after steps of the algorithm, which move the shared part.</summary>
     /// <param name="client">Client, 0-based.</param>
@@ -98,6 +95,14 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
     public IEnumerator<Vector> GetEnumerator() => Enumerable.Range(0, Count).Select(node => this[node]).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private Vector? CompletePersonalModel(Vector? ofAlgorithm, int client) => (ofAlgorithm, personal(client)) switch
+    {
+        (null, null) => null,
+        (null, var own) => Whole(shared.Model, own),
+        ({ } x, var own) when setup.IsGossip => Whole(x, own),
+        ({ } x, var own) => WithFreshStatistics(Whole(x, own), client),
+    };
 
     private Vector Whole(Vector x, float[]? own) => WithBuffers(_parts.Whole(x, own?[.._parts.Layout.Personal.Dim]), own);
 

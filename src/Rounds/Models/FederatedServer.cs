@@ -29,7 +29,8 @@ internal sealed class FederatedServer(FederatedRuntime runtime, SecureRounds? si
     /// <inheritdoc cref="FederatedRuntime.ModelFor"/>
     public ChosenModel? ModelFor(IObjective f) => runtime.ModelFor(_state, f);
 
-    public Vector? FindPersonalModel(object? row, int client) => runtime.FindPersonalModel(_state, row, client);
+    public Vector? FindPersonalModel(object? row, int client, EvaluatedClient? evaluated) =>
+        runtime.FindPersonalModel(_state, row, client, evaluated);
 
     /// <summary>The server of an experiment before round 1.</summary>
     public static FederatedServer Create(RunSetup setup) =>

@@ -16,6 +16,9 @@ public interface IModels
     /// <param name="client">Client, 0-based.</param>
     Vector? PersonalModel(int client) => NodeModels.Count > 0 ? NodeModels[client] : null;
 
+    /// <summary>Like <see cref="PersonalModel"/>, but the algorithm may adapt the model to the client's samples.</summary>
+    internal Vector? AdaptPersonalModel(int client, EvaluatedClient evaluated) => PersonalModel(client);
+
     /// <summary>Returns a scalar from the algorithm's state, or null if there is no server.</summary>
     /// <param name="name">Its name in state.npz.</param>
     /// <param name="round">The last round, 1-based.</param>

@@ -21,7 +21,8 @@ internal sealed class StateReport(RunSetup setup, Workers workers, FederatedServ
     /// <summary>The arrays of a round that is committed.</summary>
     public IReadOnlyList<StateArray> Collect(int round, RoundOutcome outcome) =>
     [
-        .. server.Report(round).Select(value => new StateArray(value.Name, value.IsRow ? [value.Numbers.Length] : [], value.Numbers)),
+        .. server.Report(round)
+            .Select(value => new StateArray(value.Name, value.Shape ?? (value.IsRow ? [value.Numbers.Length] : []), value.Numbers)),
         .. setup.Privacy?.After(round) is { } loss ? (StateArray[])[new("epsilon", [], [loss.Epsilon])] : [],
         .. OfClients(round),
         .. OfSteps(outcome),

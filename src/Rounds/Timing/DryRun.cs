@@ -49,7 +49,9 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
     {
         var (client, server, before) = (new DryClient(runtime, setup), runtime.InitServer(), (object?)null);
         var cycle = CycleOf(setup.Experiment);
-        var rounds = RoundsOf(setup).Select(round =>
+        var all = Enumerable.Range(1, setup.Experiment.Rounds);
+        var describe = runtime.DescribeMessages;
+        var rounds = (describe is null ? RoundsOf(setup) : all.DistinctBy(describe)).Select(round =>
         {
             var afterNobody = cycle is null || before is null ? (int?)null : Length(runtime, runtime.FinishEmpty(before, round - 1), round);
             before = server;
@@ -62,11 +64,16 @@ internal sealed record DryRun(IReadOnlyList<DryRound> Rounds, long ServerState, 
         {
             OfClient = setup.Problem.SubModels is { } subModels ? OfSubModels(runtime, server, subModels) : null,
         };
+        if (describe is not null)
+        {
+            var measured = rounds.ToDictionary(round => describe(round.Round));
+            return run with { Rounds = [.. all.Select(round => measured[describe(round)] with { Round = round })], IsCyclic = true };
+        }
+
         return cycle is not { } length ? run : run with
         {
             // The first round may be unlike those after each later turn.
-            Rounds = [.. Enumerable.Range(1, setup.Experiment.Rounds)
-                .Select(round => rounds[round == 1 ? 0 : ((round - 2) % length) + 1] with { Round = round })],
+            Rounds = [.. all.Select(round => rounds[round == 1 ? 0 : ((round - 2) % length) + 1] with { Round = round })],
             IsCyclic = true,
         };
     }

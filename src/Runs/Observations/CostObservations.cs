@@ -115,7 +115,7 @@ internal static class CostObservations
 
     private static bool CanCompressDown(ObservedRun run) =>
         run.Algorithm.Compression == CompressionUse.Optional && run.Experiment.Schedule is null or { Kind: "rounds" }
-        && !SelectsByLoss(run) && run.Experiment.Hierarchy is null
+        && !SelectsByLoss(run) && run.Experiment.Hierarchy is null && !PlugInChecks.UsesInPython(run.Experiment, "message", "sends")
         && !run.Experiment.UsesCollectives && run.Algorithm.CycleOf?.Invoke(run.Experiment.Algorithm.Options) is null;
 
     private static bool SelectsByLoss(ObservedRun run) =>

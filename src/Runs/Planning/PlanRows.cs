@@ -77,7 +77,8 @@ internal static class PlanRows
         yield return ("graph", $"{graph.Messages} messages per mixing step, {graph.MinDegree} to {graph.MaxDegree} neighbours{first}");
         if (!graph.IsDoublyStochastic)
         {
-            yield return ("spectral gap", "not defined, because the rows of W do not all sum to 1");
+            var unbalanced = graph.PreservesAverage ? "rows" : "columns";
+            yield return ("spectral gap", $"not defined, because the {unbalanced} of W do not all sum to 1");
             yield break;
         }
 

@@ -15,7 +15,10 @@ public static class ModelFiles
     /// Writes the files, model.pt only for a module of PyTorch, and personal.npz with the clients' own models where
     /// <c>evaluation.personalised</c> asks for them.
     /// </summary>
-    public static void Write(RunFolder folder, RunSetup setup, IModels rounds)
+    public static void Write(RunFolder folder, RunSetup setup, IModels rounds) => Write(folder, setup, rounds, setup.Experiment.Rounds);
+
+    /// <summary>The same for the models after a round, 1-based.</summary>
+    internal static void Write(RunFolder folder, RunSetup setup, IModels rounds, int round)
     {
         var mean = rounds.Model.ToArray();
         using (var npz = new NpzWriter(folder.Model))
@@ -35,15 +38,8 @@ public static class ModelFiles
             npz.Complete();
         }
 
-        if (setup.Experiment.Evaluation.Personalised && rounds.NodeModels.Count == 0 && rounds.PersonalModel(0) is not null)
-        {
-            using var npz = new NpzWriter(folder.In("personal.npz"));
-            using var array = npz.Begin<float>("theta", [setup.Clients, mean.Length]);
-            for (var client = 0; client < setup.Clients; client++)
-                array.Write(rounds.PersonalModel(client)!.ToArray());
-            array.Complete();
-            npz.Complete();
-        }
+        if (setup.Experiment.Evaluation.Personalised && rounds.NodeModels.Count == 0)
+            WritePersonalModels(folder, setup.At(round), rounds, round);
 
         (string, string)[] metadata = setup.Data.ClassNames is { } names ? [("classes", JsonSerializer.Serialize(names, Unescaped))] : [];
         metadata = [.. metadata, .. setup.Description?.ToMetadata() ?? []];
@@ -64,6 +60,29 @@ public static class ModelFiles
 
     /// <summary>SHA-256 of parameters as float32, little-endian, in lower-case hexadecimal.</summary>
     public static string Hash(Vector parameters) => RunInputs.HashParameters(parameters);
+
+    private static void WritePersonalModels(RunFolder folder, RunSetup setup, IModels models, int round)
+    {
+        var adapts = AlgorithmFacts.EntryOf(setup.Experiment).AdaptsPersonalModels;
+        var objective = adapts ? new Workers(1, setup.Architecture, setup.Data.Train).Objective : null;
+        if (setup.IsExternal(0) || ReadModel(0) is not { } first)
+            return;
+        using var npz = new NpzWriter(folder.In("personal.npz"));
+        using var array = npz.Begin<float>("theta", [setup.Clients, first.Length]);
+        array.Write(first);
+        for (var client = 1; client < setup.Clients; client++)
+            array.Write(ReadModel(client)!);
+        array.Complete();
+        npz.Complete();
+
+        float[]? ReadModel(int client)
+        {
+            if (objective is null)
+                return models.PersonalModel(client)?.ToArray();
+            using var scope = new VectorScope();
+            return models.AdaptPersonalModel(client, new(setup.ObjectiveOf(objective, client), round))?.ToArray();
+        }
+    }
 
     private static void WriteNodes(NpzWriter npz, IModels rounds, int dim)
     {

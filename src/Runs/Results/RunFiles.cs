@@ -66,7 +66,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     {
         var records = run.Records;
         Inputs.CopyImported();
-        ModelFiles.Write(folder, setup, run.Models);
+        ModelFiles.Write(folder, setup, run.Models, Math.Max(1, records.Count));
         ParticipationFile.Write(folder.In("participation.npz"), run);
         ClientsCsv.Write(folder.In("clients.csv"), run, ClientColumns, Sites ?? []);
         var hash = ModelFiles.Hash(run.Models);

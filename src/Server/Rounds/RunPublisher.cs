@@ -34,7 +34,7 @@ internal static class RunPublisher
     public static void WriteIncomplete(ExperimentStore store, RunFolder folder, CommittedRun run, string status)
     {
         var (files, soFar) = WriteRounds(store, folder, run);
-        ModelFiles.Write(folder, soFar.Setup, soFar.Models);
+        ModelFiles.Write(folder, soFar.Setup, soFar.Models, Math.Max(1, soFar.Records.Count));
         files.Stopped(status, soFar.Records, soFar.Totals);
     }
 

@@ -148,6 +148,16 @@ public sealed class Dataset
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal (int Label, float Target) AnswerOf(int row) => Classes > 0 ? (_labels![row], _labels[row]) : (0, Targets[row]);
 
+    /// <summary>Counts some samples in each class, shape (classes).</summary>
+    internal int[] CountLabels(ReadOnlySpan<int> rows)
+    {
+        var counts = new int[Classes];
+        var labels = Labels;
+        foreach (var row in labels.IsEmpty ? [] : rows)
+            counts[labels[row]]++;
+        return counts;
+    }
+
     /// <summary>Creates a classification dataset from features in any storage format.</summary>
     internal static Dataset From(IFeatures features, int width, int[] labels, int classes, ImageShape? image) =>
         new(features, width, labels, classes, targets: null, image);

@@ -105,14 +105,7 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// <summary>Counts a client's samples in each class.</summary>
     /// <param name="client">Client, 0-based.</param>
     /// <returns>Counts of shape (classes). Empty if the samples have real-valued targets.</returns>
-    public int[] ClassCounts(int client)
-    {
-        var counts = new int[Train.Classes];
-        var labels = Train.Labels;
-        foreach (var sample in labels.IsEmpty ? [] : Partition.Samples(client).Span)
-            counts[labels[sample]]++;
-        return counts;
-    }
+    public int[] ClassCounts(int client) => Train.CountLabels(Partition.Samples(client).Span);
 }
 
 /// <summary>Test samples, each of which belongs to a client.</summary>

@@ -170,6 +170,8 @@ public sealed class ClientObjective(Architecture model, INetwork network, Datase
         return new(inputs, labels);
     }
 
+    int[] IObjective.CountLabels(Batch batch) => Data.CountLabels(RowsOf(batch));
+
     /// <summary>What the network says of other samples than the client's.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="samples">The data set that holds them.</param>

@@ -71,6 +71,10 @@ internal sealed record CorrectionScope(Rule Correction, string Fault, Func<RunSe
         new(Rule.ProbabilityOutputs,
             "model.kind: the model returns probabilities, but the metrics take them for logits, so every sample counts as class 1",
             setup => setup.Architecture.Module is { ReturnsProbabilities: true }),
+        new(Rule.PersonalData,
+            "algorithm.name: the method personal is ignored because it takes f, and an inherited client takes plain SGD steps",
+            setup => AlgorithmFacts.EntryOf(setup.Experiment).AdaptsPersonalModels
+                && (setup.Experiment.Evaluation.Personalised || !setup.Local.IsPlainSgd)),
     ];
 
     public static CorrectionScope Find(Rule correction) => All.First(scope => scope.Correction == correction);

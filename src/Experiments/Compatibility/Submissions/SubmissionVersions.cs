@@ -13,7 +13,7 @@ namespace Starling.Experiments.Compatibility.Submissions;
 internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, bool hasGpuWorkers = false)
 {
     /// <summary>The newest version that this build reads. Raise it, and add a row, if an earlier silo could misread a feature.</summary>
-    public const int Newest = 18;
+    public const int Newest = 19;
 
     private readonly Experiment _experiment = setup.Experiment;
     private readonly AlgorithmEntry _algorithm = AlgorithmFacts.EntryOf(setup.Experiment);
@@ -63,13 +63,18 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (17, _experiment.Metrics.Any(one => one.Name == "balanced_accuracy" || (one.Name == "auc" && setup.Data.Train.Classes > 2))),
         (17, setup.Architecture.Graph is { } file && (file.ReadGraph().Loss is not null || PlugInChecks.HasPythonAlgorithm(_experiment))),
         (18, ListsCorrectionFrom(Rule.ProbabilityOutputs)),
+        (19, UsesInPython("message", "sends", "model(copy)", "graphs(label_counts)", "f.label_counts", "f.data")),
+        (19, UsesInPython("f.momentum", "f.weight_decay", "f.clip_norm") || (UsesInPython("default client") && !setup.Local.IsPlainSgd)),
+        (19, UsesInPython("no means") && _experiment.Algorithm.Options["weighting"] is "samples"),
+        (19, UsesInPython("server state") && SetsAny("output.state")),
+        (19, ListsCorrectionFrom(Rule.PersonalData) || setup.Mixing is { PreservesAverage: false }),
     ];
 
     private bool SetsAny(params string[] keys) => ExperimentFacts.Collect(_experiment).Keys.Overlaps(keys);
 
     private bool UsesAny(params Kind[] kinds) => kinds.Any(_kinds.Contains);
 
-    private bool UsesInPython(params string[] features) => _kinds.SelectMany(kind => kind.PythonFeatures).Intersect(features).Any();
+    private bool UsesInPython(params string[] features) => PlugInChecks.UsesInPython(_experiment, features);
 
     private bool ListsCorrectionFrom(Rule first) => RunOrigins.CorrectionNames.Keys.Any(rule => rule >= first && _experiment.Lists(rule));
 }

@@ -30,8 +30,13 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
     public static AlgorithmRuntime RunAtSite(ModelStage model, Vector start, Dataset samples, int client)
     {
         var experiment = model.Experiment;
-        var problem = new Problem(start, model.Architecture.Layout, model.Clients, Survey.None) { Rounds = experiment.Rounds }
-            .SharedPart(experiment, model.Parts);
+        var problem = new Problem(start, model.Architecture.Layout, model.Clients, Survey.None)
+        {
+            Rounds = experiment.Rounds,
+
+            // Other labels of a task are numbered by each site for itself.
+            Classes = samples.Task is { HasLabelIndices: false } ? 0 : experiment.Data.Options.IntegerOrNull("classes") ?? 0,
+        }.SharedPart(experiment, model.Parts);
         var local = experiment.Local.For(problem.Layout, experiment.Rounds).WithGroups(experiment, problem)
             .WithSampling(experiment, samples, [client], _ => [.. Enumerable.Range(0, samples.Count)]);
         var perturbation = AdversarialSetup.OfTraining(experiment, model.Architecture, experiment.Data.Normalise);
@@ -45,6 +50,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
         var problem = new Problem(initial.Start, model.Architecture.Layout, model.Clients, SurveyOf(initial.Data))
         {
             Rounds = experiment.Rounds,
+            Classes = initial.Data.Train.Classes,
             SamplingRate = clients.SamplingRate,
             Graph = clients.Population.Graph,
             SubModels = SubModelSetup.Assign(experiment, model.Architecture, clients.Population),

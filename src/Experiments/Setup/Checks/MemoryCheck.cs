@@ -8,6 +8,12 @@ internal static class MemoryCheck
     /// <exception cref="InputException">The model versions in use, or the updates of a round, need more.</exception>
     public static void Check(RunSetup setup)
     {
+        if (setup.Runtime.Federated?.OwnMessageBytes is { } bytes)
+        {
+            var known = Enumerable.Range(0, setup.Clients).Select(setup.Participation.Probability).Where(double.IsFinite);
+            Broadcast.CheckSize((long)Math.Round(known.Sum()), bytes);
+        }
+
         CheckVersions(setup);
         CheckUpdates(setup);
     }

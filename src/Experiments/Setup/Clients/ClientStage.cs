@@ -7,7 +7,8 @@ internal sealed record ClientStage(Population Population, IParticipation Partici
     public static ClientStage Run(ModelStage model, FederatedData data)
     {
         var experiment = model.Experiment;
-        var population = PopulationOf(experiment, data, model.Clients) with { Graph = GraphSetup.LinksOf(experiment, model.Clients) };
+        var population = PopulationOf(experiment, data, model.Clients);
+        population = population with { Graph = GraphSetup.LinksOf(experiment, population) };
         var (kind, options) = experiment.Participation;
         var participation = experiment.Catalogue.Participation.Named(kind).Create(options, population);
         return new(population, participation, RateOf(kind, participation, model.Clients));

@@ -37,8 +37,9 @@ internal static class ClusterSetup
         }
 
         // These statistics are recomputed from a client's images whenever its model is read, without knowledge of the round.
+        var isAdapted = algorithm.AdaptsPersonalModels && experiment.Evaluation.Personalised && experiment.Rules.Has(Rule.PersonalData);
         if (data is { BeforeDrift: not null, Groups.Rotates: true } && model.HasBatchNorm
-            && (algorithm.HasPersonalModels || algorithm.AdaptationOption is not null))
+            && (algorithm.ExcludesPersonalisation || isAdapted))
         {
             throw new InputException(
                 $"data.groups.from_round: the BatchNorm statistics of the personal models of {algorithm.Name} cannot follow a change of "

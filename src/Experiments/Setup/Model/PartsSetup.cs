@@ -82,7 +82,7 @@ internal static class PartsSetup
         var (key, remedy) = experiment.Model.Parts!["personal"] is null
             ? ("model.parts.shared", "parameters that are not shared are personal, so list them in parts.frozen")
             : ("model.parts.personal", "remove parts.personal");
-        if (algorithm.HasPersonalModels || algorithm.AdaptationOption is not null)
+        if (algorithm.ExcludesPersonalisation)
             yield return $"{key}: {algorithm.Name} already has personalised models; {remedy}";
         if (algorithm.AsksForLosses || algorithm.NeedsSharedData)
             yield return $"{key}: the steps of {algorithm.Name} provide no gradient with which to train a personal part; {remedy}";

@@ -16,6 +16,7 @@ internal static class ConvergenceNotes
         [
             Instabilities.DescribeStrongDecay(setup.Experiment, setup.Local), Instabilities.DescribeZeroRate(setup.Experiment, setup.Local),
             CheckStaleness(setup), CheckEdgeServers(setup), CheckSampledGossip(setup), CheckActiveDuals(setup), CheckFrozenMoment(setup),
+            setup.Mixing is { PreservesAverage: false } mixing ? $"topology: {TopologyReport.Of(mixing).Note}" : null,
         ];
         return notes.OfType<string>();
     }

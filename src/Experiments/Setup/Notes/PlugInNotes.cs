@@ -16,7 +16,7 @@ internal static class PlugInNotes
             yield return $"{key}: this is the built-in {name}, not {name} of {experiment.Catalogue.Program!.Name}; rename yours to use it";
         if (module?.Fallback is { } fallback)
             yield return fallback;
-        foreach (var note in PlugInChecks.ListNotes(experiment).Concat(module?.Notes ?? []))
+        foreach (var note in PlugInChecks.ListNotes(experiment).Concat(module?.Notes ?? []).Concat(DescribeAveragedBuffers(setup)))
             yield return note;
         if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
             yield return "model.buffers: has no effect, because training changes no buffer of this module";
@@ -48,5 +48,24 @@ internal static class PlugInNotes
         return name is null ? null
             : $"local: weight decay and momentum also move parameters that get no gradient in a step, such as {name}, whereas PyTorch's "
                 + "optimisers skip them; to train as PyTorch does, define optimizer(self, model, rate) in a task.";
+    }
+
+    private static IEnumerable<string> DescribeAveragedBuffers(RunSetup setup)
+    {
+        if (setup.Problem.AveragedBuffers is null)
+            yield break;
+        var experiment = setup.Experiment;
+        var name = experiment.Algorithm.Name;
+        if (PlugInChecks.UsesInPython(experiment, "no means") && experiment.Algorithm.Options["weighting"] is not "samples")
+        {
+            yield return "algorithm.weighting: buffers such as BatchNorm statistics are averaged uniformly, and do not follow the weights "
+                + $"in {name}.server; to weight them by the clients' sizes, set this key to samples";
+        }
+
+        if (PlugInChecks.UsesInPython(experiment, "no global model"))
+        {
+            yield return $"model.buffers: {name}.client does not receive the global model, but buffers such as BatchNorm statistics are "
+                + "still sent and averaged; to keep them on the clients, set model.buffers: { kind: personal }";
+        }
     }
 }

@@ -22,7 +22,7 @@ public sealed class RunOriginsTests : IDisposable
         Program = new("plug.py", "plug.py", "0")
         {
             Workers = DispatchProxy.Create<IPlugInWorkers, NoWorkers>(),
-            WorkerVersion = 5,
+            WorkerVersion = PlugInRun.NewestVersion,
         },
     };
 
@@ -53,7 +53,7 @@ public sealed class RunOriginsTests : IDisposable
         yield return ("A new experiment with sites", Start(ExperimentFile.Load(Write(External + Listed), [], _python)));
         yield return ("A stored run", Start(ExperimentFile.LoadStored(Write(Simulated), _python)));
         yield return ("A stored run with listed corrections", Start(ExperimentFile.LoadStored(Write(Simulated + Listed), _python)));
-        foreach (var version in (int?[])[null, 2, 3, 4])
+        foreach (var version in (int?[])[null, 2, 3, 4, 5])
         {
             var catalogue = _python with { Program = _python.Program! with { WorkerVersion = version } };
             yield return ("A stored run", Start(ExperimentFile.LoadStored(Write(Simulated), catalogue)));
