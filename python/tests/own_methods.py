@@ -137,6 +137,8 @@ class Distilling(starling.Algorithm):
         if self.way == "second":
             teacher = copy.deepcopy(f.model(2 * x))
         copy.deepcopy(student)
+        if self.way == "first":
+            both = [student, teacher]  # noqa: F841
         optimizer = torch.optim.SGD(student.parameters(), f.rate)
         for batch in f.batches():
             optimizer.zero_grad()

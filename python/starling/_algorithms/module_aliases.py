@@ -59,7 +59,9 @@ class ModuleAliases:
     def check_variables(self, variables: Dict[str, Any]) -> None:
         """Add a note if several of these variables, or of their elements, are the module."""
         names = self._list_holders(variables)
-        if len(names) > 1:
+        containers = [name.rpartition("[")[0] for name in names]
+        # One variable and one list, as in `both = [student, teacher]`, can hold the result of the same call.
+        if len(set(containers)) < len(names) or (len(names) > 1 and self._holder):
             self._add_note(f"{names[0]} and {names[1]} are the same module")
 
     def close(self) -> None:

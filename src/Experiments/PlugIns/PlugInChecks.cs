@@ -51,8 +51,8 @@ internal static class PlugInChecks
         if (algorithm is not null && experiment.Evaluation.Personalised && !hasOwnModels)
         {
             notes.Add(
-                "evaluation.personalised: the global model is evaluated on each client, and not a model in the client state of "
-                + $"{experiment.Algorithm.Name}; to evaluate that, return it from a method personal(self, x, *, own)");
+                "evaluation.personalised: the global model is evaluated on each client; to evaluate another model, such as one in the "
+                + $"client state, return it from a method {experiment.Algorithm.Name}.personal(self, x, *, own)");
         }
 
         return notes;
