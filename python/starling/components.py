@@ -29,8 +29,9 @@ class Topology:
 
         - A list of pairs of nodes, which gets Metropolis weights. With `directed`, a sender gives equal shares to itself and its receivers.
         - A NetworkX `Graph` or `DiGraph`, weighted in the same way. Edge attributes are ignored, and named nodes are numbered in sorted order.
-        - A mixing matrix of shape (nodes, nodes), whose row i belongs to receiver i. The diagonal must be positive, and the rows must sum
-          to 1. So must the columns, except for `dfedavg`, `dfedavgm`, `dfedsam`, `dpsgd` and a `Gossip` without `push_sum` or `fixed_graph`.
+        - A mixing matrix of shape (nodes, nodes), whose row i belongs to receiver i. The diagonal must be positive, and rows and columns must
+          sum to 1. The columns suffice for `sgp` and a `Gossip` with `push_sum`. The rows suffice for `dfedavg`, `dfedavgm`, `dfedsam`, `dpsgd`
+          and any other `Gossip` without `fixed_graph`.
 
         Add a keyword-only argument `label_counts` to receive each node's number of samples in each class, as integers of shape (nodes, classes).
         """

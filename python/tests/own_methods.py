@@ -30,6 +30,11 @@ class Blobs(starling.Task):
         return F.cross_entropy(model(batch[0]), batch[1])
 
 
+class AdamBlobs(Blobs):
+    def optimizer(self, model, rate):
+        return torch.optim.Adam(model.parameters(), rate)
+
+
 class KnownEpidemic(Epidemic):
     def graphs(self, nodes, rng):
         return super().graphs(nodes, np.random.default_rng(5))
@@ -110,10 +115,10 @@ class Reading(starling.Algorithm):
         f.log(checksum=torch.cat([batch.inputs[:, 0] for batch in batches])[:f.samples] @ torch.arange(float(f.samples)))
         for batch in batches:
             loss = model(batch.inputs).sum()
-            if self.way != "data" and self.way != "batches":
+            if self.way in ("backward", "layers"):
                 loss.backward()
         for batch in f.batches():
-            model(batch.inputs).sum().backward()
+            (model[:] if self.way == "layers" else model)(batch.inputs).sum().backward()
         return dict(dx=0 * x)
 
 
@@ -136,6 +141,9 @@ class Distilling(starling.Algorithm):
             teacher = f.model(2 * x, copy=True)
         if self.way == "second":
             teacher = copy.deepcopy(f.model(2 * x))
+        if self.way == "later":
+            teacher = f.model(2 * x)
+            teacher = copy.deepcopy(teacher)
         copy.deepcopy(student)
         if self.way == "first":
             both = [student, teacher]  # noqa: F841
@@ -150,6 +158,16 @@ class Distilling(starling.Algorithm):
         models = [t.model(x + row, copy=self.way != "second") for row in dx]
         t.log(error=(nn.utils.parameters_to_vector(models[0].parameters()) - (x + dx[0])).norm())
         return dict(x=x + dx.mean(0))
+
+
+class Teaching(starling.Algorithm):
+    def server(self, t, x, *, dx):
+        student = t.model(x).train()
+        averaged = student[1].running_mean.clone()
+        student(torch.randn(8, 4))
+        teacher = t.model(x, copy=True)
+        t.log(teacher=(teacher[1].running_mean - averaged).norm(), student=(student[1].running_mean - averaged).norm())
+        return dict(x=x + dx)
 
 
 class Skipping(starling.Algorithm):

@@ -31,6 +31,7 @@ PERSONAL = {"evaluation": {"personalised": True}}
 NORMED = {"model": {"kind": "normed", "cpu_backend": "python"}}
 TOP = {"compression": {"up": {"kind": "top_k", "k": 10}}}
 CLOCK = {"devices": {"kind": "uniform", "per_sample": "1ms", "spread": 3}}
+ADAM_TASK = {"data": {"source": "AdamBlobs", "clients": 2}, "model": {"kind": "AdamBlobs"}}
 EPIDEMIC = {"topology": {"kind": "KnownEpidemic", "cycle": ROUNDS}}
 
 
@@ -89,6 +90,10 @@ def runs(home):
         "flipped": {**REPEATED["everything"], "rounds": 2, "attack": {"kind": "label_flip", "clients": [0]}},
         "deadline": {**named("FedAWE"), **CLOCK, "schedule": {"kind": "rounds", "wait_for": 2}},
         "tuned": {**named("Tuned"), **MOMENTUM, "evaluation": {"personalised": True, "stop_at_accuracy": 0.01}},
+        "tuned-head": {**once, **named("Tuned"), **PERSONAL, "model": {**NET, "parts": {"personal": 1}}},
+        "tuned-task": {**once, **named("Tuned"), **ADAM_TASK},
+        "fedavg-task": {**once, **named("fedavg", weighting="uniform"), **ADAM_TASK},
+        "teaching": {**once, **named("Teaching"), **NORMED},
         "star": {**once, **named("Ignored"), "topology": {"kind": "Star"}},
         "helpers": {**once, **named("Helpers")},
         "skipping": {"rounds": 2, **named("Skipping"), **TOP},
@@ -96,8 +101,8 @@ def runs(home):
         "by-samples": {**once, **NORMED, **MOMENTUM, **named("BySamples", weighting="samples")},
         "uniform-buffers": {**once, **NORMED, **named("FedAMP")},
         "nearest": {**once, **named("FedProto", nearest=True), **PERSONAL, "output": {"state": True}},
-        **{f"distilling-{way}": {**once, **named("Distilling", way=way)} for way in ("copy", "first", "in-turn", "second")},
-        **{f"reading-{way}": {**once, **named("Reading", way=way)} for way in ("batches", "data", "backward")},
+        **{f"distilling-{way}": {**once, **named("Distilling", way=way)} for way in ("copy", "first", "in-turn", "second", "later")},
+        **{f"reading-{way}": {**once, **named("Reading", way=way)} for way in ("batches", "data", "backward", "layers")},
         **{f"measuring-{name}-{flag}": {**once, **keys, **named("Measuring", measures=flag)}
            for name, keys in MEASURED.items() for flag in (True, False)},
     }))
@@ -249,7 +254,7 @@ def test_a_pass_over_the_data_is_counted_and_changes_no_state(runs, name):
     assert (measuring["steps"][0], measuring["counted"][0], measuring["gap"][0]) == (2, 0, 0)
 
 
-@pytest.mark.parametrize(("way", "passes"), [("batches", 2), ("data", 2), ("backward", 3)])
+@pytest.mark.parametrize(("way", "passes"), [("batches", 2), ("data", 2), ("backward", 3), ("layers", 3)])
 def test_only_computed_gradients_are_counted(runs, plain, way, passes):
     checksums = [plain.arrays[f"client{client}_X"][:, 0] @ np.arange(size) for client, size in enumerate(SIZES)]
     assert runs[f"reading-{way}"]["checksum"][0] == pytest.approx(np.mean(checksums), rel=1e-5)
@@ -264,6 +269,20 @@ def test_personal_adapts_the_model_of_the_last_round(runs, plain):
         F.linear(plain.represent(w, f"client{i}_test"), w[25:45].view(4, 5), w[45:]).argmax(1).numpy() == plain.arrays[f"client{i}_test_y"]
         for i, w in enumerate(expected)]
     assert runs["tuned"]["personal_accuracy"].tolist() == [pytest.approx(np.mean([hit.mean() for hit in hits]))]
+
+
+def test_personal_also_adapts_a_personal_layer(runs, plain):
+    trained = [plain.train(plain.start, client) for client in range(4)]
+    start = torch.cat([sum(trained)[:25] / 4, trained[0][25:]])
+    assert_close(read_personal(runs["tuned-head"])[0], plain.train(start, 0))
+
+
+def test_fine_tuning_leaves_a_task_its_own_optimiser(runs):
+    assert_close(read_last(runs["tuned-task"]), read_last(runs["fedavg-task"]))
+
+
+def test_a_copy_on_the_server_has_the_averaged_buffers(runs):
+    assert runs["teaching"]["teacher"][0] == 0 < runs["teaching"]["student"][0]
 
 
 def test_personal_leaves_no_trace_in_training(runs):
@@ -288,6 +307,7 @@ def test_a_copy_is_independent_and_correct_code_gets_no_note(runs):
 @pytest.mark.parametrize(("name", "note"), [
     ("distilling-second", "also loaded v into student"),
     ("distilling-second", "models[0] and models[1] are the same module"),
+    ("distilling-later", "also loaded v into student"),
     ("uniform-buffers", "averaged uniformly"),
     ("uniform-buffers", "model.buffers: { kind: personal }"),
     ("skipping", "returned without calling f.pack"),

@@ -23,25 +23,22 @@ class GradientCount:
         self._sizes: Dict[int, int] = {}
         self._module: Optional[nn.Module] = None
         # The rest is used from the first batch of `f.data` on, because the steps then no longer tell the size of a backward pass.
-        self._before_data: Optional[int] = None
-        self._increment = 1
+        self._settled: Optional[int] = None
+        self._batch_size = 0
         self._differentiated = _DifferentiatedRows()
 
     def add_step(self, number: int, samples: int) -> None:
         self._steps += 1
         self._samples += samples
         self._sizes[number] = samples
-        if self._before_data is not None:
-            self._set_batch_size(samples)
+        self._begin_batch(samples)
 
     def add_data(self, samples: int) -> None:
         """Record a batch of `f.data`, which counts only if a backward pass follows."""
-        if self._before_data is None:
-            self._before_data = self._estimate_from_steps()
-            for hook in self._backward:
-                hook.count = 0
+        if self._settled is None:
+            self._settled = self._estimate_from_steps()
             self._watch_outputs()
-        self._set_batch_size(samples)
+        self._begin_batch(samples)
 
     @contextmanager
     def request(self, samples: int) -> Iterator[None]:
@@ -60,7 +57,7 @@ class GradientCount:
         # Hooks on all parameters would slow small models down. A loop may freeze either end of the model.
         trainable = [p for p in module.parameters() if p.requires_grad]
         for parameter in trainable[:1] + trainable[-1:]:
-            self._backward.append(_BackwardPasses(self._increment))
+            self._backward.append(_BackwardPasses())
             self._handles.append(parameter.register_hook(self._backward[-1]))  # type: ignore[no-untyped-call]
         if not isinstance(module, torch.jit.ScriptModule):
             self._handles.append(module.register_forward_pre_hook(self._forward))
@@ -77,21 +74,28 @@ class GradientCount:
         # The parameters of a copied module have no hooks.
         if any(hook.count for hook in self._forward.copies):
             return 0
-        if self._before_data is None:
+        if self._settled is None:
             return self._requested + self._estimate_from_steps()
-        # A loop that calls the layers one by one is taken to differentiate the latest batch.
-        return self._requested + self._before_data + (self._differentiated.count or self._count_backward())
+        return self._requested + self._settled + self._count_since_last_batch()
+
+    # A loop that calls the layers one by one is taken to differentiate the latest batch.
+    def _count_since_last_batch(self) -> int:
+        return self._differentiated.count or self._count_backward() * self._batch_size
 
     def _count_backward(self) -> int:
         return max((hook.count for hook in self._backward), default=0)
 
-    def _set_batch_size(self, samples: int) -> None:
-        self._increment = samples
+    def _begin_batch(self, samples: int) -> None:
+        if self._settled is None:
+            return
+        self._settled += self._count_since_last_batch()
+        self._batch_size = samples
+        self._differentiated.count = 0
         for hook in self._backward:
-            hook.increment = samples
+            hook.count = 0
 
     def _watch_outputs(self) -> None:
-        if self._module is not None and self._before_data is not None:
+        if self._module is not None and self._settled is not None:
             self._handles.append(self._module.register_forward_hook(self._differentiated))
 
     def _estimate_from_steps(self) -> int:
@@ -108,12 +112,11 @@ class GradientCount:
 class _BackwardPasses:
     __torch_unserializable__ = True
 
-    def __init__(self, increment: int) -> None:
+    def __init__(self) -> None:
         self.count = 0
-        self.increment = increment
 
     def __call__(self, gradient: Tensor) -> None:
-        self.count += self.increment
+        self.count += 1
 
 
 class _DifferentiatedRows:

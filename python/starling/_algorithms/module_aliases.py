@@ -54,7 +54,7 @@ class ModuleAliases:
         if holders := [name for frame in self._frames for name in self._list_holders(frame.f_locals)]:
             self._holder = holders[0]
             self._loaded = x.detach().to(before, copy=True)
-            vars(self._module)[_WATCH] = _CopyWatch(caller)
+            vars(self._module)[_WATCH] = _CopyWatch(caller, lambda: len(self._list_holders(caller.f_locals)) > 1)
 
     def check_variables(self, variables: Dict[str, Any]) -> None:
         """Add a note if several of these variables, or of their elements, are the module."""
@@ -88,15 +88,19 @@ class ModuleAliases:
 
 
 class _CopyWatch:
-    """As an attribute of the module, it notices a deep copy in the statement that called `model`. A later copy is of values that were meant."""
+    """
+    As an attribute of the module, it notices a deep copy in the statement that called `model`, or while two variables hold the module.
+    Any other copy follows a deliberate change of the one variable.
+    """
 
-    def __init__(self, caller: FrameType) -> None:
+    def __init__(self, caller: FrameType, is_shared: Callable[[], bool]) -> None:
+        self._is_shared = is_shared
         self._caller = caller
         self._line = caller.f_lineno
         self.is_copied = False
 
     def __deepcopy__(self, memo: Any) -> None:
-        self.is_copied |= self._caller.f_lineno <= self._line
+        self.is_copied |= self._caller.f_lineno <= self._line or self._is_shared()
 
     def __reduce__(self) -> Any:
         return bool, ()

@@ -40,7 +40,13 @@ class _ServerModule(ExitStack):
 
     def create_copy(self, x: Tensor, layout: Layout) -> nn.Module:
         self._borrow()
-        return copy_module(self._worker.own.module, layout, x).eval()
+        # The shared module may have changed its buffers in training.
+        current = self._buffers.clone()
+        self._worker.store_buffers(current)
+        self._worker.load_buffers(self._call["are_frozen"], self._buffers)
+        duplicate = copy_module(self._worker.own.module, layout, x)
+        self._worker.load_buffers(self._call["are_frozen"], current)
+        return duplicate.eval()
 
     def read_parameters(self) -> Tensor:
         if self._aliases is None:

@@ -33,6 +33,7 @@ internal enum Rule
     CompressorChecks,       // Hidden state of a Python compressor gets a note, and not an error.
     GpuChecksums,           // Vectors on a GPU are copied to the host for the state hash.
     DistinctBatches,        // A second pass over f.batches() counts as training, even if it computes no gradient.
+    ReportsServerState,     // output.state saves nothing of a Python algorithm's server.
 
     // All rules from here on are corrections. Resolved files list them in kebab case, so their names must never change.
     DownlinkFeedback,       // The compression error of downloads is fed back twice.

@@ -6,7 +6,7 @@ namespace Starling.Algorithms.Contracts;
 public interface IStateReport<TServer, TClient>
 {
     /// <summary>Whether this instance has nothing to report.</summary>
-    internal bool IsEmpty => false;
+    internal bool ReportsNothing => false;
 
     /// <summary>Returns the server's values after a round. Also called after rounds without participants.</summary>
     IEnumerable<StateValue> Report(TServer server, RoundContext ctx) => [];

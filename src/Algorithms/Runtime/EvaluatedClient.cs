@@ -5,6 +5,9 @@ namespace Starling.Algorithms.Runtime;
 /// <param name="Round">The evaluated round, 1-based.</param>
 internal sealed record EvaluatedClient(IObjective Objective, int Round, CancellationToken Cancellation = default)
 {
+    /// <summary>The copy of the personal part that the algorithm's steps have trained, or null. It lasts as long as their scope.</summary>
+    public PersonalPart? Personal { get; private set; }
+
     /// <summary>Returns the algorithm's objective and context. Their random numbers are independent of those of training.</summary>
     /// <param name="loadSlots">Gives the context copies of the client's buffers, personal part and optimiser state.</param>
     public (IObjective, LocalContext) Open(RuntimeSettings settings, int client, Action<LocalContext> loadSlots)
@@ -13,6 +16,7 @@ internal sealed record EvaluatedClient(IObjective Objective, int Round, Cancella
         key = key with { Seed = key.Stream(Purpose.PersonalModel).NextUInt64() };
         var ctx = new LocalContext(Round, settings.Problem, key, settings.Local, Cancellation);
         loadSlots(ctx);
+        Personal = ctx.Personal;
         return (PartedObjective.Wrap(Objective, ctx), ctx);
     }
 }

@@ -54,7 +54,7 @@ public abstract class FederatedRuntime : AlgorithmRuntime
         where TUp : class
         where TPart : class
     {
-        var reportsState = algorithm is IStateReport<TServer, TClient> { IsEmpty: false };
+        var reportsState = algorithm is IStateReport<TServer, TClient> { ReportsNothing: false };
         var options = new RuntimeOptions(algorithm, reportsState, opensOwnPackets, dampsItself);
         if (settings.DampsOnlyModel)
         {

@@ -41,7 +41,7 @@ internal static class RunOrigins
     /// The server has applied its corrections to a site's configuration. The site cannot tell which version started the experiment, so
     /// its workers report notes and not errors.
     /// </summary>
-    public static RunRules ForSite() => Uncorrected.Without(CycleGap, RejectsHiddenState, RepeatsCalls).With(LentModule, PersonalData);
+    public static RunRules ForSite() => Uncorrected.Without(CycleGap, RejectsHiddenState, RepeatsCalls).With(LentModule);
 
     /// <summary>For a stored run, and for the model of a site, whose server has made these choices.</summary>
     public static RunRules KeepStoredChoices(RunRules rules) => rules
@@ -65,7 +65,10 @@ internal static class RunOrigins
         if (hasSites)
             rules = rules.Without(ModuleConstruction);
         (Rule Rule, int Since)[] ofWorkers =
-            [(SeededWorkers, 2), (RejectsHiddenState, 3), (GpuChecksums, 4), (RepeatsCalls, 5), (DistinctBatches, 6)];
+        [
+            (SeededWorkers, 2), (RejectsHiddenState, 3), (GpuChecksums, 4), (RepeatsCalls, 5),
+            (DistinctBatches, 6), (ReportsServerState, 6),
+        ];
         return rules.Without([.. ofWorkers.Where(one => workerVersion < one.Since).Select(one => one.Rule)]);
     }
 }

@@ -98,8 +98,16 @@ public static partial class ExternalConfiguration
         MaxMemory = null,
         Federation = setup.Experiment.Federation with { ShareModel = false, Sites = null },
         Compression = BookkeepingSetup.ResolveFeedback(setup.Experiment),
-        Corrections = setup.Experiment.Lists(Rule.PythonOptions) ? new([RunOrigins.CorrectionNames[Rule.PythonOptions]]) : null,
+        Corrections = ListCorrections(setup.Experiment),
     };
+
+    // Only these change how a client trains.
+    private static ValueList<string>? ListCorrections(Experiment experiment)
+    {
+        Rule[] rules = [Rule.PythonOptions, Rule.PersonalData];
+        string[] names = [.. rules.Where(experiment.Lists).Select(rule => RunOrigins.CorrectionNames[rule])];
+        return names.Length > 0 ? new(names) : null;
+    }
 
     // They are sent x₀; a word must stand there all the same.
     private static string StartOf(Experiment experiment) =>

@@ -22,7 +22,7 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
 
     public Func<int, string>? DescribeMessages => _names.HasSends ? round => string.Join(' ', sentNames.Find(round).All) : null;
 
-    bool IStateReport<TState, TState>.IsEmpty => _names.Kept.Length == 1;
+    public bool ReportsNothing => _names.Kept.Length == 1 || !rule.Run.Rules.Has(Rule.ReportsServerState);
 
     public AlgorithmRuntime CreateRuntime(RuntimeSettings settings) => FederatedRuntime.Of(this, settings);
 
@@ -100,8 +100,15 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
 
     public Vector Model(TState server) => states.ListTensors(server)[0];
 
-    public IEnumerable<StateValue> Report(TState server, RoundContext ctx) => _names.Kept.Skip(1)
-        .Zip(states.ListTensors(server).Skip(1), (name, tensor) => StateValue.Of(name, tensor) with { Shape = tensors[name].Shape });
+    public IEnumerable<StateValue> Report(TState server, RoundContext ctx)
+    {
+        foreach (var (name, tensor) in ReportsNothing ? [] : _names.Kept.Zip(states.ListTensors(server)).Skip(1))
+        {
+            // The engine has arrays of these names.
+            var array = name is "shared" or "personal" or "local_rate" or "examples" ? $"server.{name}" : name;
+            yield return StateValue.Of(array, tensor) with { Shape = tensors[name].Shape };
+        }
+    }
 
     public Vector? ComputePersonalModel(TState server, Func<TState> readClient, Func<(IObjective, LocalContext)>? open)
     {

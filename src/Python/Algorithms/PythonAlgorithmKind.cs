@@ -125,11 +125,12 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
     {
         CheckWeighting(options, settings.Problem);
         var run = settings.PlugInRun ?? new();
+        var hasOwnTraining = program.ModelOf(settings.Problem)?.HasOwnTraining == true;
         var rule = new PythonRule(program, kind.Name, kind.Arguments(options, run.Rules.Has(Rule.PythonOptions)), settings.Problem)
         {
             Signature = _names,
             Run = run,
-            UsesSolver = !settings.Local.IsPlainSgd && FollowsSolverKeys(run.Rules),
+            UsesSolver = (hasOwnTraining || !settings.Local.IsPlainSgd) && FollowsSolverKeys(run.Rules),
             ExpectsPack = settings.Up.Compressor is not null && _names.Members.Contains("pack"),
         };
         var tensors = new DeclaredTensors(rule, settings);

@@ -26,6 +26,9 @@ internal sealed class PythonModel(string kind, Dictionary<string, object?> optio
     /// <summary>Whether the GPU reduces those vectors for the state hash. Runs of earlier workers keep the hash of their bytes.</summary>
     public bool HashesOnGpu => KeepsVectorsOnGpu && Run.Rules.Has(Rule.GpuChecksums);
 
+    /// <summary>Whether it is a task with its own training loop or optimiser.</summary>
+    public bool HasOwnTraining => Methods.Any(method => method is "fit" or "optimizer");
+
     /// <summary>The experiment that uses it.</summary>
     public PlugInRun Run => task.Context.Run;
 

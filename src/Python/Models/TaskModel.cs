@@ -79,7 +79,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
             Buffers = [.. changing.Select(buffer => buffer with { IsSaved = true })],
             HasBatchNorm = found.GetProperty("batch_norm").GetBoolean(),
             Task = report,
-            HasOwnTraining = model.Methods.Any(method => method is "fit" or "optimizer"),
+            HasOwnTraining = model.HasOwnTraining,
             Module = new(options.With(BaseHash.Name, hash), [], [], path => ReadTensors(path, changing))
             {
                 Notes = PythonDefinition.Texts(found.GetProperty("notes")),

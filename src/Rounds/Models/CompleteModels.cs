@@ -58,10 +58,16 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
         }
     }
 
-    public Vector? PersonalModel(int client) => CompletePersonalModel(shared.PersonalModel(client), client);
+    public Vector? PersonalModel(int client) => CompletePersonalModel(shared.PersonalModel(client), personal(client), client);
 
-    public Vector? AdaptPersonalModel(int client, EvaluatedClient evaluated) =>
-        CompletePersonalModel(shared.AdaptPersonalModel(client, evaluated), client);
+    public Vector? AdaptPersonalModel(int client, EvaluatedClient evaluated)
+    {
+        var adapted = shared.AdaptPersonalModel(client, evaluated);
+        var own = personal(client);
+        if (evaluated.Personal?.Result() is { } trained)
+            own = [.. trained, .. own![trained.Length..]];
+        return CompletePersonalModel(adapted, own, client);
+    }
 
     /// <summary>The common model after steps of the algorithm, which move the shared part.</summary>
     /// <param name="client">Client, 0-based.</param>
@@ -96,7 +102,7 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private Vector? CompletePersonalModel(Vector? ofAlgorithm, int client) => (ofAlgorithm, personal(client)) switch
+    private Vector? CompletePersonalModel(Vector? ofAlgorithm, float[]? personalValues, int client) => (ofAlgorithm, personalValues) switch
     {
         (null, null) => null,
         (null, var own) => Whole(shared.Model, own),

@@ -74,7 +74,7 @@ internal sealed record CorrectionScope(Rule Correction, string Fault, Func<RunSe
         new(Rule.PersonalData,
             "algorithm.name: the method personal is ignored because it takes f, and an inherited client takes plain SGD steps",
             setup => AlgorithmFacts.EntryOf(setup.Experiment).AdaptsPersonalModels
-                && (setup.Experiment.Evaluation.Personalised || !setup.Local.IsPlainSgd)),
+                && (setup.Experiment.Evaluation.Personalised || setup.Architecture.HasOwnTraining || !setup.Local.IsPlainSgd)),
     ];
 
     public static CorrectionScope Find(Rule correction) => All.First(scope => scope.Correction == correction);

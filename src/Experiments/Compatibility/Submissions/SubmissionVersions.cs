@@ -67,6 +67,7 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (19, UsesInPython("f.momentum", "f.weight_decay", "f.clip_norm") || (UsesInPython("default client") && !setup.Local.IsPlainSgd)),
         (19, UsesInPython("no means") && _experiment.Algorithm.Options["weighting"] is "samples"),
         (19, UsesInPython("server state") && SetsAny("output.state")),
+        (19, UsesInPython("f.model") && UsesInPython("f.batches") && _experiment.Lists(Rule.CountedGradients)),
         (19, ListsCorrectionFrom(Rule.PersonalData) || setup.Mixing is { PreservesAverage: false }),
     ];
 
