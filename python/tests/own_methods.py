@@ -122,6 +122,14 @@ class Reading(starling.Algorithm):
         return dict(dx=0 * x)
 
 
+class Accumulating(starling.Algorithm):
+    def client(self, f, x):
+        model = f.model(x)
+        for _ in range(2):
+            sum(model(batch.inputs).sum() for batch in f.batches()).backward()
+        return dict(dx=0 * x)
+
+
 class BySamples(starling.Algorithm):
     def server(self, t, x, *, dx: starling.Each):
         return dict(x=x + torch.tensor(t.samples) / sum(t.samples) @ dx)

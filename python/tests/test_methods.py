@@ -94,6 +94,7 @@ def runs(home):
         "tuned-task": {**once, **named("Tuned"), **ADAM_TASK},
         "fedavg-task": {**once, **named("fedavg", weighting="uniform"), **ADAM_TASK},
         "teaching": {**once, **named("Teaching"), **NORMED},
+        "accumulating": {**once, **named("Accumulating")},
         "star": {**once, **named("Ignored"), "topology": {"kind": "Star"}},
         "helpers": {**once, **named("Helpers")},
         "skipping": {"rounds": 2, **named("Skipping"), **TOP},
@@ -259,6 +260,10 @@ def test_only_computed_gradients_are_counted(runs, plain, way, passes):
     checksums = [plain.arrays[f"client{client}_X"][:, 0] @ np.arange(size) for client, size in enumerate(SIZES)]
     assert runs[f"reading-{way}"]["checksum"][0] == pytest.approx(np.mean(checksums), rel=1e-5)
     assert runs[f"reading-{way}"]["gradients"][0] == passes * sum(SIZES)
+
+
+def test_two_passes_count_twice_even_with_one_backward_pass_each(runs):
+    assert runs["accumulating"]["gradients"][0] == 2 * 2 * sum(SIZES)
 
 
 def test_personal_adapts_the_model_of_the_last_round(runs, plain):

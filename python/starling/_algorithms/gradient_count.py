@@ -21,13 +21,18 @@ class GradientCount:
         self._backward: List[_BackwardPasses] = []
         self._handles: List[Any] = []
         self._sizes: Dict[int, int] = {}
-        self._module: Optional[nn.Module] = None
+        self._unwatched: Optional[nn.Module] = None
+        # The samples that were trained before a batch came again, and the gradients since then.
+        self._first_pass: Optional[int] = None
+        self._differentiated = _DifferentiatedRows()
         # The rest is used from the first batch of `f.data` on, because the steps then no longer tell the size of a backward pass.
         self._settled: Optional[int] = None
         self._batch_size = 0
-        self._differentiated = _DifferentiatedRows()
 
     def add_step(self, number: int, samples: int) -> None:
+        if number in self._sizes and self._first_pass is None:
+            self._first_pass = self._samples if self._count_backward() else 0
+            self._watch_outputs()
         self._steps += 1
         self._samples += samples
         self._sizes[number] = samples
@@ -37,6 +42,7 @@ class GradientCount:
         """Record a batch of `f.data`, which counts only if a backward pass follows."""
         if self._settled is None:
             self._settled = self._estimate_from_steps()
+            self._differentiated.count = 0
             self._watch_outputs()
         self._begin_batch(samples)
 
@@ -61,7 +67,7 @@ class GradientCount:
             self._handles.append(parameter.register_hook(self._backward[-1]))  # type: ignore[no-untyped-call]
         if not isinstance(module, torch.jit.ScriptModule):
             self._handles.append(module.register_forward_pre_hook(self._forward))
-            self._module = module
+            self._unwatched = module
             self._watch_outputs()
 
     def close(self) -> None:
@@ -95,8 +101,9 @@ class GradientCount:
             hook.count = 0
 
     def _watch_outputs(self) -> None:
-        if self._module is not None and self._settled is not None:
-            self._handles.append(self._module.register_forward_hook(self._differentiated))
+        if self._unwatched is not None and (self._settled is not None or self._first_pass is not None):
+            self._handles.append(self._unwatched.register_forward_hook(self._differentiated))
+            self._unwatched = None
 
     def _estimate_from_steps(self) -> int:
         passes = self._count_backward()
@@ -106,7 +113,10 @@ class GradientCount:
         own = self._samples * passes // self._steps
         if self._forward.count:
             own = min(own, self._forward.count)
-        return max(own, sum(self._sizes.values()) if self._counts_batches_once else self._samples)
+        if not self._counts_batches_once:
+            return max(own, self._samples)
+        repeated = min(self._samples, (self._first_pass or 0) + self._differentiated.count)
+        return max(own, sum(self._sizes.values()), repeated)
 
 
 class _BackwardPasses:
