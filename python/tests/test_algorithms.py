@@ -144,15 +144,15 @@ def test_what_a_client_would_not_follow_is_refused(folder, starling):
         "others": {"local": {**local, **others}, "topology": {"kind": "ring"}},
         "stateless": {"algorithm": {"name": "Stateless"}},
     }
-    files = write_all(folder, {name: {"model": LINEAR, "algorithm": {"name": "FedAvg"}, **keys} for name, keys in experiments.items()})
+    files = write_all(folder, {name: {"model": LINEAR, "algorithm": {"name": "FedProx"}, **keys} for name, keys in experiments.items()})
     code, output = starling("run", "wrong.py", *files)
     messages = [
-        "local.clip_norm: FedAvg has its own update rule, which does not use this key; remove it",
-        "local.momentum: FedAvg has its own update rule, which does not use this key; remove it",
-        "local.weight_decay: FedAvg has its own update rule, which does not use this key; remove it",
-        "local.optimizer: this setting is not supported with FedAvg",
-        "local.privacy: this setting is not supported with FedAvg",
-        "topology: FedAvg uses a server, but a topology",
+        "local.clip_norm: FedProx has its own update rule, which does not use this key; apply f.clip_norm, or remove it",
+        "local.momentum: FedProx has its own update rule, which does not use this key; apply f.momentum, or remove it",
+        "local.weight_decay: FedProx has its own update rule, which does not use this key; apply f.weight_decay, or remove it",
+        "local.optimizer: this setting is not supported with FedProx",
+        "local.privacy: this setting is not supported with FedProx",
+        "topology: FedProx uses a server, but a topology",
         "algorithm.name: wrong.py:LINE: Stateless.client takes c from the server, but the server state is only x;",
     ]
     output = re.sub(r"wrong.py:\d+", "wrong.py:LINE", output)

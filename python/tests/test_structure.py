@@ -78,7 +78,7 @@ def test_an_earlier_name_is_the_same_module():
 
 def read_engine_calls():
     """Returns each call's number of arguments, which is None if it varies, and whether it trains."""
-    source = (ROOT / "src" / "Python" / "WorkerCall.cs").read_text()
+    source = (ROOT / "src" / "Python" / "Protocol" / "WorkerCall.cs").read_text()
     found = {}
     for name, arguments, training in re.findall(r'new\("(\w+)", \[(.*)\](, CallTraining\.(?:Step|Round))?\);', source):
         count = None if arguments.startswith("..") else len(re.findall("[^,]+", arguments))

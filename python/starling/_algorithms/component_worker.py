@@ -33,7 +33,7 @@ class ComponentWorker:
         self._find_code = functools.lru_cache(maxsize=64)(self._create_code)
 
     @engine_call
-    def list_graphs(self, component: str, nodes: int, seed: int, label_counts: Optional[List[List[int]]]) -> Dict[str, Any]:
+    def list_graphs(self, component: str, nodes: int, seed: int, label_counts: Optional[List[List[int]]] = None) -> Dict[str, Any]:
         results = []
         for _ in range(2):
             topology = self._create_component(component)
