@@ -8,9 +8,6 @@ internal sealed record PlugInClass(string Name, IReadOnlyList<string> Notes, Fun
     /// <summary>Why an algorithm may need the module or the samples in Python, such as "uses batch.inputs". Null if it does not.</summary>
     public string? ModuleUse { get; init; }
 
-    /// <summary>Whether an algorithm names <c>f.model</c>.</summary>
-    public bool CallsModel { get; init; }
-
     /// <summary>Whether an algorithm may call both <c>f.model</c> and <c>f.gradient</c>, <c>f.train</c> or <c>f.loss</c>.</summary>
     public bool MixesModelAndRequests { get; init; }
 }

@@ -61,7 +61,6 @@ internal sealed class PythonKinds(PythonProgram program, JsonElement content)
         return new(kind.Name, PythonDefinition.Texts(kind.Content.GetProperty("notes")), kind.ChangesOptionsOfInit)
         {
             ModuleUse = signature.ModuleUse,
-            CallsModel = signature.Members.Contains("model"),
             MixesModelAndRequests = signature.MixesModelAndRequests,
         };
     }

@@ -97,7 +97,7 @@ internal static class PlugInSetup
     private static string? FindPythonReason(Experiment experiment)
     {
         var algorithm = experiment.Algorithm.Name;
-        if (PlugInChecks.FindAlgorithm(experiment) is { CallsModel: true })
+        if (PlugInChecks.UsesInPython(experiment, "f.model"))
             return $"the algorithm {algorithm} uses f.model";
         if (AlgorithmFacts.ModelCount(experiment) > 1)
             return $"{algorithm} needs several sets of initial values";
