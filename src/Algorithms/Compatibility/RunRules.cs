@@ -20,7 +20,7 @@ internal sealed record RunRules
 
     private ConcurrentQueue<string>? Faults { get; init; }
 
-    public bool Has(Rule rule) => (Missing & ToBits([rule])) == 0;
+    public bool Has(Rule rule) => (Missing & ToBit(rule)) == 0;
 
     public RunRules With(params Rule[] rules) => this with { Missing = Missing & ~ToBits(rules) };
 
@@ -36,5 +36,7 @@ internal sealed record RunRules
         Faults!.Enqueue(fault);
     }
 
-    private static UInt128 ToBits(Rule[] rules) => rules.Aggregate(UInt128.Zero, (bits, rule) => bits | (UInt128.One << (int)rule));
+    private static UInt128 ToBits(Rule[] rules) => rules.Aggregate(UInt128.Zero, (bits, rule) => bits | ToBit(rule));
+
+    private static UInt128 ToBit(Rule rule) => UInt128.One << (int)rule;
 }
