@@ -34,7 +34,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
         {
             Rounds = experiment.Rounds,
 
-            // Other labels of a task are numbered by each site for itself.
+            // Unless a task's labels are class indices, each site numbers its own, so label counts would not be comparable.
             Classes = samples.Task is { HasLabelIndices: false } ? 0 : experiment.Data.Options.IntegerOrNull("classes") ?? 0,
         }.SharedPart(experiment, model.Parts);
         var local = experiment.Local.For(problem.Layout, experiment.Rounds).WithGroups(experiment, problem)
