@@ -284,7 +284,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         {
             await task;
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException or IOException)
+        catch (Exception e) when (ServerChannel.IsEndOfCall(e))
         {
             // The response stream reports the cause.
         }

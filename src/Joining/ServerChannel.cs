@@ -48,6 +48,13 @@ internal static class ServerChannel
     /// <summary>Whether a call failed because connecting took too long. gRPC reports this as a cancellation without a message.</summary>
     public static bool IsConnectTimeout(RpcException failure) => Causes(failure).Any(cause => cause is TimeoutException);
 
+    /// <summary>
+    /// Whether writing to a request stream failed because its call has ended, in which case the response gives the reason. gRPC does not
+    /// wrap all of these exceptions.
+    /// </summary>
+    public static bool IsEndOfCall(Exception failure) =>
+        failure is RpcException or OperationCanceledException or InvalidOperationException or IOException;
+
     private static string Reason(RpcException failure, Uri server)
     {
         if (IsConnectTimeout(failure))

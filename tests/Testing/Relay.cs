@@ -28,6 +28,9 @@ public sealed class Relay : IDisposable
     /// <summary>While true, new connections are accepted and never forwarded.</summary>
     public bool SilencesNewConnections { get; set; }
 
+    /// <summary>A connection is closed once its caller has sent this many bytes.</summary>
+    public long MaxUploadBytes { get; init; } = long.MaxValue;
+
     /// <summary>Forwards nothing more of the connections that there are.</summary>
     public void FallSilent()
     {
@@ -57,8 +60,8 @@ public sealed class Relay : IDisposable
                 var silence = _silence.Token;
                 if (SilencesNewConnections)
                     continue;
-                _ = ForwardAsync(caller, server, silence);
-                _ = ForwardAsync(server, caller, silence);
+                _ = ForwardAsync(caller, server, MaxUploadBytes, silence);
+                _ = ForwardAsync(server, caller, long.MaxValue, silence);
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
@@ -67,11 +70,19 @@ public sealed class Relay : IDisposable
         }
     }
 
-    private static async Task ForwardAsync(TcpClient from, TcpClient to, CancellationToken silence)
+    private static async Task ForwardAsync(TcpClient from, TcpClient to, long maxBytes, CancellationToken silence)
     {
         try
         {
-            await from.GetStream().CopyToAsync(to.GetStream(), silence);
+            var source = from.GetStream();
+            var target = to.GetStream();
+            var buffer = new byte[1 << 16];
+            while (maxBytes > 0 && await source.ReadAsync(buffer, silence) is > 0 and var count)
+            {
+                await target.WriteAsync(buffer.AsMemory(0, count), silence);
+                maxBytes -= count;
+            }
+
             to.Close();
         }
         catch (OperationCanceledException)

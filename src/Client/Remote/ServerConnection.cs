@@ -162,21 +162,37 @@ internal sealed class ServerConnection : IDisposable
             {
                 var experiments = files.ToArray();
                 var plugIn = Array.Exists(experiments, file => file.Program is not null) ? await GetPlugIn(cancellation) : null;
-                try
-                {
-                    foreach (var message in experiments.SelectMany(file => SubmitMessages.Create(file, plugIn)))
-                        await call.RequestStream.WriteAsync(message, cancellation);
-                    await call.RequestStream.CompleteAsync();
-                }
-                catch (Exception e) when (e is RpcException or InvalidOperationException)
-                {
-                    // The server has rejected the upload early; the response says why.
-                }
-
+                await Upload(call.RequestStream, experiments.SelectMany(file => SubmitMessages.Create(file, plugIn)), cancellation);
                 return await call.ResponseAsync;
             }
         },
         cancellation);
+
+    // The messages are read outside TryWrite, so that an unreadable file is not mistaken for a broken connection.
+    private static async Task Upload(
+        IClientStreamWriter<SubmitRequest> stream, IEnumerable<SubmitRequest> messages, CancellationToken cancellation)
+    {
+        foreach (var message in messages)
+        {
+            if (!await TryWrite(() => stream.WriteAsync(message, cancellation)))
+                return;
+        }
+
+        await TryWrite(stream.CompleteAsync);
+    }
+
+    private static async Task<bool> TryWrite(Func<Task> write)
+    {
+        try
+        {
+            await write();
+            return true;
+        }
+        catch (Exception e) when (ServerChannel.IsEndOfCall(e))
+        {
+            return false;
+        }
+    }
 
     // Null for an earlier server, which ignores the hash of the plug-in.
     private async Task<GetPlugInResponse?> GetPlugIn(CancellationToken cancellation)

@@ -56,6 +56,24 @@ public sealed class BrokenConnectionTests(ServedFolder served) : IClassFixture<S
         Assert.Empty(Directory.GetDirectories(served.In("fetched"), "*.tmp", SearchOption.AllDirectories));
     }
 
+    // Whether the upload or the response notices the break first varies, so this is repeated.
+    [Fact(Timeout = 120_000)]
+    public async Task AConnectionThatBreaksDuringAnUpload_IsReportedAsALostServer()
+    {
+        served.Write("large.csv", "a,label\n" + string.Concat(Enumerable.Repeat("0.1234567890123,0\n0.9876543210987,1\n", 60_000)));
+        var experiment = ExperimentFile.Load(served.Write("upload.yaml", Long.Replace("source: digits", "source: csv, path: large.csv")));
+        var file = ExperimentSetup.Load(experiment).File;
+        for (var attempt = 0; attempt < 20; attempt++)
+        {
+            using var relay = new Relay(new(served.Url)) { MaxUploadBytes = 100_000 };
+            using var server = new ServerConnection(relay.Address, null);
+
+            var failure = await Assert.ThrowsAsync<ServerException>(() => server.Submit(file, CancellationToken.None));
+
+            Assert.True(failure.IsAway, failure.Message);
+        }
+    }
+
     [Fact]
     public void WhatIsAdvised_NamesTheTokenFileToo()
     {
