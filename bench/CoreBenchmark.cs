@@ -28,7 +28,7 @@ internal static class CoreBenchmark
         Console.WriteLine(Cells.Table(_heading, []));
         List<string> rows = [];
         foreach (var experiment in Experiments)
-            rows.AddRange(selected.Contains(experiment) ? await MeasureAsync(experiment, cancellation) : ReadRows(experiment));
+            rows.AddRange(selected.Contains(experiment) ? await MeasureAsync(experiment, cancellation) : MarkedPage.ReadRows(Name, experiment));
         return $"""
             ## ResNet-18 on a server
 
@@ -44,11 +44,6 @@ internal static class CoreBenchmark
             {string.Join('\n', rows)}
             """;
     }
-
-    private static IEnumerable<string> ReadRows(string experiment) => File.ReadLines(Checkout.Page)
-        .SkipWhile(line => line != $"<!-- begin {Name} -->")
-        .TakeWhile(line => line != $"<!-- end {Name} -->")
-        .Where(line => line.StartsWith($"| {experiment} |", StringComparison.Ordinal));
 
     private static async Task<List<string>> MeasureAsync(string experiment, CancellationToken cancellation)
     {

@@ -39,15 +39,16 @@ benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);
 benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
-string[] known = [.. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name];
+string[] known = [.. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name];
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
 names.AcceptOnlyFromAmong(known);
+string[] experiments = [.. CoreBenchmark.Experiments.Union(CommandBenchmark.Experiments)];
 var only = new Option<string[]>("--only")
 {
-    Description = "With core, which ignores --runs: measure this experiment, and keep the results of the others. Can be repeated.",
-    DefaultValueFactory = _ => CoreBenchmark.Experiments,
+    Description = "With commands or core: measure this experiment, and keep the results of the others. Can be repeated.",
+    DefaultValueFactory = _ => experiments,
 };
-only.AcceptOnlyFromAmong(CoreBenchmark.Experiments);
+only.AcceptOnlyFromAmong(experiments);
 var modules = new Option<string[]>("--module")
 {
     Description = "With modules: measure only this module, and leave docs/performance.md unchanged. Can be repeated.",
@@ -56,21 +57,30 @@ var modules = new Option<string[]>("--module")
 modules.AcceptOnlyFromAmong(ModuleBenchmark.Modules);
 var runs = new Option<int?>("--runs")
 {
-    Description = "Number of runs of each program, an integer >= 1. The programs run alternately. The default is 7, or 9 for modules.",
+    Description = "Number of runs of each program, an integer >= 1. The programs run alternately. "
+        + "The default is 7, or 9 for modules and 3 for commands. The core benchmark always runs once.",
     HelpName = "N",
 };
 var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
+    + "bench/run commands times five whole commands against plain PyTorch scripts.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
 command.SetAction(async (parsed, cancellation) =>
 {
     updatesPages = !parsed.GetValue(printOnly);
     benchmarks.Add(CoreBenchmark.Name, (_, token) => CoreBenchmark.RunAsync(parsed.GetValue(only)!, token));
     benchmarks.Add(ModuleBenchmark.Name, (count, token) => ModuleBenchmark.RunAsync(parsed.GetValue(modules)!, count, token));
+    benchmarks.Add(CommandBenchmark.Name, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, count, token));
     foreach (var name in parsed.GetValue(names)!)
     {
-        var count = Math.Max(1, parsed.GetValue(runs) ?? (name == ModuleBenchmark.Name ? ModuleBenchmark.DefaultRuns : 7));
+        var defaultRuns = name switch
+        {
+            ModuleBenchmark.Name => ModuleBenchmark.DefaultRuns,
+            CommandBenchmark.Name => CommandBenchmark.DefaultRuns,
+            _ => 7,
+        };
+        var count = Math.Max(1, parsed.GetValue(runs) ?? defaultRuns);
         var kernels = KernelSignature.Here(usesTorch: false, ComputeTarget.Host);
         var arguments = name == CoreBenchmark.Name ? name : $"{name} --runs {count}";
         var section = $"""
@@ -128,6 +138,14 @@ internal static class Checkout
 /// <summary>A Markdown page of which some sections stand between comments and are replaced one at a time.</summary>
 internal static class MarkedPage
 {
+    /// <summary>Reads the table rows of one experiment from a benchmark's section.</summary>
+    /// <param name="name">Name of the benchmark.</param>
+    /// <param name="experiment">The first cell of the rows.</param>
+    public static IEnumerable<string> ReadRows(string name, string experiment) => File.ReadLines(Checkout.FindPage(name))
+        .SkipWhile(line => line != $"<!-- begin {name} -->")
+        .TakeWhile(line => line != $"<!-- end {name} -->")
+        .Where(line => line.StartsWith($"| {experiment} |", StringComparison.Ordinal));
+
     /// <summary>The page with one section replaced, or put at its end; everything else stays as it is.</summary>
     /// <param name="page">The page's text.</param>
     /// <param name="name">Name of the section.</param>

@@ -1,0 +1,147 @@
+using System.Text.Json;
+
+namespace Starling.Bench;
+
+/// <summary>Whole commands, from the start of the process to its end, alternating with PyTorch scripts that do the same work.</summary>
+internal static class CommandBenchmark
+{
+    /// <summary>The benchmark's name and its folder in <c>bench</c>.</summary>
+    public const string Name = "commands";
+
+    /// <summary>Number of pairs without <c>--runs</c>.</summary>
+    public const int DefaultRuns = 3;
+
+    private static readonly string _output = Path.Combine(Checkout.Data, Name);
+
+    private static readonly string[] _heading =
+    [
+        "command", "workload", "Starling", "PyTorch", "time ratio, Starling ÷ PyTorch", "ratio of each pair",
+        "accuracy, Starling", "accuracy, PyTorch",
+    ];
+
+    private static readonly Command[] _commands =
+    [
+        new("fedavg", "FedAvg, LeNet-5, CIFAR-10", "cifar10", []),
+        new("dfedsam", "DFedSAM, LeNet-5, CIFAR-10", "cifar10", []),
+        new("econtrol", "EControl with top-k, a million parameters, MNIST", "mnist", []),
+        new("task", "A torchvision task, LeNet-5, CIFAR-10", "cifar10", []),
+        new("sweep", "20 runs of a Python algorithm, digits", "digits", ["--seeds", "5", "--vary", "data.partition.alpha=0.1,0.3,1,10"]),
+    ];
+
+    /// <summary>The names of the experiment files, without their extension.</summary>
+    public static string[] Experiments => Array.ConvertAll(_commands, command => command.Experiment);
+
+    /// <summary>Times the selected commands and their scripts. The others keep the rows that the page has.</summary>
+    /// <exception cref="StarlingException">A dependency is missing, a program fails, or a script's work is not Starling's.</exception>
+    public static async Task<string> RunAsync(string[] selected, int runs, CancellationToken cancellation)
+    {
+        if (!Cores.CanPin)
+            throw new StarlingException($"bench/run {Name} needs taskset (Debian: util-linux).");
+        var python = await BaselinePython.FindAsync(cancellation);
+        List<string> rows = [];
+        foreach (var command in _commands)
+        {
+            if (selected.Contains(command.Experiment))
+                rows.Add(await MeasureRowAsync(command, python, runs, cancellation));
+            else
+                rows.AddRange(MarkedPage.ReadRows(Name, command.Experiment));
+        }
+
+        return $"""
+            ## Whole commands
+
+            The table shows the wall time of `starling run` from the start of the process to its end, which includes loading the data,
+            evaluation and the report. Each baseline is a plain script for PyTorch {python.Version} (`bench/{Name}`). It trains the same
+            model on the same number of samples, and evaluates as many samples as Starling does by default, in the same rounds.
+            The two programs run alternately on one core, and times and ratios are medians over the pairs of runs.
+            The final test accuracies differ because the runs are short, and each program draws its own random numbers.
+
+            {Cells.Table(_heading, [])}
+            {string.Join('\n', rows)}
+            """;
+    }
+
+    private static async Task<string> MeasureRowAsync(Command command, BaselinePython python, int runs, CancellationToken cancellation)
+    {
+        var dataset = await FetchDatasetAsync(command.Dataset, cancellation);
+        string[] environment = ["env", $"BENCH_DATASET={dataset}", $"STARLING_PYTHON={python.Interpreter}"];
+        var script = $"{Name}/{command.Experiment}_baseline.py";
+        Work[]? expected = null;
+        Contender[] contenders =
+        [
+            CreateContender("Starling", BuildCommandLine(command), _ => ReadStarlingResults()),
+            CreateContender("PyTorch", python.Command(script, [_output]), ParseScriptResults),
+        ];
+        var scores = await Contest.RunAsync(contenders, runs, cancellation);
+        return FormatRow(command, scores[0], scores[1]);
+
+        Contender CreateContender(string name, string[] commandLine, Func<Ended, Result[]> readResults) =>
+            new($"{command.Experiment}, {name}", async (run, token) =>
+            {
+                if (Directory.Exists(_output))
+                    Directory.Delete(_output, recursive: true);
+                var ended = await Programs.RequireAsync([.. Cores.Pin(run), .. environment, .. commandLine], token);
+                var results = readResults(ended);
+                var work = Array.ConvertAll(results, result => result.Work);
+                expected ??= work;
+                if (!work.SequenceEqual(expected))
+                    throw new StarlingException($"bench/{script} has {DescribeWork(work)}, but Starling has {DescribeWork(expected)}.");
+                var rounds = results.Sum(result => result.Work.Rounds);
+                return new(ended.Seconds / rounds, ended.Seconds, ended.PeakBytes, results.Average(result => result.Accuracy));
+            });
+    }
+
+    // Returns the dataset's directory, or null if the dataset ships with Starling.
+    private static async Task<string?> FetchDatasetAsync(string dataset, CancellationToken cancellation)
+    {
+        var ended = await Programs.RequireAsync([Checkout.Tool, "data", "fetch", dataset, "--json"], cancellation);
+        using var description = JsonDocument.Parse(ended.Output);
+        return description.RootElement.TryGetProperty("folder", out var folder) ? folder.GetString() : null;
+    }
+
+    private static string[] BuildCommandLine(Command command)
+    {
+        var experiment = Checkout.Source($"{Name}/{command.Experiment}.yaml");
+        var plugIn = Checkout.Source($"{Name}/{command.Experiment}_plug_in.py");
+        string[] files = File.Exists(plugIn) ? [plugIn, experiment] : [experiment];
+        return [Checkout.Tool, "run", .. files, .. command.Options, "--out", _output];
+    }
+
+    private static Result[] ReadStarlingResults() =>
+        Array.ConvertAll(Directory.GetFiles(_output, "metrics.csv", SearchOption.AllDirectories), ReadMetrics);
+
+    private static Result ReadMetrics(string path)
+    {
+        var rounds = MetricsCsv.Read(path);
+        var gradients = rounds.Sum(round => round.Gradients ?? 0);
+        var evaluations = rounds.Count(round => round.TestAccuracy is not null);
+        return new(new(rounds.Count, gradients, evaluations), rounds[^1].TestAccuracy);
+    }
+
+    private static Result[] ParseScriptResults(Ended ended)
+    {
+        var lines = ended.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return Array.ConvertAll(lines, line => JsonSerializer.Deserialize<Result>(line, JsonSerializerOptions.Web)!);
+    }
+
+    private static string DescribeWork(Work[] runs) => $"{runs.Length} × {string.Join(" or ", runs.Distinct())}";
+
+    private static string FormatRow(Command command, Score starling, Score script)
+    {
+        double[] ratios = [.. starling.Runs.Zip(script.Runs, (first, second) => first.TotalSeconds / second.TotalSeconds)];
+        string[] cells =
+        [
+            command.Experiment, command.Description, Cells.Seconds(starling.TotalSeconds), Cells.Seconds(script.TotalSeconds),
+            Cells.Ratio(Score.Median(ratios)), string.Join(", ", ratios.Select(Cells.Ratio)),
+            Cells.Percent(starling.Accuracy), Cells.Percent(script.Accuracy),
+        ];
+        return $"| {string.Join(" | ", cells)} |";
+    }
+
+    private sealed record Command(string Experiment, string Description, string Dataset, string[] Options);
+
+    /// <summary>The counts of one training run that must be equal in both programs. Gradients are counted per sample.</summary>
+    private sealed record Work(int Rounds, long Gradients, int Evaluations);
+
+    private sealed record Result(Work Work, double? Accuracy);
+}
