@@ -69,6 +69,12 @@ ALGORITHMS = {
     "dfedsam": dict(algorithm={"name": "dfedsam"}, topology={"kind": "ring"}),
     "normed": dict(algorithm={"name": "fedavg"}, model={"normed": True}),
 }
+ONE_BIT = {"name": "onebit_adam", "warmup_rounds": 1, "epsilon": 0.001}
+COMPRESSED = {
+    "onebit-flat": dict(algorithm=ONE_BIT),
+    "onebit-chunks": dict(algorithm={**ONE_BIT, "tensors": "per_tensor", "server_chunks": "workers", "padding": "deepspeed"}),
+    "econtrol": dict(algorithm={"name": "econtrol"}, compression={"up": {"kind": "top_k", "fraction": 0.1}}),
+}
 
 
 def experiment(kind, log, steps, model={}, **keys):
@@ -97,12 +103,15 @@ def runs(home):
     for name, down in ("dense", {"kind": "none"}), ("sparse", {"kind": "top_k", "fraction": 0.1}):
         experiments[name] = experiment("Work", f"{name}.log", 1, compression={"down": down})
         experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, {"cpu_backend": "python"}, compression={"down": down}, device="cpu")
+    for name, keys in COMPRESSED.items():
+        experiments[name] = experiment("Work", f"{name}.log", 1, **keys)
+        experiments[f"{name}-cpu"] = experiment("Work", f"{name}-cpu.log", 1, {"cpu_backend": "python"}, **keys, device="cpu")
     return run_all(home, "net.py", experiments)
 
 
 # Some rounds also check for hidden state or write interim results.
-def count_cheapest_round(log, gradients, counter):
-    totals = [json.loads(line).get(counter, 0) for line in log.read_text().splitlines()[-ROUNDS * gradients::gradients]]
+def count_cheapest_round(log, gradients, counter, rounds=ROUNDS):
+    totals = [json.loads(line).get(counter, 0) for line in log.read_text().splitlines()[-rounds * gradients::gradients]]
     return min(after - before for before, after in zip(totals, totals[1:]))
 
 
@@ -139,6 +148,12 @@ def test_a_sam_step_reads_its_batch_once(per_step, name):
 def test_a_broadcast_is_uploaded_once_for_all_clients(runs, home, name):
     # The other uploads are the two tensors of each client's batch, and its update for the server.
     assert count_cheapest_round(home / f"{name}.log", CLIENTS, "uploads") == 1 + 3 * CLIENTS
+    assert runs[name].hash == runs[f"{name}-cpu"].hash
+
+
+@pytest.mark.parametrize("name, round_trips", [("onebit-flat", 41), ("onebit-chunks", 41), ("econtrol", 27)])
+def test_round_trips_of_a_compressed_round_do_not_grow_with_the_tensors(runs, home, name, round_trips):
+    assert count_cheapest_round(home / f"{name}.log", CLIENTS, "round_trips", rounds=ROUNDS - 2) == round_trips
     assert runs[name].hash == runs[f"{name}-cpu"].hash
 
 

@@ -89,6 +89,11 @@ def dot(x: Tensor, y: Tensor) -> Tensor:
     return x.double().mul_(y).sum()
 
 
+def store_squared_norm(z: Tensor, x: Tensor) -> None:
+    """Write the bits of the float64 result to the two elements of z."""
+    z.copy_(dot(x, x).reshape(1).view(torch.float32))
+
+
 def norm1(x: Tensor) -> Tensor:
     return x.abs().sum(dtype=torch.float64)
 

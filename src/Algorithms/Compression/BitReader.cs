@@ -23,6 +23,7 @@ internal ref struct BitReader(ReadOnlySpan<byte> from)
     }
 
     /// <summary>Reads one bit per number: <paramref name="scale"/> where it is 1, −<paramref name="scale"/> elsewhere.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void ReadSigns(float scale, Span<float> values)
     {
         while (_count == 0 && values.Length >= 8)

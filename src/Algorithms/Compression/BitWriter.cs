@@ -26,6 +26,7 @@ internal ref struct BitWriter(Span<byte> into)
     }
 
     /// <summary>Writes one bit per number: 1 where it is not negative, which includes −0.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void WriteSigns(ReadOnlySpan<float> values)
     {
         while (_count == 0 && values.Length >= 8)
@@ -46,6 +47,7 @@ internal ref struct BitWriter(Span<byte> into)
             Write(0, 8 - _count);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static byte Reversed(byte bits)
     {
         var swapped = ((bits & 0x55) << 1) | ((bits >> 1) & 0x55);

@@ -46,24 +46,27 @@ public sealed class SparseEncoding(int k) : IEncoding
     public int Size(int dim) => checked(EntrySize * k);
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Write(ReadOnlySpan<float> value, Span<byte> into)
     {
-        var zeros = k - CountNonZero(value);
-        var entry = 0;
-        var i = 0;
-        while (entry < k)
+        // Bits are compared, so that −0 is written as an entry and arrives as −0.
+        var bits = MemoryMarshal.Cast<float, uint>(value);
+        var zeros = k - WriteNonZeros(bits, 0, into);
+        if (zeros == 0)
+            return;
+        var next = 0;
+        for (; zeros > 0; next++)
         {
-            if (zeros <= 0)
-                i = NextNonZero(value, i);
-            else if (IsZero(value[i]))
+            WriteEntry(into, next, next, bits[next]);
+            if (bits[next] == 0)
                 zeros--;
-            var at = into[(EntrySize * entry++)..];
-            BinaryPrimitives.WriteInt32LittleEndian(at, i);
-            BinaryPrimitives.WriteSingleLittleEndian(at[4..], value[i++]);
         }
+
+        WriteNonZeros(bits, next, into);
     }
 
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Read(ReadOnlySpan<byte> from, Span<float> value)
     {
         value.Clear();
@@ -84,15 +87,23 @@ public sealed class SparseEncoding(int k) : IEncoding
         }
     }
 
-    private static int CountNonZero(ReadOnlySpan<float> value)
+    // Continues after the first values, which already have an entry each. Returns the total number of entries.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private int WriteNonZeros(ReadOnlySpan<uint> bits, int written, Span<byte> into)
     {
-        var bits = MemoryMarshal.Cast<float, uint>(value);
-        return value.Length - bits.Count(0u);
+        for (var start = written; start < bits.Length; start += LaneMasks.Width)
+        {
+            for (var mask = LaneMasks.MarkAtLeast(bits[start..], uint.MaxValue, 1); mask != 0 && written < k; mask &= mask - 1)
+            {
+                var index = start + (int)ulong.TrailingZeroCount(mask);
+                WriteEntry(into, written++, index, bits[index]);
+            }
+        }
+
+        return written;
     }
 
-    private static int NextNonZero(ReadOnlySpan<float> value, int from) =>
-        from + MemoryMarshal.Cast<float, uint>(value[from..]).IndexOfAnyExcept(0u);
-
-    // −0 is written as an entry, so that it arrives as −0.
-    private static bool IsZero(float v) => BitConverter.SingleToUInt32Bits(v) == 0;
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void WriteEntry(Span<byte> into, int entry, int index, uint bits) =>
+        BinaryPrimitives.WriteUInt64LittleEndian(into[(EntrySize * entry)..], (uint)index | ((ulong)bits << 32));
 }

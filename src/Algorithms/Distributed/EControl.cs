@@ -70,9 +70,10 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
 
         var first = state.H is null ? ctx.Pack(g) : null;               // h_i = C(g_i(x₀))
         var (e, h) = (state.E, state.H ?? first!.Value);
-        var delta = ctx.Pack(Vector.Combine(Eta(g.Length), e, 1, g) - h);   // Δ_i = C(η e_i + g_i − h_i)
-        var next = new Worker(e + g - h - delta.Value, h + delta.Value);    // e_i ← e_i + g_i − h_i − Δ_i with the old h_i
-        return (next, new(first is null ? delta : Packet.Join(first, delta)));
+        var delta = ctx.Pack(Vector.Sum((Eta(g.Length), e), (1, g), (-1, h)));  // Δ_i = C(η e_i + g_i − h_i)
+        e = Vector.Sum((1, e), (1, g), (-1, h), (-1, delta.Value));             // e_i ← e_i + g_i − h_i − Δ_i
+        h += delta.Value;                                                       // h_i ← h_i + Δ_i
+        return (new(e, h), new(first is null ? delta : Packet.Join(first, delta)));
     }
 
     public VectorSum Contribute(Upload<DeltaMessage> upload, RoundContext ctx) => new(upload.Message.Delta.Value);

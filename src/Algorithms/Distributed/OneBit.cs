@@ -12,13 +12,14 @@ internal static class OneBit
     public static Padded Compress(Padded u, Segment[] segments)
     {
         var compressed = new Padded(u.Value.Empty(), new float[segments.Length]);
+        var parts = Array.ConvertAll(segments, segment => u.Value.Slice(segment.Offset, segment.Length).Storage);
+        var squaredNorms = u.Value.Storage.ComputeSquaredNorms(parts);
         for (var i = 0; i < segments.Length; i++)
         {
             var (offset, length, padding, _) = segments[i];
-            var part = u.Value.Slice(offset, length);
-            var squares = part.Dot(part) + (padding * (double)u.Padding[i] * u.Padding[i]);
+            var squares = squaredNorms[i] + (padding * (double)u.Padding[i] * u.Padding[i]);
             var scale = (float)Math.Sqrt(squares / Math.Max(1, length + padding));
-            compressed.Value.Slice(offset, length).Storage.Sign(scale, part.Storage);
+            compressed.Value.Slice(offset, length).Storage.Sign(scale, parts[i]);
             compressed.Padding[i] = u.Padding[i] >= 0 ? scale : -scale;
         }
 

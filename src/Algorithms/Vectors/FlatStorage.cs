@@ -89,14 +89,12 @@ public sealed class FlatStorage : VectorStorage
         Elementwise.Map(new Combine(a, b), Read(x), Read(y), Writable);
 
     /// <inheritdoc/>
-    public override void WeightedSum(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x)
-    {
-        for (var start = 0; start < x.Length; start += WeightedSums.Group)
-        {
-            var group = start..Math.Min(start + WeightedSums.Group, x.Length);
-            WeightedSums.Add(a[group], x[group], Writable, fresh: start == 0);
-        }
-    }
+    public override void WeightedSum(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x) =>
+        WeightedSums.Write(a, x, Writable, initial: 0);
+
+    // Adding a number to −0 changes none of its bits.
+    internal override void SumTerms(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x) =>
+        WeightedSums.Write(a, x, Writable, initial: float.NegativeZero);
 
     /// <inheritdoc/>
     public override void Affine(float a, VectorStorage x, float b) => Elementwise.Map(new Affine(a, b), Read(x), Read(x), Writable);

@@ -13,6 +13,8 @@ internal static class Selection
     // Magnitudes order as their bit patterns do, so the k-th is found by radix: 11, 10 and 10 bits at a time.
     private const int FirstShift = 20;
 
+    private const int SampleSize = 4096, MinSampledLength = 16 * SampleSize;
+
     /// <summary>into ← x with all but the k largest |x_j| set to 0; of equal magnitudes the lower index stays.</summary>
     public static void KeepLargest(int k, ReadOnlySpan<float> x, Span<float> into)
     {
@@ -23,7 +25,7 @@ internal static class Selection
             return;
         }
 
-        var (threshold, ties) = KthMagnitude(k, x);
+        var (threshold, ties) = SelectBySample(k, x) ?? KthMagnitude(k, x);
         var least = Vector512.Create(threshold);
         var i = 0;
         for (; i + Lanes <= x.Length; i += Lanes)
@@ -44,6 +46,9 @@ internal static class Selection
         KeepSome(threshold, ref ties, x[i..], into[i..]);
     }
 
+    /// <summary>Returns the i-th sampled index. Multiples of the golden ratio spread evenly, and follow no column of a matrix.</summary>
+    public static int FindSamplePosition(int i, int length) => (int)((unchecked((uint)i * 0x9E3779B9) * (ulong)length) >> 32);
+
     private static void KeepSome(uint threshold, ref int ties, ReadOnlySpan<float> x, Span<float> into)
     {
         for (var i = 0; i < x.Length; i++)
@@ -52,6 +57,55 @@ internal static class Selection
             var keep = bits > threshold || (bits == threshold && ties-- > 0);
             into[i] = keep ? x[i] : 0;
         }
+    }
+
+    // A sample brackets the k-th magnitude, so that only the values in the bracket need the exact selection. Null if the bracket misses.
+    private static (uint Threshold, int Ties)? SelectBySample(int k, ReadOnlySpan<float> x)
+    {
+        if (x.Length < MinSampledLength)
+            return null;
+        var (low, high) = EstimateBracket(k, x);
+        var bracket = ArrayPool<float>.Shared.Rent(x.Length / 8);
+        (uint, int)? result = null;
+        if (CollectBracket(x, low, high, bracket) is var (above, within) && above < k && k <= above + within)
+            result = KthMagnitude(k - above, bracket.AsSpan(0, within));
+        ArrayPool<float>.Shared.Return(bracket);
+        return result;
+    }
+
+    private static (uint Low, uint High) EstimateBracket(int k, ReadOnlySpan<float> x)
+    {
+        Span<float> sample = stackalloc float[SampleSize];
+        for (var i = 0; i < SampleSize; i++)
+            sample[i] = x[FindSamplePosition(i, x.Length)];
+
+        // The margin is about four standard deviations of the binomial rank.
+        var share = (double)k / x.Length;
+        var rank = (int)(share * SampleSize);
+        var margin = 4 + (int)(4 * Math.Sqrt(rank * (1 - share)));
+        var low = rank + margin <= SampleSize ? KthMagnitude(rank + margin, sample).Threshold : 0;
+        var high = rank > margin ? KthMagnitude(rank - margin, sample).Threshold : Magnitude;
+        return (low, high);
+    }
+
+    // Copies the values with magnitudes from low to high, and counts the larger ones. Null if they do not fit.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static (int Above, int Within)? CollectBracket(ReadOnlySpan<float> x, uint low, uint high, Span<float> into)
+    {
+        var bits = MemoryMarshal.Cast<float, uint>(x);
+        var above = 0;
+        var within = 0;
+        for (var start = 0; start < x.Length; start += LaneMasks.Width)
+        {
+            if (within + LaneMasks.Width > into.Length)
+                return null;
+            var larger = LaneMasks.MarkAtLeast(bits[start..], Magnitude, high + 1);
+            above += BitOperations.PopCount(larger);
+            for (var mask = LaneMasks.MarkAtLeast(bits[start..], Magnitude, low) & ~larger; mask != 0; mask &= mask - 1)
+                into[within++] = x[start + BitOperations.TrailingZeroCount(mask)];
+        }
+
+        return (above, within);
     }
 
     // The k-th magnitude, and how many of those equal to it are among the k.
@@ -74,6 +128,7 @@ internal static class Selection
     }
 
     // Two tables in turn: neighbours have the same digit more often than not, and need not wait for each other's count.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void CountFirstDigits(ReadOnlySpan<float> x, Span<int> counts)
     {
         var bits = MemoryMarshal.Cast<float, uint>(x);
@@ -116,6 +171,7 @@ internal static class Selection
     }
 
     // Of the candidates, those whose next digit is that of the k-th; moved to the front.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static Span<uint> WithNextDigit(scoped ref int k, Span<uint> candidates, int shift, scoped Span<int> counts)
     {
         counts.Clear();

@@ -160,6 +160,22 @@ public sealed class Vector
         return z;
     }
 
+    /// <summary>a·x + b·y + … for two or more terms. It is bit-identical to adding them from left to right, but needs one pass.</summary>
+    internal static Vector Sum(params ReadOnlySpan<(double Factor, Vector Value)> terms)
+    {
+        var factors = new float[terms.Length];
+        var values = new VectorStorage[terms.Length];
+        for (var i = 0; i < terms.Length; i++)
+        {
+            factors[i] = (float)terms[i].Factor;
+            values[i] = terms[i].Value.Storage;
+        }
+
+        var z = terms[0].Value.Empty();
+        z.Storage.SumTerms(factors, values);
+        return z;
+    }
+
     /// <summary>max(x, y), element by element.</summary>
     public static Vector Max(Vector x, Vector y)
     {

@@ -55,6 +55,14 @@ public abstract class VectorStorage
             AddScaled(a[i], x[i]);
     }
 
+    /// <summary>Like <see cref="WeightedSum"/> for two or more operands, but it does not start from +0, so a sum can be −0.</summary>
+    internal virtual void SumTerms(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x)
+    {
+        Combine(a[0], x[0], a[1], x[1]);
+        for (var i = 2; i < x.Length; i++)
+            Combine(1, this, a[i], x[i]);
+    }
+
     /// <summary>this_j ← a·x_j + b.</summary>
     public abstract void Affine(float a, VectorStorage x, float b);
 
@@ -88,6 +96,9 @@ public abstract class VectorStorage
 
     /// <summary>Σ this_j·x_j, accumulated in double.</summary>
     public abstract double Dot(VectorStorage x);
+
+    /// <summary>Returns the <see cref="Dot"/> of each part with itself. A device fetches the results together.</summary>
+    internal virtual double[] ComputeSquaredNorms(VectorStorage[] parts) => Array.ConvertAll(parts, part => part.Dot(part));
 
     /// <summary>Σ |this_j|, accumulated in double.</summary>
     public abstract double Norm1();

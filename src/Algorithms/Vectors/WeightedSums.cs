@@ -6,8 +6,18 @@ internal static unsafe class WeightedSums
     /// <summary>Most operands of one pass: as many streams as a CPU prefetches well.</summary>
     public const int Group = 8;
 
-    /// <summary>sum ← sum + Σ_i a_i·x_i, or without the old sum; each element is added up in the order of the operands.</summary>
-    public static void Add(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x, Span<float> sum, bool fresh)
+    /// <summary>sum ← initial + Σ_i a_i·x_i. Each element is summed in the order of the operands.</summary>
+    public static void Write(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x, Span<float> sum, float initial)
+    {
+        for (var start = 0; start < x.Length; start += Group)
+        {
+            var group = start..Math.Min(start + Group, x.Length);
+            Add(a[group], x[group], sum, start == 0 ? initial : null);
+        }
+    }
+
+    // Without an initial value, the terms are added to the sum so far.
+    private static void Add(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x, Span<float> sum, float? initial)
     {
         var from = stackalloc float*[Group];
         for (var k = 0; k < x.Length; k++)
@@ -21,10 +31,10 @@ internal static unsafe class WeightedSums
 
         fixed (float* into = sum)
         {
-            var done = AddBlocks(a, from, into, sum.Length, fresh);
+            var done = AddBlocks(a, from, into, sum.Length, initial);
             for (var i = done; i < sum.Length; i++)
             {
-                var s = fresh ? 0 : into[i];
+                var s = initial ?? into[i];
                 for (var k = 0; k < a.Length; k++)
                     s += from[k][i] * a[k];
                 into[i] = s;
@@ -32,12 +42,13 @@ internal static unsafe class WeightedSums
         }
     }
 
-    private static int AddBlocks(ReadOnlySpan<float> a, float** from, float* into, int length, bool fresh)
+    private static int AddBlocks(ReadOnlySpan<float> a, float** from, float* into, int length, float? initial)
     {
+        var start = Vector512.Create(initial ?? 0);
         var i = 0;
         for (; i + 64 <= length; i += 64)
         {
-            var (s0, s1, s2, s3) = fresh ? default
+            var (s0, s1, s2, s3) = initial is not null ? (start, start, start, start)
                 : (Vector512.Load(into + i), Vector512.Load(into + i + 16), Vector512.Load(into + i + 32), Vector512.Load(into + i + 48));
             for (var k = 0; k < a.Length; k++)
             {

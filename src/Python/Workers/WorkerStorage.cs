@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Starling.Python.Workers;
 
 /// <summary>Numbers in a tensor on a Python worker's GPU. Only operations that return something wait for the worker.</summary>
@@ -80,6 +82,18 @@ internal sealed class WorkerStorage : VectorStorage
         Vectors.Queue("step", this, rate, gradient, weightDecay, mu, anchor, drift);
 
     public override double Dot(VectorStorage x) => Vectors.Compute("dot", this, x);
+
+    internal override double[] ComputeSquaredNorms(VectorStorage[] parts)
+    {
+        // The worker stores only float32 tensors, so each float64 result takes two elements.
+        var results = Allocate(2 * parts.Length);
+        for (var i = 0; i < parts.Length; i++)
+            Vectors.Queue("store_squared_norm", results.Slice(2 * i, 2), parts[i]);
+        var norms = new double[parts.Length];
+        results.CopyToHost(MemoryMarshal.Cast<double, float>(norms.AsSpan()));
+        results.Recycle();
+        return norms;
+    }
 
     public override double Norm1() => Vectors.Compute("norm1", this);
 

@@ -146,11 +146,25 @@ internal sealed class TorchStorage : VectorStorage, IMatrixStorage
         Tensor.PlusInPlace(sum.view(-1));
     });
 
-    public override double Dot(VectorStorage x) => Number(() => (Tensor.to_type(float64) * From(x).to_type(float64)).sum());
+    public override double Dot(VectorStorage x) => Number(() => ComputeDot(Tensor, From(x)));
+
+    internal override double[] ComputeSquaredNorms(VectorStorage[] parts)
+    {
+        double[] norms = [];
+        Change(() => norms = [.. stack(Array.ConvertAll(parts, part => ComputeDot(From(part), From(part)))).cpu().data<double>()]);
+        return norms;
+    }
 
     public override double Norm1() => Number(() => Tensor.to_type(float64).abs().sum());
 
     public override bool AllFinite() => Number(() => Tensor.isfinite().all().to_type(float64)) != 0;
+
+    // The scope frees the float64 copies before the next part is converted.
+    private static Tensor ComputeDot(Tensor x, Tensor y)
+    {
+        using var scope = NewDisposeScope();
+        return (x.to_type(float64) * y.to_type(float64)).sum().MoveToOuterDisposeScope();
+    }
 
     private void Write(Func<Tensor> value) => Change(() => Tensor.copy_(value()));
 

@@ -26,6 +26,18 @@ public sealed class WeightedSumTests
     }
 
     [Fact]
+    public void Sum_IsBitIdenticalToTheOperators_AlsoForNegativeZeros()
+    {
+        float[] values = [0, float.NegativeZero, 0.3f, -1e8f, float.Epsilon];
+        Vector Cycle(int period) => Vector.Of([.. Enumerable.Range(0, 250).Select(i => values[i / period % values.Length])]);
+        var expected = Vector.Combine(0.1, Cycle(1), 1, Cycle(5)) - Cycle(25);
+
+        var sum = Vector.Sum((0.1, Cycle(1)), (1, Cycle(5)), (-1, Cycle(25)));
+
+        Assert.Equal(expected.ToArray().Select(BitConverter.SingleToInt32Bits), sum.ToArray().Select(BitConverter.SingleToInt32Bits));
+    }
+
+    [Fact]
     public void WeightedSum_OfAnotherLength_IsRefused() =>
         Assert.Throws<ArgumentException>(() => Vector.Zeros(3).Storage.WeightedSum([1], [Vector.Zeros(4).Storage]));
 }

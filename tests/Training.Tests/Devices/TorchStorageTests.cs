@@ -12,6 +12,7 @@ public sealed class TorchStorageTests
         ["fill"] = (z, _, _) => z.Fill(2.5f),
         ["add scaled"] = (z, x, _) => z.AddScaled(0.3f, x),
         ["combine"] = (z, x, y) => z.Combine(0.3f, x, -2, y),
+        ["sum of terms"] = (z, x, y) => z.SumTerms([0.3f, 1, -1], [x, y, x]),
         ["affine"] = (z, x, _) => z.Affine(0.3f, x, 1.5f),
         ["multiply"] = (z, x, y) => z.Multiply(x, y),
         ["divide"] = (z, x, y) => z.Divide(x, y),
@@ -41,6 +42,8 @@ public sealed class TorchStorageTests
     {
         VectorStorage host = Vector.Of(_a).Storage, tensor = TestDevice.Tensors.Place(_a).Storage;
         Assert.Equal(host.Dot(Vector.Of(_b).Storage), tensor.Dot(TestDevice.Tensors.Place(_b).Storage), 1e-9);
+        VectorStorage[] parts = [tensor.Slice(0, 7), tensor.Slice(7, 0), tensor.Slice(7, 5)];
+        Assert.Equal(parts.Select(part => part.Dot(part)), tensor.ComputeSquaredNorms(parts));
         Assert.Equal(host.Norm1(), tensor.Norm1(), 1e-9);
         Assert.True(tensor.AllFinite());
         tensor.Fill(float.NaN);
