@@ -1,3 +1,5 @@
+using System.Numerics.Tensors;
+
 namespace Starling.Training.Data;
 
 /// <summary>
@@ -11,7 +13,6 @@ internal sealed class ByteScale
     private readonly float _deviation;
     private readonly bool _isPlain;
     private readonly float[] _singles = new float[256];
-    private readonly double[] _doubles = new double[256];
     private readonly bool _correctable = true;
 
     /// <summary>Makes the scale (byte ÷ divisor − μ) ÷ σ.</summary>
@@ -21,7 +22,6 @@ internal sealed class ByteScale
         for (var b = 0; b < 256; b++)
         {
             _singles[b] = ((b / divisor) - mean) / deviation;
-            _doubles[b] = _singles[b];
             _correctable &= Divide(Divide(b, divisor, 1 / divisor) - mean, deviation, 1 / deviation) == _singles[b];
         }
     }
@@ -50,10 +50,16 @@ internal sealed class ByteScale
     }
 
     /// <summary>Writes the same numbers as double.</summary>
+    [SkipLocalsInit]
     public void Widen(ReadOnlySpan<byte> source, Span<double> into)
     {
-        for (var i = 0; i < source.Length; i++)
-            into[i] = _doubles[source[i]];
+        Span<float> singles = stackalloc float[1024];
+        for (var start = 0; start < source.Length; start += singles.Length)
+        {
+            var count = Math.Min(singles.Length, source.Length - start);
+            Widen(source.Slice(start, count), singles);
+            TensorPrimitives.ConvertTruncating<float, double>(singles[..count], into[start..]);
+        }
     }
 
     private unsafe int WidenBySixteen(byte* from, float* to, int length)

@@ -12,6 +12,9 @@ namespace Starling.Training.Graphs;
 /// <param name="lanes">The widest vectors to use: 1, 4, 8 or 16 numbers. The results do not depend on it.</param>
 internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMode batchNorm, int lanes) : INetwork
 {
+    // With so few samples and parameters, a network like LeNet-5 finds most of its values in the L2 cache.
+    private const int CachedSamples = 32, MaxCachedParameters = 100_000;
+
     private readonly LoadedSamples _samples = new(graph.Features) { Slack = ValueStorage.Slack };
     private readonly LoadedSamples _evaluated = new(graph.Features) { Slack = ValueStorage.Slack };
     private readonly GraphMemory _memory = new();
@@ -31,6 +34,10 @@ internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMod
     public ulong? MaskKey { get; set; }
 
     private GraphMode TrainingMode => batchNorm.AreFrozen ? GraphMode.Frozen : GraphMode.Training;
+
+    // A sample's results do not depend on its batch here, because no layer mixes samples or draws random numbers.
+    private bool EvaluatesInCache =>
+        _isPooledCnn && graph is { ParameterDim: <= MaxCachedParameters, NeedsWholeEvaluation: false, Evaluation.IsRandom: false };
 
     /// <inheritdoc/>
     public void Load(Dataset data, ReadOnlySpan<int> rows) => _samples.Load(data, rows);
@@ -101,6 +108,13 @@ internal sealed class GraphNetwork(LayerGraph graph, LossKind loss, BatchNormMod
 
     /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    {
+        var size = EvaluatesInCache ? CachedSamples : rows.Length;
+        for (var first = 0; first < rows.Length; first += size)
+            EvaluateBatch(x, data, rows.Slice(first, Math.Min(size, rows.Length - first)), into, start + first);
+    }
+
+    private void EvaluateBatch(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
     {
         _evaluated.Load(data, rows);
         var scores = Predict(x, _evaluated).Scores.Data;

@@ -35,6 +35,25 @@ public sealed class LeNet5Tests
         Check(_photographs, 1.49489164352417, new ImageShape(3, 32, 32), 3, byTorch);
     }
 
+    [Fact]
+    public void Evaluation_HasTheScoresOfOnePassOverAllSamples()
+    {
+        const int Samples = 83, Features = 3 * 32 * 32;
+        int[] rows = [.. Enumerable.Range(0, Samples)];
+        float[] pixels = [.. Enumerable.Range(0, Samples * Features).Select(i => (float)((7919L * i % 1009 / 1009.0) - 0.5))];
+        var data = Dataset.OfFloats(pixels, Features, [.. rows.Select(i => i % 2)], 2, new ImageShape(3, 32, 32));
+        var model = new ModelTask(InputShape.Of(data), LossKind.CrossEntropy, ComputeTarget.Host).Create(CnnModel.LeNet5, OptionValues.None);
+        var x = Vector.Of([.. Enumerable.Range(0, model.Layout.Dim).Select(i => (float)((7919L * i % 10007 / 10007.0) - 0.5))]);
+        var network = model.CreateNetwork();
+        var results = SampleResults.For(Samples, forMetrics: true);
+        network.Load(data, rows);
+        var logits = network.Read(x, Layer.Outputs).ToArray();
+
+        network.Evaluate(x, data, rows, results, 0);
+
+        Assert.Equal(logits.Chunk(2).Select(pair => (double)pair[1] - pair[0]), results.Scores);
+    }
+
     private static void Check((string, int, double, int, double)[] expected, double loss, ImageShape image, int samples, bool byTorch)
     {
         var features = image.Channels * image.Height * image.Width;

@@ -8,16 +8,27 @@ internal interface IChannelStep
         where F : struct, IFloats<F>;
 }
 
-/// <summary>One row of <see cref="Channels{F}.Moments"/>.</summary>
-internal readonly unsafe struct MomentsStep(float* z, float* mean, float* first, float* second) : IChannelStep
+/// <summary>A few rows of <see cref="Channels{F}.Moments"/>, during which the sums stay in registers.</summary>
+internal readonly unsafe struct MomentsStep(float* z, int rows, nint channels, float* mean, float* first, float* second) : IChannelStep
 {
+    public const int MaxRows = 8;
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Apply<F>(nint c)
         where F : struct, IFloats<F>
     {
-        var centred = F.Load(z[c]) - F.Load(mean[c]);
-        F.Store(F.Load(first[c]) + centred, ref first[c]);
-        F.Store(F.Fma(centred, centred, F.Load(second[c])), ref second[c]);
+        var centre = F.Load(mean[c]);
+        var sum = F.Load(first[c]);
+        var squares = F.Load(second[c]);
+        for (nint at = c, end = rows * channels; at < end; at += channels)
+        {
+            var centred = F.Load(z[at]) - centre;
+            sum += centred;
+            squares = F.Fma(centred, centred, squares);
+        }
+
+        F.Store(sum, ref first[c]);
+        F.Store(squares, ref second[c]);
     }
 }
 

@@ -35,8 +35,11 @@ internal static unsafe class Channels<F>
         for (var chain = chains.Start; chain < chains.End; chain++)
         {
             var first = sums.StartChain(chain, out var range);
-            for (nint at = range.Start * channels, end = range.End * channels; at < end; at += channels)
-                VisitRow(new MomentsStep(z + at, mean, first, first + channels), channels);
+            for (var row = range.Start; row < range.End; row += MomentsStep.MaxRows)
+            {
+                var count = Math.Min(MomentsStep.MaxRows, range.End - row);
+                VisitRow(new MomentsStep(z + (row * channels), count, channels, mean, first, first + channels), channels);
+            }
         }
     }
 
