@@ -132,6 +132,9 @@ public sealed record EvaluationSection(
 
     /// <summary>How adversarial examples are generated for the <c>robust_…</c> columns, or null to omit these columns.</summary>
     public OptionValues? Adversarial { get; init; }
+
+    /// <summary>Test samples per node for <c>mean_node_accuracy</c>, at least 1. The default, null, uses all.</summary>
+    public int? NodeSamples { get; init; }
 }
 
 /// <summary>

@@ -131,4 +131,7 @@ public enum Purpose
 
     /// <summary>The adaptation of a personal model for an evaluation.</summary>
     PersonalModel = 53,
+
+    /// <summary>The order in which <c>evaluation.node_samples</c> assigns the test samples to nodes.</summary>
+    NodeSamples = 54,
 }

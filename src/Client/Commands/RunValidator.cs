@@ -7,10 +7,18 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
 {
     private readonly List<string> _notes = [];
     private readonly List<(string Label, string Note)> _risks = [];
+    private readonly List<EvaluationCost> _evaluationCosts = [];
+    private bool _needsAllLossSamples;
     private ulong? _firstSeed;
 
     /// <summary>Whether a server runs the study, so that it may have external clients.</summary>
     public bool IsRemote { get; init; }
+
+    /// <summary>The value of <c>--measure</c>, or null for the default.</summary>
+    public Measure? Measure { get; init; }
+
+    /// <summary>The note on the arm that evaluates most, or null if evaluation is cheap in all arms.</summary>
+    public string? EvaluationNote => _evaluationCosts.MaxBy(cost => cost.TotalSamples)?.Describe(_needsAllLossSamples);
 
     /// <summary>The notes of the validated runs that matter for reading their results.</summary>
     public IEnumerable<string> Notes => _notes.Distinct().Concat(DescribeRisks());
@@ -53,6 +61,15 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
         let others = labels.Count() - 1
         select $"{labels.First()}{(others > 0 ? $" and {others} more" : "")}: {labels.Key}";
 
+    // The suggested --set applies to all arms, so each of them can rule it out.
+    private void AddEvaluationCost(RunSetup setup)
+    {
+        var measure = Measure ?? Measure.All.FirstOrDefault(one => Measure.ColumnsOf(setup).Contains(one.Column));
+        _needsAllLossSamples |= setup.Experiment.Evaluation.PerClient || measure is { IsOnTrainingData: true };
+        if (EvaluationCost.Find(setup) is { } cost)
+            _evaluationCosts.Add(cost);
+    }
+
     private IReadOnlyList<string> FindErrors(CheckedFile file, Experiment experiment, string label)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -63,7 +80,11 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
             if (setup.Architecture.Module?.Fallback is { } fallback && BackendSetup.FindModuleBackend(experiment) is null)
                 _notes.Add(fallback);
             if (experiment.Seed == _firstSeed)
+            {
                 _risks.AddRange(ConvergenceNotes.Collect(setup).Select(note => (label, note)));
+                AddEvaluationCost(setup);
+            }
+
             _notes.AddRange(notes.Select(note => $"{label}: {note}"));
             _notes.AddRange(experiment.Seed == _firstSeed ? [.. setup.Conversions, .. setup.Data.Inspection?.Notes ?? []] : []);
             return [];

@@ -27,7 +27,7 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     public async Task<int> ExecuteAsync(
         ParseResult parsed, StudyRequest request, string folder, ServerConnection? server, CancellationToken cancellation)
     {
-        var validator = new RunValidator(request.Seeds, cancellation) { IsRemote = server is not null };
+        var validator = new RunValidator(request.Seeds, cancellation) { IsRemote = server is not null, Measure = request.Measure };
         var loader = new ArmLoader(request, catalogue, StudyFile.Read(folder), validator);
         var showsProgress = !displays.IsQuiet(parsed) && !displays.IsJson(parsed);
         Study study;
@@ -42,6 +42,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
 
         foreach (var note in validator.Notes.Concat(findings.Notes))
             terminal.Error.WriteLine($"note: {note}");
+        if (forecast.CountRuns(RunAction.Keep) < forecast.Runs && validator.EvaluationNote is { } evaluation)
+            terminal.Error.WriteLine($"note: {evaluation}");
         foreach (var warning in study.Warnings.Concat(findings.Warnings))
             Warn(warning);
         if (request.Launcher is { } launcher && displays.IsJson(parsed))

@@ -12,10 +12,11 @@ seed: 1                         # seeds all randomness, so the same file gives t
 rounds: 30
 
 # The dataset and its partition across clients. digits ships with Starling; fashion-mnist, mnist, cifar10 and cifar100 are downloaded.
-# For your own files, use csv, npz, parquet, images, libsvm or leaf: { source: csv, path: table.csv, clients: 20 }.
-data: { source: digits, clients: 20, partition: { kind: dirichlet, alpha: 0.3 } }   # non-IID; a smaller alpha gives each client fewer classes
-# data: { source: digits, clients: 20, partition: { kind: iid } }   # the same distribution on every client
-# data: { source: digits, clients: 20, partition: { kind: pathological, classes_per_client: 2 } }
+# For your own files, use csv, npz, parquet, images, libsvm or leaf: { source: csv, path: table.csv, loss_samples: 4096, clients: 20 }.
+# loss_samples estimates train_loss from a part of a large dataset, which makes evaluation much faster and does not affect training.
+data: { source: digits, loss_samples: 4096, clients: 20, partition: { kind: dirichlet, alpha: 0.3 } }   # non-IID; a smaller alpha gives each client fewer classes
+# data: { source: digits, loss_samples: 4096, clients: 20, partition: { kind: iid } }   # the same distribution on every client
+# data: { source: digits, loss_samples: 4096, clients: 20, partition: { kind: pathological, classes_per_client: 2 } }
 
 # For images of at least 28x28 pixels, you can also use lenet5, cnn or resnet18-gn.
 model: { kind: mlp, hidden: [64] }
@@ -51,3 +52,6 @@ participation: { kind: uniform, count: 10 }
 # algorithm: { name: dfedavg }
 # participation: { kind: full }
 # topology: { kind: ring }
+
+# With many nodes and a large test set, estimate mean_node_accuracy from 500 test samples per node.
+# evaluation: { node_samples: 500 }

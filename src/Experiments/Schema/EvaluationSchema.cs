@@ -17,7 +17,12 @@ internal static class EvaluationSchema
             "uniform", "samples"),
         Option.Count(
             "clients", 10_000,
-            "Maximum number of clients on which train_loss is computed. Larger experiments use a fixed random subset of this size."),
+            "Maximum number of clients on which train_loss is computed. Larger experiments use a fixed random subset of this size. To "
+                + "limit the samples instead, set data.loss_samples."),
+        new("node_samples", OptionKind.Integer, "Estimates mean_node_accuracy from this many test samples for each node.")
+        {
+            Min = 1, IsLater = true, DefaultText = "all",
+        },
         ExperimentSchema.OrNull(Option.Positive("stop_at_accuracy", null, "Stop early at this test accuracy; null: run all rounds.")) with
         {
             Max = 1,

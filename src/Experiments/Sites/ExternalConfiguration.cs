@@ -93,7 +93,10 @@ public static partial class ExternalConfiguration
             : ExperimentFiles.Of(setup.Experiment).Any(file => file.Key.StartsWith("topology.", StringComparison.Ordinal))
             ? new("complete", OptionValues.None)
             : setup.Experiment.Topology,
-        Evaluation = setup.Experiment.Evaluation with { Metrics = null, PerClient = false, ClientTestFraction = 0, Adversarial = null },
+        Evaluation = setup.Experiment.Evaluation with
+        {
+            Metrics = null, PerClient = false, ClientTestFraction = 0, Adversarial = null, NodeSamples = null,
+        },
         Output = new(Folder, Trajectory: false, State: false, Tensorboard: false, Mlflow: false, CheckpointSeconds: 2),
         MaxMemory = null,
         Federation = setup.Experiment.Federation with { ShareModel = false, Sites = null },

@@ -23,6 +23,10 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
     public static bool IsDue(Experiment experiment, int round) =>
         round >= experiment.Rounds || (experiment.Evaluation.Every is > 0 and var every && round % every == 0);
 
+    /// <summary>Counts the evaluations of a run that ends after this many rounds.</summary>
+    public static double CountEvaluations(Experiment experiment, int rounds) =>
+        experiment.Evaluation.Every > 0 ? Math.Ceiling((double)rounds / experiment.Evaluation.Every) : 1;
+
     /// <summary>Whether a finished round has the evaluation of the models after it.</summary>
     public static bool IsKept(Experiment experiment, RoundRecord record) => IsDue(experiment, record.Round) || IsAtEnd(experiment, record);
 
@@ -120,6 +124,7 @@ internal sealed class ModelEvaluation
     private readonly PersonalEvaluation? _personal;
     private readonly Dataset _samples;
     private readonly ClientPartition _partition;
+    private readonly NodeSampling? _nodeSampling;
     private readonly int[] _clients;
     private readonly int[] _trainRows;
     private readonly int[] _distinctRows;
@@ -135,15 +140,14 @@ internal sealed class ModelEvaluation
         _evaluator = new(workers.Networks) { Cancellation = workers.Cancellation };
         _requested = new(setup.Experiment);
         _personal = setup.Experiment.Evaluation.Personalised ? new PersonalEvaluation(setup, workers) : null;
-        // Where the problem has two levels, the loss is that of the upper one.
-        (_samples, _partition) = setup is { Architecture.Levels: not null, Data.Upper: { } upper }
-            ? (upper.Samples, upper.Partition.Thinned(setup.Data.LossSpacing))
-            : (setup.Data.Train, setup.Data.Partition.Thinned(setup.Data.LossSpacing));
-        _clients = ClientsOf(setup);
+        var evaluated = new EvaluatedSamples(setup);
+        _samples = evaluated.Training;
+        _partition = evaluated.Partition;
+        _clients = evaluated.Clients;
+        _nodeSampling = evaluated.NodeSampling;
         _trainRows = SamplesOf(_clients);
         _testRows = [.. Enumerable.Range(0, setup.Data.Test?.Count ?? 0)];
-        // Where clients share samples, each is evaluated once.
-        _distinctRows = _trainRows.Length > _samples.Count && _samples.Task is null ? [.. Enumerable.Range(0, _samples.Count)] : _trainRows;
+        _distinctRows = evaluated.AreShared ? [.. Enumerable.Range(0, _samples.Count)] : _trainRows;
         (_train, _test) = (SampleResults.For(_distinctRows.Length), SampleResults.For(_testRows.Length, _requested.AreOfTest));
         _train = _train with { IsLossOnly = !setup.Experiment.Evaluation.PerClient };
         _test = _test.WithTaskMetrics(setup.Experiment.Task?.Metrics.Count ?? 0);
@@ -164,15 +168,6 @@ internal sealed class ModelEvaluation
         return setup.Experiment.Evaluation.Clients is var limit && honest.Length <= limit
             ? honest
             : Array.ConvertAll(new RandomKey(setup.Seed).Stream(Purpose.EvaluationSample).NextSample(honest.Length, limit), i => honest[i]);
-    }
-
-    /// <summary>Counts the forward passes of one evaluation, apart from personalised and adversarial ones.</summary>
-    public long CountSamples()
-    {
-        var nodes = _setup.IsGossip && CountsClasses ? _setup.EvaluatedNodes.Length : 0;
-        var ofNodes = _setup.IsGossip && _setup.Experiment.Evaluation.PerClient ? _trainRows.Length : 0;
-        var train = _setup.Experiment.Task is { HasLoss: false } ? 0 : _distinctRows.Length;
-        return train + ((1L + nodes) * _testRows.Length) + ofNodes;
     }
 
     /// <summary>Evaluates the model, and on its own data each node's.</summary>
@@ -200,7 +195,14 @@ internal sealed class ModelEvaluation
     public double? MeanAccuracy(IReadOnlyList<Vector> models, int[] nodes) =>
         models.Count == 0 || _testRows.Length == 0 || !CountsClasses
             ? null
-            : nodes.Average(node => _evaluator.Evaluate(models[node], _setup.Data.Test!, _testRows, _test).Accuracy);
+            : nodes.Average(node => EvaluateNode(node, models[node]).Accuracy);
+
+    private SampleResults EvaluateNode(int node, Vector model)
+    {
+        if (_nodeSampling is null)
+            return _evaluator.Evaluate(model, _setup.Data.Test!, _testRows, _test);
+        return _evaluator.Evaluate(model, _setup.Data.Test!, _nodeSampling.ListRows(node), SampleResults.For(_nodeSampling.Samples));
+    }
 
     private IReadOnlyDictionary<string, double>? AddBalanced(IReadOnlyDictionary<string, double>? requested)
     {

@@ -33,7 +33,7 @@ internal sealed record DurationPlan(
         var clientThreads = MemoryEstimate.Of(setup).LimitThreads(threads);
         var workers = new Workers(1, setup.Architecture, setup.Data.Train);
         var round = ExtrapolateRound(setup, workers, participants, threads, cancellation);
-        var evaluation = ExtrapolateEvaluation(setup, workers, clientThreads) * CountEvaluations(setup.Experiment, rounds);
+        var evaluation = ExtrapolateEvaluation(setup, workers, clientThreads) * RoundEvaluation.CountEvaluations(setup.Experiment, rounds);
         if (round < ShortRoundSeconds)
         {
             using var core = new CoreBudget(threads).Enter();
@@ -88,12 +88,9 @@ internal sealed record DurationPlan(
         var clock = Stopwatch.StartNew();
         evaluator.Evaluate(setup.Start, data, rows, results);
         var secondsPerPiece = clock.Elapsed.TotalSeconds;
-        var pieces = (double)new ModelEvaluation(setup, workers).CountSamples() / rows.Length;
+        var pieces = (double)new EvaluatedSamples(setup).CountAll() / rows.Length;
         return secondsPerPiece * pieces / Math.Clamp(pieces, 1, threads);
     }
-
-    private static double CountEvaluations(Experiment experiment, int rounds) =>
-        experiment.Evaluation.Every > 0 ? Math.Ceiling((double)rounds / experiment.Evaluation.Every) : 1;
 
     // Returns the mean of the second half, because the first rounds include compilation, or null if the run diverges.
     private static double? TimeRounds(RoundEngine engine, int rounds, CancellationToken cancellation)

@@ -55,6 +55,14 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
     }
 
     [Fact]
+    public async Task NodeSamples_GiveTheFilesOfOneProcess()
+    {
+        var yaml = Digits.Of("dfedsam", rounds: 7, "evaluation: { node_samples: 20 }");
+
+        await AssertSameFiles(shared.Silo, await shared.Silo.Begin(yaml), yaml);
+    }
+
+    [Fact]
     public async Task NewTopologies_HaveTheFilesOfOneProcess_AcrossARestart()
     {
         var (log, ids) = (new CallLog { Drops = call => call.Result?.At.Round > 5 }, new List<string>());

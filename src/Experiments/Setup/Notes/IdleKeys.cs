@@ -10,7 +10,7 @@ internal static class IdleKeys
         .. OfAugmentation(setup.Experiment.Data.Augment), .. OfModel(setup), .. OfLocal(setup.Experiment), .. OfSchedule(setup.Experiment),
         .. OfCompressor("up", setup.Experiment.Compression.Up), .. OfCompressor("down", setup.Experiment.Compression.Down),
         .. OfEvaluation(setup), .. OfClusters(setup), .. DescribeStateOutput(setup), .. IdleTimingKeys.CollectNotes(setup),
-        .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup),
+        .. DescribeGradientCodes(setup), .. ListSamplingNotes(setup), .. DescribeNodeSamples(setup),
     ];
 
     private static string Idle(string key, string cause) => $"{key}: has no effect, because {cause}";
@@ -124,6 +124,15 @@ internal static class IdleKeys
             yield return Idle("evaluation.stop_at_accuracy", "there are no test samples");
         else if (evaluation.Every == 0 || (evaluation.Every > 1 && evaluation.Every >= setup.Experiment.Rounds))
             yield return Idle("evaluation.stop_at_accuracy", "only the last round is evaluated; lower evaluation.every or set it to 1");
+    }
+
+    private static IEnumerable<string> DescribeNodeSamples(RunSetup setup)
+    {
+        if (setup.Experiment.Evaluation.NodeSamples is not { } samples)
+            yield break;
+        yield return NodeSampling.ExplainNoEffect(setup, samples) is { } cause
+            ? Idle(NodeSampling.Key, cause)
+            : $"{NodeSampling.Key}: mean_node_accuracy is estimated from {samples} of the {setup.Data.Test!.Count} test samples per node.";
     }
 
     /// <summary>Returns a note for each setting that may not do what the user expects.</summary>

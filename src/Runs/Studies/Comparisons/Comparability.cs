@@ -114,6 +114,8 @@ internal static class Comparability
         var isOfClients = measure.IsOnTrainingData || measure == Measure.PersonalAccuracy;
         if (isOfClients && _evaluatedClientKeys.FirstOrDefault(key => Configuration.Differ(key, run.Keys, baseline.Keys)) is { } clients)
             return new("different clients", $"{clients} changes over which clients the {measure.Title} is averaged");
+        if (measure.Column == Measure.NodeAccuracy.Column && Configuration.Differ(NodeSampling.Key, run.Keys, baseline.Keys))
+            return new("different test data", $"{NodeSampling.Key} changes the nodes' test samples; set it to one value in all arms");
         var isSameData = one.Partition == other.Partition && (one.Data == other.Data || OnlyNormalisationDiffers(run, baseline));
         if (measure.IsOnTrainingData)
         {

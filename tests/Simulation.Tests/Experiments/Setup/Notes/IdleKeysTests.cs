@@ -18,6 +18,8 @@ public sealed class IdleKeysTests : IDisposable
     [InlineData("local.schedule.milestones", "local.schedule={ kind: multistep, milestones: [6, 9], clock: step }")]
     [InlineData("compression.up.error_feedback", "compression.up.error_feedback=true")]
     [InlineData("evaluation.stop_at_accuracy", "evaluation.stop_at_accuracy=0.01", "evaluation.every=0")]
+    [InlineData("evaluation.node_samples", "evaluation.node_samples=50")]
+    [InlineData("evaluation.node_samples", "evaluation.node_samples=359", "algorithm.name=dfedavg", "topology={ kind: ring }")]
     public void AKeyWithoutEffect_IsNamed(string key, string set, params string[] common)
     {
         var (plain, idle) = (Run(common), Run([.. common, set]));

@@ -1,0 +1,41 @@
+namespace Starling.Experiments.Setup;
+
+/// <summary>
+/// The test samples on which each node is evaluated with <c>evaluation.node_samples</c>. The nodes take consecutive parts of one
+/// permutation, so that together they cover the test set evenly.
+/// </summary>
+internal sealed class NodeSampling(RunSetup setup, int samples)
+{
+    public const string Key = "evaluation.node_samples";
+
+    /// <summary>The number of test samples for each node.</summary>
+    public int Samples => samples;
+
+    private int[] Order => field ??= new RandomKey(setup.Seed).Stream(Purpose.NodeSamples).NextPermutation(setup.Data.Test!.Count);
+
+    /// <summary>Returns the sampling for a value of the key, or null if that value has no effect.</summary>
+    public static NodeSampling? Create(RunSetup setup, int? samples) =>
+        samples is { } count && ExplainNoEffect(setup, count) is null ? new(setup, count) : null;
+
+    /// <summary>Returns the number of nodes whose models are evaluated on the test set.</summary>
+    public static int CountNodes(RunSetup setup) =>
+        setup is { IsGossip: true, Experiment.HasAccuracy: true, Data.Test.Count: > 0 } ? setup.EvaluatedNodes.Length : 0;
+
+    /// <summary>Returns why a value of the key has no effect, or null if it has one.</summary>
+    public static string? ExplainNoEffect(RunSetup setup, int samples)
+    {
+        if (CountNodes(setup) == 0)
+            return "this run does not measure mean_node_accuracy";
+        if (TaskMethods.GetListed(setup.Experiment)?.Contains("evaluate") == true)
+            return "the task's own evaluate gets the whole test set";
+        var available = setup.Data.Test!.Count;
+        return samples >= available ? $"there are only {available} test samples" : null;
+    }
+
+    /// <summary>Returns a node's rows of the test set, which are the same in every evaluation.</summary>
+    public int[] ListRows(int node)
+    {
+        var first = (long)node * samples;
+        return [.. Enumerable.Range(0, samples).Select(i => Order[(first + i) % Order.Length])];
+    }
+}
