@@ -10,6 +10,8 @@ from typing import Any, Iterator, List
 
 import numpy as np
 
+from .accelerators import may_have_accelerator
+
 _last_torch_seed = 0
 
 
@@ -17,20 +19,34 @@ def seed_all(seed: int, torch_only: bool = False) -> None:
     """Seed all three generators with an integer from 0 to 2⁶³ − 1."""
     global _last_torch_seed
     _last_torch_seed = seed
-    if torch := sys.modules.get("torch"):
-        torch.manual_seed(seed)
+    if sys.modules.get("torch"):
+        seed_torch(seed)
     if not torch_only:
         seed_python(seed)
+
+
+def seed_torch(seed: int) -> None:
+    """Do what `torch.manual_seed` does. That function formats a stack trace for each type of GPU, even if there is none."""
+    torch = sys.modules["torch"]
+    if may_have_accelerator(torch):
+        torch.manual_seed(seed)
+    else:
+        torch.default_generator.manual_seed(seed)
 
 
 def seed_step(seed: int, stage: int) -> None:
     """Seed all three generators for one of four stages of work on a sample or batch. It is faster than `seed_all`."""
     global _last_torch_seed
+    _last_torch_seed = derive_torch_seed(seed, stage)
+    repeat_last()
+    seed_python(4 * seed + stage)
+
+
+def derive_torch_seed(seed: int, stage: int) -> int:
+    """Return the seed that `seed_step` gives to PyTorch."""
     seed = 4 * seed + stage
     # PyTorch's CPU generator uses only the lower 32 bits.
-    _last_torch_seed = seed ^ (seed >> 32)
-    repeat_last()
-    seed_python(seed)
+    return seed ^ (seed >> 32)
 
 
 def create_generator(seed: int) -> np.random.Generator:

@@ -189,7 +189,7 @@ class Network:
             if crc is None:
                 crc = zlib.crc32(parts[0].numpy().data)
             seed = zlib.crc32(parts[1].numpy().tobytes(), crc)
-            torch.manual_seed(seed)
+            seeds.seed_torch(seed)
             if self.traits.draws_python:
                 seeds.seed_python(seed)
 
