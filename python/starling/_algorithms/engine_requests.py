@@ -60,6 +60,7 @@ class EngineRequests:
         self._argument = argument
         self._reply = reply
         self._buffers = buffers
+        self._has_buffers = buffers.numel() > 0
         self._are_frozen = are_frozen
 
     def end_call(self) -> None:
@@ -94,6 +95,9 @@ class EngineRequests:
 
     def compute(self, y: Tensor, request: List[Any]) -> Tensor:
         """Like `send`, for a request that uses the model. The engine may call this worker's module, and change its buffers."""
+        # For a small model, the steps below are a noticeable part of each request.
+        if not self._has_buffers and torch.is_grad_enabled():
+            return self.send(y, request)
         self._worker.store_buffers(self._buffers)
         with torch.set_grad_enabled(True):
             reply = self.send(y, request)
