@@ -12,6 +12,7 @@ cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
 debian_packages=(
   python3-numpy python3-torch python3-pytest python3-venv python3-pip   # file formats and the Python package
   python3-grpcio python3-protobuf python3-yaml python3-cryptography     # the Python client
+  python3-torchvision                                                   # datasets that are read by batch
   python3-sklearn                                                       # models of scikit-learn
   python3-networkx                                                      # graphs of Python topologies
   mypy flake8 shellcheck                                                # linters of .ci/run

@@ -1,5 +1,5 @@
 import gc
-import importlib
+import importlib.util
 import json
 import os
 import re
@@ -56,6 +56,11 @@ def pytest_runtest_protocol(item):
 def import_tool(name):
     """Imports a package that tests/install.sh installs. Without it, the test is skipped, except in CI."""
     return importlib.import_module(name) if os.environ.get("STARLING_TEST_NO_SKIP") == "1" else pytest.importorskip(name)
+
+
+def can_train_models_of(package):
+    """Whether a library is installed. Its models are slow to train, so the pass with the oldest PyTorch leaves them out."""
+    return os.environ.get("STARLING_TEST_SECOND_PASS") != "1" and importlib.util.find_spec(package) is not None
 
 
 def read_page_files(page):

@@ -1,6 +1,5 @@
 """The default backend and `cpu_backend: python` end alike, and both train a program as PyTorch does."""
 
-import importlib.util
 import json
 import math
 import re
@@ -10,7 +9,7 @@ import backend_cases
 import numpy as np
 import pytest
 import torch
-from conftest import ROOT, call, run_all, write_all
+from conftest import ROOT, call, can_train_models_of, run_all, write_all
 from test_served_code import Server, succeed
 from torch.nn import functional as F
 
@@ -139,7 +138,7 @@ def test_the_examples_agree_on_both_backends(folder):
     }
     for keys in experiments.values():
         keys.update(rounds=2, local=take_steps(3, 8))
-    if importlib.util.find_spec("torchvision"):
+    if can_train_models_of("torchvision"):
         names["resnet"] = "Bars"
         experiments["Bars"] = task("Bars", rounds=1, local=take_steps(1, 16, 0.001))
     for file in names:

@@ -1,7 +1,6 @@
 """A task's own loop, optimiser and sampling give the results of plain PyTorch."""
 
 import copy
-import importlib.util
 import json
 import shutil
 from concurrent.futures import ThreadPoolExecutor
@@ -10,7 +9,7 @@ import numpy as np
 import own_loops
 import pytest
 import torch
-from conftest import ROOT, call, run_all, write_all
+from conftest import ROOT, call, can_train_models_of, run_all, write_all
 from test_clients import serve  # noqa: F401
 
 import starling
@@ -24,7 +23,7 @@ PERSONAL = {"parts": {"personal": "0.*"}}
 RING = {"topology": {"kind": "ring"}}
 WARM_UP = {"epochs": None, "steps": 4, "clip_norm": 0.1, "schedule": {"kind": "cosine", "warmup": 3, "clock": "step"}}
 GROUPS = {"optimizer": {"kind": "adamw", "weight_decay": 0.1}, "groups": [{"on": ["*.bias", "norm.*"], "weight_decay": 0, "rate_factor": 2}]}
-SCRIPTS = ["Gan", "Gpt", *(["Detection"] if importlib.util.find_spec("torchvision") else [])]
+SCRIPTS = ["Gan", "Gpt", *(["Detection"] if can_train_models_of("torchvision") else [])]
 SETTINGS = {
     **{name: dict(algorithm={"name": name}) for name in ("fedavg", "fedau", "diloco", "fednova")},
     **{name: dict(algorithm={"name": name}, **RING) for name in ("dfedavg", "sgp")},

@@ -6,7 +6,7 @@ import runpy
 import numpy as np
 import pytest
 import torch
-from conftest import ROOT, call, run_all, write_all
+from conftest import ROOT, call, can_train_models_of, run_all, write_all
 from torch.nn import functional as F
 
 import starling
@@ -314,8 +314,8 @@ def test_what_would_be_computed_wrongly_is_rejected_with_its_remedy(home):
 
 @pytest.mark.parametrize(("example", "packages"), [("segmentation", []), ("resnet", ["torchvision"]), ("lora", ["transformers", "peft"])])
 def test_an_example_trains(folder, monkeypatch, example, packages):
-    if not all(map(importlib.util.find_spec, packages)):
-        pytest.skip(f"{example}.py needs {' and '.join(packages)}")
+    if not all(map(can_train_models_of, packages)):
+        pytest.skip(f"{example}.py needs the current PyTorch with {' and '.join(packages)}")
     monkeypatch.syspath_prepend(str(ROOT / "examples" / "tasks"))
     keys = importlib.import_module(example).EXPERIMENT
     run = starling.run(keys, rounds=2, local={**keys["local"], "epochs": None, "steps": 2}, evaluation={"every": 1})
