@@ -10,6 +10,9 @@ from typing import IO, Any, Dict, Iterable, List, Optional, Tuple
 import numpy as np
 import numpy.typing as npt
 
+from .vision_batches import VisionReader
+from .vision_pipeline import unwrap_subsets
+
 Array = npt.NDArray[Any]
 
 Datasets = Dict[str, Tuple[Any, Optional[Any]]]
@@ -20,6 +23,13 @@ _REREAD = 64
 
 # Samples of more bytes than this get a note about memory.
 _LARGE = 1 << 28
+
+_BATCH_SIZE = 128
+
+# The values of data.source, by the name of torchvision's class.
+_BUILT_IN_SOURCES = {
+    "MNIST": "mnist", "FashionMNIST": "fashion-mnist", "EMNIST": "emnist", "CIFAR10": "cifar10", "CIFAR100": "cifar100", "SVHN": "svhn",
+}
 
 _LAZY = "use a starling.Task, which reads samples when a batch needs them"
 
@@ -32,8 +42,9 @@ def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
     Returns the arrays by name.
     """
     arrays: Dict[str, Array] = {}
+    reader = VisionReader()
     for prefix, data in _splits(datasets).items():
-        arrays[f"{prefix}X"], arrays[f"{prefix}y"] = _arrays(data)
+        arrays[f"{prefix}X"], arrays[f"{prefix}y"] = _try_read_batches(reader, data) or _arrays(data)
     np.savez(file, **arrays)
     return arrays
 
@@ -41,7 +52,7 @@ def write(file: IO[bytes], datasets: Datasets) -> Dict[str, Array]:
 def notes_on(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[str]:
     """Return notes if the arrays that `write` returned are large, or differ from a second reading of the first samples."""
     size = sum(array.nbytes for array in arrays.values())
-    notes = [f"{name} takes {size / 1e6:,.0f} MB as float32, and is held in memory several times; to avoid that, {_LAZY}."] * (size > _LARGE)
+    notes = [_describe_memory(name, size, datasets)] if size > _LARGE else []
     if not any(_differs(data, arrays[f"{prefix}X"]) for prefix, data in islice(_splits(datasets).items(), 2)):
         return notes
     return [
@@ -49,6 +60,22 @@ def notes_on(name: str, arrays: Dict[str, Array], datasets: Datasets) -> List[st
         f"{name} returns different samples each time it is read, as with random transforms, but it is read only once, so every epoch "
         "sees the same samples. To augment images in every step, use a starling.Task, or data.augment without the transforms."
     ]
+
+
+def _describe_memory(name: str, size: int, datasets: Datasets) -> str:
+    note = f"{name} takes {size / 1e6:,.0f} MB as float32, and is held in memory several times."
+    training_set = next(iter(_splits(datasets).values()), None)
+    if source := _find_built_in_source(training_set):
+        note += f" If you need only the standard dataset, data.source: {source} starts faster and takes less memory."
+    return f"{note} If memory is short, {_LAZY}; that makes every round slower."
+
+
+def _find_built_in_source(data: Any) -> Optional[str]:
+    dataset, _ = unwrap_subsets(data)
+    for kind in type(dataset).__mro__:
+        if str(kind.__module__).startswith("torchvision.datasets."):
+            return _BUILT_IN_SOURCES.get(kind.__name__)
+    return None
 
 
 def _splits(datasets: Datasets) -> Dict[str, Any]:
@@ -76,6 +103,28 @@ def _check_memory(data: Any, sample_bytes: int) -> None:
         if size > memory > 0:
             raise TypeError(
                 f"{type(data).__name__} would take {size / 1e9:,.1f} GB as float32, but this machine has {memory / 1e9:,.1f} GB of memory; {_LAZY}")
+
+
+def _try_read_batches(reader: VisionReader, data: Any) -> Optional[Tuple[Array, Array]]:
+    """Return the same as `_arrays` for torchvision's usual pipelines without random transforms, or else None."""
+    first = None if hasattr(data, "__iter__") else reader.try_read(data, [0], None)
+    if first is None or len(data) == 0:
+        return None
+    image = first.images[0].numpy()
+    _check_memory(data, image.nbytes)
+    rows = range(len(data))
+    inputs = np.empty((len(rows), *image.shape), np.float32)
+    labels: List[Array] = []
+    for start in rows[::_BATCH_SIZE]:
+        part = slice(start, start + _BATCH_SIZE)
+        batch = reader.try_read(data, rows[part], None)
+        if batch is None:
+            return None
+        inputs[part] = batch.images.numpy()
+        labels.extend(map(np.asarray, batch.labels))
+    if any(label.size != 1 for label in labels):
+        return None
+    return inputs, np.array([label.item() for label in labels])
 
 
 def _arrays(data: Any) -> Tuple[Array, Array]:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import hashlib
+import itertools
 import sys
 from collections.abc import Mapping
 from contextlib import nullcontext
-from typing import Any, Callable, ContextManager, Dict, Iterator, List, NamedTuple, Optional, Sequence
+from typing import Any, Callable, ContextManager, Dict, Iterator, List, NamedTuple, Optional, Sequence, Set
 
 import numpy as np
 
@@ -15,6 +16,7 @@ from .._reflection import options
 from .._common.labels import default_labels, is_instance, to_array  # noqa: F401 (a notebook may have pickled default_labels from here)
 from ..task import Task, Workload
 from .task_samplers import LoaderSettings, describe_loader, read_loader
+from .vision_batches import ImageBatch, VisionReader
 
 FIELDS = 5
 """The float32 numbers of a reference: the dataset, then the row and the seed, each as its upper and lower 24 bits."""
@@ -53,6 +55,9 @@ class TaskData:
         self._datasets: Dict[int, Any] = {}
         self._is_repeatable = True
         self._absence: Optional[str] = None
+        self._vision = VisionReader()
+        self.read_by_batch: Set[int] = set()
+        """The datasets whose last samples were read as an `ImageBatch`."""
         self.loaders: Dict[int, LoaderSettings] = {}
         self.watch: Callable[[], ContextManager[None]] = nullcontext
         """Surrounds the first call of `data` for each split."""
@@ -97,7 +102,25 @@ class TaskData:
     def samples(self, samples: Sequence[Reference]) -> List[Any]:
         """Read samples. Their seeds determine every random transform."""
         self.verify(samples)
-        return [self._read(sample) for sample in samples]
+        values: List[Any] = []
+        for _, group in itertools.groupby(samples, lambda sample: sample.dataset):
+            part = list(group)
+            batch = self.try_read_images(part)
+            values += [self._read(sample) for sample in part] if batch is None else batch.split_samples()
+        return values
+
+    def try_read_images(self, samples: Sequence[Reference]) -> Optional[ImageBatch]:
+        """Return samples as one batch if they belong to one of torchvision's usual pipelines, or else None."""
+        self.verify(samples)
+        if len({sample.dataset for sample in samples}) != 1:
+            return None
+        numbers, rows, sample_seeds = zip(*samples)
+        batch = self._vision.try_read(self.dataset(numbers[0]), rows, sample_seeds)
+        if batch is None:
+            self.read_by_batch.discard(numbers[0])
+        else:
+            self.read_by_batch.add(numbers[0])
+        return batch
 
     def verify(self, samples: Sequence[Reference]) -> None:
         """Create the datasets of samples, which reseeds the generators, and compare their fingerprints."""
