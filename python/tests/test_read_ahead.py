@@ -30,9 +30,13 @@ import time
 import numpy as np
 import starling
 import torch
+from starling._data import sample_cache
 from torch import nn
 
 WORKER = os.getpid()
+
+# Only the samples that loaders have read are cached, however slow this machine is.
+sample_cache._SLOW_SAMPLE_SECONDS = 1000
 
 class Noisy:
     def __init__(self, log, count):

@@ -1,11 +1,12 @@
 """
-Decides whether a task's samples are read by loader processes or by the worker. Every sample has its own seed, so both give the same sample.
+Decides whether a task's samples come from the cache, loader processes or the worker. Every sample has its own seed, so all give the same sample.
 
 The worker reads whatever the loaders cannot deliver. An error in a dataset is therefore raised by the worker, in the step that needs the sample.
 """
 
 from __future__ import annotations
 
+import math
 import pickle
 import sys
 import time
@@ -16,6 +17,7 @@ import torch
 from .._protocol import notes
 from .._state.dataset_watch import DatasetWatch
 from .loader_process import DATASET_CHANGES, LoaderFailure, UnsuitableData, explain_failure
+from .sample_cache import SampleCache
 from .sample_pickle import dump_samples
 from .sample_queue import SampleQueue
 from .task_data import Reference, TaskData
@@ -37,6 +39,8 @@ class ReadAhead:
         self._is_forced = is_forced
         self.is_expected = is_forced
         """Whether the user relies on loaders, and gets a note even if they merely do not suit the data."""
+        # STARLING_LOADERS=0 is the user's way to say that samples depend on state that a watch cannot see.
+        self.cache = SampleCache(is_enabled=count > 0 or not is_forced)
         self._note: Optional[str] = None
         self._is_announced = False
         self._queue: Optional[SampleQueue] = None
@@ -58,7 +62,7 @@ class ReadAhead:
         if is_new:
             self._queue.clear()
         try:
-            self._queue.add([sample for sample in samples if sample.dataset in self._watches])
+            self._queue.add([sample for sample in samples if sample.dataset in self._watches and sample not in self.cache])
         except LoaderFailure as failure:
             self._give_up(failure)
 
@@ -72,24 +76,28 @@ class ReadAhead:
         # Several runs may share the task, and each needs the note.
         if self._note is not None:
             notes.add(self._note)
-        if not self.is_possible or not self._is_announced:
-            return data.samples(samples)
-        data.verify(samples)
-        datasets = {sample.dataset for sample in samples}
-        if self._queue is not None and datasets <= self._watches.keys():
-            return self._take(data, samples, datasets)
-        values, seconds = _read_timed(data, samples)
-        self._datasets |= datasets
-        self._slow_seconds = self._slow_seconds + seconds if seconds >= _SLOW_SAMPLE_SECONDS * len(samples) else 0
-        if self._is_forced or self._slow_seconds >= self._start_seconds:
-            self._start(data, values, datasets, seconds)
-        return values
+        return self.cache.read(data, samples, self._read_uncached)
 
     def stop(self) -> None:
         """End the loaders, and start no others."""
         self._count = 0
         self._close_queue()
         self._watches.clear()
+
+    def _read_uncached(self, data: TaskData, samples: Sequence[Reference]) -> Tuple[List[Any], float]:
+        if not self.is_possible or not self._is_announced:
+            return read_timed(data, samples)
+        data.verify(samples)
+        datasets = {sample.dataset for sample in samples}
+        if self._queue is not None and datasets <= self._watches.keys():
+            # Samples that need loaders are always worth caching.
+            return self._take(data, samples, datasets), math.inf
+        values, seconds = read_timed(data, samples)
+        self._datasets |= datasets
+        self._slow_seconds = self._slow_seconds + seconds if seconds >= _SLOW_SAMPLE_SECONDS * len(samples) else 0
+        if self._is_forced or self._slow_seconds >= self._start_seconds:
+            self._start(data, values, datasets, seconds)
+        return values, seconds
 
     def _give_up(self, failure: LoaderFailure) -> None:
         self.stop()
@@ -156,13 +164,21 @@ class ReadAhead:
         self._queue = None
 
 
-def _read_timed(data: TaskData, samples: Sequence[Reference]) -> Tuple[List[Any], float]:
+def read_timed(data: TaskData, samples: Sequence[Reference]) -> Tuple[List[Any], float]:
     """Return samples and their cost in seconds. Waiting for a disk counts, but waiting for a core of a busy machine does not."""
-    import resource
-
-    waits = resource.getrusage(resource.RUSAGE_THREAD).ru_nvcsw
+    data.verify(samples)
+    waits = _count_waits()
     start = time.perf_counter()
     cpu_start = time.thread_time()
     values = data.samples(samples)
-    has_waited = resource.getrusage(resource.RUSAGE_THREAD).ru_nvcsw > waits
+    has_waited = waits is None or _count_waits() != waits
     return values, time.perf_counter() - start if has_waited else time.thread_time() - cpu_start
+
+
+def _count_waits() -> Optional[int]:
+    """Return this thread's voluntary context switches, or None if the system does not count them."""
+    if sys.platform != "linux":
+        return None
+    import resource
+
+    return resource.getrusage(resource.RUSAGE_THREAD).ru_nvcsw

@@ -9,6 +9,8 @@ from __future__ import annotations
 import functools
 import io
 import logging
+import sys
+import zlib
 from collections import deque
 from types import FunctionType, ModuleType
 from typing import Any, Callable, Dict, List
@@ -27,6 +29,12 @@ _MAX_OBJECTS = 4096
 _SHORT_ITEMS = 64
 _FIRST_ITEMS = 4
 
+# A one-dimensional array of up to this size probably holds labels or indices. All its elements are compared, and not just a sample.
+_COLUMN_BYTES = 1 << 20
+
+# The approximate memory of one comparison, without its copy of a container.
+_TEST_BYTES = 1024
+
 _IGNORED = (ModuleType, logging.Logger, io.IOBase)
 
 
@@ -35,10 +43,16 @@ class DatasetWatch:
 
     def __init__(self, dataset: Any) -> None:
         self._tests: List[Callable[[], bool]] = []
+        self._copied_bytes = 0
         seen = {id(generator): generator for generator in list_global_generators()}
         for _ in walk(dataset, self._watch, seen):
             if len(seen) > _MAX_OBJECTS:
                 break
+
+    @property
+    def size(self) -> int:
+        """The approximate number of bytes that this object takes."""
+        return self._copied_bytes + _TEST_BYTES * len(self._tests)
 
     def has_changed(self) -> bool:
         """Whether anything differs, or can no longer be compared."""
@@ -75,6 +89,7 @@ class DatasetWatch:
             if isinstance(value, kind):
                 # Items that are still the same objects are not compared by value.
                 self._tests.append(functools.partial(kind.__eq__, value, kind(value)))
+                self._copied_bytes += sys.getsizeof(value)
         has_names = isinstance(value, dict) and len(value) <= 4 * _SHORT_ITEMS
         return list_children(value, enters_libraries=True, max_items=None if has_names or len(value) <= _SHORT_ITEMS else _FIRST_ITEMS)
 
@@ -98,4 +113,6 @@ def _summarise(value: Any) -> Any:
         return value._version, value.is_contiguous() and fingerprint(value)
     if isinstance(value, np.ndarray) and not value.flags.writeable:
         return None
+    if type(value) is np.ndarray and value.ndim == 1 and value.nbytes <= _COLUMN_BYTES:
+        return zlib.crc32(value.tobytes())
     return fingerprint(value)

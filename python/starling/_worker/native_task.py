@@ -12,7 +12,9 @@ from torch import Tensor
 from torch.utils.data import default_collate
 
 from .._common import seeds
+from .._data.read_ahead import read_timed
 from .._data.task_data import Reference, references
+from .._data.vision_batches import ImageBatch
 from .._protocol import notes
 from .._protocol.calls import engine_call
 from .._protocol.connection import Connection
@@ -53,7 +55,13 @@ class NativeTask:
         network = self._network
         fields, inputs, labels = self._worker.find_sample_buffers(rows, shape)
         samples = references(fields)
-        for row, (reference, sample) in enumerate(zip(samples, network.data.samples(samples))):
+        batch = network.data.try_read_images(samples)
+        if batch is not None and _fits_graph(network, samples[0], batch, tuple(shape), classes):
+            inputs.copy_(batch.images)
+            labels.numpy()[:] = list(map(int, batch.labels))
+            return True
+        values = network.read_ahead.cache.read(network.data, samples, read_timed)
+        for row, (reference, sample) in enumerate(zip(samples, values)):
             if _find_fault(network, reference, sample, tuple(shape), classes):
                 notes.add(f"{network.name}: some samples have another shape or kind of label than the rest, so their batches run in Python.")
                 return False
@@ -93,6 +101,11 @@ class NativeTask:
         if fitted := self._worker.check.set_by_data:
             return f"its data method sets {notes.list_names(fitted)}"
         return None
+
+
+def _fits_graph(network: TaskNetwork, first: Reference, batch: ImageBatch, shape: Tuple[int, ...], classes: int) -> bool:
+    image = batch.images[0]
+    return not any(_find_fault(network, first, (image, label), shape, classes) for label in batch.labels)
 
 
 def _find_fault(network: TaskNetwork, reference: Reference, sample: Any, shape: Tuple[int, ...], classes: int) -> Optional[str]:

@@ -97,6 +97,7 @@ class TaskCalls:
         fresh = self._create_task(model)
         vars(fresh.task).update(self._worker.check.variables.read_setup_attributes())
         fresh.data = self.network.data
+        fresh.read_ahead.cache = self.network.read_ahead.cache
         fresh.adopt(self.network.traits)
         return fresh
 
