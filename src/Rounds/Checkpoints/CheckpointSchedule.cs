@@ -11,8 +11,7 @@ internal sealed class CheckpointSchedule(RunSetup setup, TimeProvider time)
     private readonly CommitPolicy _policy = new();
     private readonly double _leastSeconds = setup.Experiment.Output.CheckpointSeconds;
     private readonly long _serverState = MemoryEstimate.Of(setup).ServerState;
-    private long _lastCheckpoint = time.GetTimestamp();
-    private double _longestRoundSeconds;
+    private readonly CommitInterval _interval = new(time);
 
     /// <summary>Whether a checkpoint follows round 1, which reveals at once if the disk cannot store one.</summary>
     public bool SavesFirstRound => !FollowsCost || _policy.ChooseMode(setup) != CommitMode.Deferred;
@@ -27,14 +26,14 @@ internal sealed class CheckpointSchedule(RunSetup setup, TimeProvider time)
     /// <param name="changedBytes">The size of the client or node states that have changed since the last checkpoint.</param>
     public bool IsDueAfter(RoundRecord record, long changedBytes)
     {
-        _longestRoundSeconds = Math.Max(_longestRoundSeconds, record.WallSeconds + record.EvaluationSeconds);
+        _interval.AddRound(record);
         if (record.Round == 1 && SavesFirstRound)
             return true;
-        var unsaved = time.GetElapsedTime(_lastCheckpoint);
+        var unsaved = _interval.Elapsed;
         if (unsaved.TotalSeconds < _leastSeconds)
             return false;
-        return !FollowsCost || _policy.IsDue(unsaved, TimeSpan.FromSeconds(_longestRoundSeconds), _serverState + changedBytes, records: 1);
+        return !FollowsCost || _policy.IsDue(unsaved, _interval.LongestRound, _serverState + changedBytes, records: 1);
     }
 
-    public void RestartInterval() => _lastCheckpoint = time.GetTimestamp();
+    public void RestartInterval() => _interval.StartNext();
 }

@@ -25,7 +25,7 @@ internal class CommitPolicy(long largeRoundBytes = 16_000_000)
 
     /// <summary>Whether to commit the finished rounds before the next one starts.</summary>
     /// <param name="uncommitted">The time since the last commit.</param>
-    /// <param name="longestRound">The duration of the longest round so far.</param>
+    /// <param name="longestRound">The duration of the longest recent round.</param>
     /// <param name="bytes">The size of the states to write.</param>
     /// <param name="records">Their number.</param>
     public virtual bool IsDue(TimeSpan uncommitted, TimeSpan longestRound, long bytes, int records) =>

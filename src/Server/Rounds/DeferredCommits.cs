@@ -13,7 +13,7 @@ internal sealed class DeferredCommits(
     private const int StatesPerCall = 1000;
 
     private readonly ExperimentStore _store = context.Silo.Store;
-    private readonly TimeProvider _time = context.Silo.Time;
+    private readonly CommitInterval _interval = new(context.Silo.Time);
     private readonly long _stateBytes = Math.Max(1, MemoryEstimate.Of(experiment.Setup).ClientState);
     private readonly Lock _gate = new();
     private readonly List<Commit> _rounds = [];
@@ -22,8 +22,6 @@ internal sealed class DeferredCommits(
     private BroadcastMessage[] _broadcasts = [];
     private int[] _storedBroadcasts = Array.ConvertAll(executor.OpenBroadcasts, broadcast => broadcast.Round);
     private CacheEntry? _serverState;
-    private long _lastCommit = context.Silo.Time.GetTimestamp();
-    private double _longestRoundSeconds;
 
     /// <summary>Takes a round that the engine has just finished, and shows it to those who watch.</summary>
     /// <param name="serverState">The server's state after it, which is recycled; null without a server.</param>
@@ -42,10 +40,9 @@ internal sealed class DeferredCommits(
                 _states[client] = executor.ParticipantOf(client);
             _store.SetProgress(experiment.Id, round);
 
-            _longestRoundSeconds = Math.Max(_longestRoundSeconds, round.Record.WallSeconds + round.Record.EvaluationSeconds);
+            _interval.AddRound(round.Record);
             var bytes = entry.Bytes + (_states.Count * _stateBytes) + _broadcasts.Sum(broadcast => (long)broadcast.Dense.Length);
-            var uncommitted = _time.GetElapsedTime(_lastCommit);
-            return context.Silo.CommitPolicy.IsDue(uncommitted, TimeSpan.FromSeconds(_longestRoundSeconds), bytes, _states.Count);
+            return context.Silo.CommitPolicy.IsDue(_interval.Elapsed, _interval.LongestRound, bytes, _states.Count);
         }
     }
 
@@ -118,6 +115,6 @@ internal sealed class DeferredCommits(
             _store.DeleteBroadcast(experiment.Id, round);
         _storedBroadcasts = open;
         _store.DeleteProgress(experiment.Id);
-        _lastCommit = _time.GetTimestamp();
+        _interval.StartNext();
     }
 }

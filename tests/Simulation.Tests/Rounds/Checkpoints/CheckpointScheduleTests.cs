@@ -22,24 +22,12 @@ public sealed class CheckpointScheduleTests : IDisposable
     [InlineData(0, 1.6e9, 1, 1)]
     [InlineData(10, 1.6e9, 1, 10)]
     [InlineData(600, 1e3, 1, 600)]
-    public void TheInterval_FollowsTheSize_OnlyWithTheDefault(int setting, double bytes, int roundSeconds, int expected)
-    {
-        var clock = new SteppedClock();
-        var schedule = new CheckpointSchedule(Simulator.Load(Digits.In(_folder.Path, "fedavg", $"output.checkpoint_seconds={setting}")), clock);
-        var saved = new List<long>();
+    public void TheInterval_FollowsTheSize_OnlyWithTheDefault(int setting, double bytes, int roundSeconds, int expected) =>
+        Assert.Equal([expected, 2 * expected], ListCheckpointTimes(setting, bytes, _ => roundSeconds).Take(2));
 
-        for (var round = 2; round < 2000 && saved.Count < 2; round++)
-        {
-            clock.Seconds += roundSeconds;
-            var record = new RoundRecord { Round = round, Participants = 1, BytesUp = 0, BytesDown = 0, StateHash = "", WallSeconds = roundSeconds };
-            if (!schedule.IsDueAfter(record, (long)bytes))
-                continue;
-            saved.Add(clock.Seconds);
-            schedule.RestartInterval();
-        }
-
-        Assert.Equal([expected, 2 * expected], saved);
-    }
+    [Fact]
+    public void OneLongRound_ShortensOnlyTheNextInterval() =>
+        Assert.Equal([242, 243, 273, 303], ListCheckpointTimes(setting: 2, bytes: 99e6, round => round == 2 ? 242 : 1).Take(4));
 
     [Slow]
     [Fact]
@@ -68,6 +56,22 @@ public sealed class CheckpointScheduleTests : IDisposable
 
         Assert.Equal(first.Records.Count, rest.RoundsDone);
         Assert.Equal(new Recorder().Run(experiment)[^1].StateHash, rest.Records[^1].StateHash);
+    }
+
+    private IEnumerable<long> ListCheckpointTimes(int setting, double bytes, Func<int, int> getRoundSeconds)
+    {
+        var clock = new SteppedClock();
+        var schedule = new CheckpointSchedule(Simulator.Load(Digits.In(_folder.Path, "fedavg", $"output.checkpoint_seconds={setting}")), clock);
+        for (var round = 2; round < 2000; round++)
+        {
+            var roundSeconds = getRoundSeconds(round);
+            clock.Seconds += roundSeconds;
+            var record = new RoundRecord { Round = round, Participants = 1, BytesUp = 0, BytesDown = 0, StateHash = "", WallSeconds = roundSeconds };
+            if (!schedule.IsDueAfter(record, (long)bytes))
+                continue;
+            yield return clock.Seconds;
+            schedule.RestartInterval();
+        }
     }
 
     private sealed class SteppedClock : TimeProvider
