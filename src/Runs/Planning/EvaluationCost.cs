@@ -54,7 +54,7 @@ internal sealed class EvaluationCost
         if (ChooseRemedy(keepsLoss ? 0 : _lossSaving) is not { } remedy)
             return null;
         var bound = _knowsParticipation ? "about" : "at most";
-        return $"evaluation will take longer than training: it reads {_samples:N0} samples each time, and a round computes {bound} "
+        return $"evaluation may take longer than training: it reads {_samples:N0} samples each time, and a round computes {bound} "
             + $"{_gradients:N0} per-sample gradients. {remedy}";
     }
 

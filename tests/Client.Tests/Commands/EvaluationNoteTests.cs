@@ -3,7 +3,7 @@ namespace Starling.Client.Tests.Commands;
 /// <summary>The note on costly evaluation, with 16,000 training and 4,000 test samples. The runs stop after their first evaluation.</summary>
 public sealed class EvaluationNoteTests : IDisposable
 {
-    private const string Note = "note: evaluation will take longer than training";
+    private const string Note = "note: evaluation may take longer than training";
     private const string Gossip = "algorithm.name=dfedsam";
 
     private readonly TempFolder _folder = new();
