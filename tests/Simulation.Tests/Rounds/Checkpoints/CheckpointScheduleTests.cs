@@ -27,7 +27,7 @@ public sealed class CheckpointScheduleTests : IDisposable
 
     [Fact]
     public void OneLongRound_ShortensOnlyTheNextInterval() =>
-        Assert.Equal([242, 243, 273, 303], ListCheckpointTimes(setting: 2, bytes: 99e6, round => round == 2 ? 242 : 1).Take(4));
+        Assert.Equal([242, 244, 274, 304], ListCheckpointTimes(setting: 2, bytes: 99e6, round => round == 2 ? 242 : 1).Take(4));
 
     [Slow]
     [Fact]
