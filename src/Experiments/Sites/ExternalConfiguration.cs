@@ -95,7 +95,11 @@ public static partial class ExternalConfiguration
             : setup.Experiment.Topology,
         Evaluation = setup.Experiment.Evaluation with
         {
-            Metrics = null, PerClient = false, ClientTestFraction = 0, Adversarial = null, NodeSamples = null,
+            Metrics = null,
+            PerClient = false,
+            ClientTestFraction = 0,
+            Adversarial = null,
+            NodeSamples = null,
         },
         Output = new(Folder, Trajectory: false, State: false, Tensorboard: false, Mlflow: false, CheckpointSeconds: 2),
         MaxMemory = null,
