@@ -155,6 +155,7 @@ def test_a_broadcast_is_uploaded_once_for_all_clients(runs, home, name):
 def test_round_trips_of_a_compressed_round_do_not_grow_with_the_tensors(runs, home, name, round_trips):
     assert count_cheapest_round(home / f"{name}.log", CLIENTS, "round_trips", rounds=ROUNDS - 2) == round_trips
     assert runs[name]["test_loss"][-1] == pytest.approx(runs[f"{name}-cpu"]["test_loss"][-1], rel=1e-5)
+    # Adam takes square roots, which PyTorch may round differently from the engine.
     if name == "econtrol":
         assert runs[name].hash == runs[f"{name}-cpu"].hash
 
