@@ -20,7 +20,9 @@ ARG StarlingDevice=cpu
 RUN case $StarlingDevice in cpu|cuda) ;; *) echo "StarlingDevice is '$StarlingDevice'; give cpu or cuda." >&2; exit 1 ;; esac \
     && dotnet restore src/Client -p:StarlingTool=true -p:StarlingDevice=$StarlingDevice
 COPY . .
-RUN dotnet publish src/Client --no-restore -o /app -p:StarlingTool=true -p:StarlingDevice=$StarlingDevice
+# COPY keeps file modes and makes root the owner, so the images' user could not read the files of a clone made with umask 027.
+RUN dotnet publish src/Client --no-restore -o /app -p:StarlingTool=true -p:StarlingDevice=$StarlingDevice \
+    && chmod -R a+rX /app /source/examples
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS tool
 # Npgsql loads the Kerberos library, the health check uses curl, and the `secrets` service uses OpenSSL.
@@ -31,7 +33,7 @@ RUN apt-get update \
     && install -d -o starling -g starling -m 0700 /data
 COPY --from=build /app /app
 # Every image has the examples, because the Python overrides run `admin` in a server image.
-COPY examples /starling/examples
+COPY --from=build /source/examples /starling/examples
 RUN ln -s /data /starling/runs
 # The download directory for public datasets.
 ENV STARLING_DATA=/data/datasets

@@ -116,7 +116,7 @@ public sealed class ComposeTests
     public void Admin_FindsTheExamplesInEveryImage()
     {
         Assert.Equal("/starling", Text(Services(Cluster)["admin"], "working_dir"));
-        Assert.Contains("COPY examples /starling/examples", ImageTests.Stage("tool"));
+        Assert.Contains("COPY --from=build /source/examples /starling/examples", ImageTests.Stage("tool"));
     }
 
     [Fact]
@@ -168,10 +168,12 @@ public sealed class ComposeTests
 
     internal static List<string> Keys(YamlNode node, string key) => Find(node, key) is YamlMappingNode map ? [.. map.Children.Keys.Select(name => $"{name}")] : [];
 
-    private static YamlMappingNode Yaml(string path)
+    private static YamlMappingNode Yaml(string path) => Parse(SourceTree.Read(path));
+
+    internal static YamlMappingNode Parse(string text)
     {
         var stream = new YamlStream();
-        stream.Load(new MergingParser(new Parser(new StringReader(SourceTree.Read(path)))));
+        stream.Load(new MergingParser(new Parser(new StringReader(text))));
         return (YamlMappingNode)stream.Documents[0].RootNode;
     }
 }

@@ -32,6 +32,16 @@ public sealed class ImageTests
     }
 
     [Fact]
+    public void CopiedFiles_AreReadableWhateverTheUmaskOfTheClone()
+    {
+        var copies = Stage("tool").Select(line => line.Split(' ')).Where(words => words[0] == "COPY").ToList();
+
+        Assert.All(copies, words => Assert.Equal("--from=build", words[1]));
+        Assert.EndsWith($"chmod -R a+rX {string.Join(' ', copies.Select(words => words[2]))}", Stage("build")[^1]);
+        Assert.Contains("examples", Kept());
+    }
+
+    [Fact]
     public void Context_HasWhatTheBuildReads()
     {
         var build = Directory.GetFiles(SourceTree.Root, "Directory.*").Select(path => Path.GetFileName(path)!).Append("global.json").Append("src");
