@@ -55,9 +55,14 @@ read_current_names() {
 }
 
 renew_certificate() {
-  local names=("$@")
-  [[ $# != 0 ]] || mapfile -t names < <(read_current_names)
-  create_certificate "${names[@]}"
+  local previous removed
+  mapfile -t previous < <(read_current_names)
+  [[ $# != 0 ]] || set -- "${previous[@]}"
+  create_certificate "$@"
+  removed=$(printf '%s\n' "${previous[@]}" | grep -vixFf <(read_current_names) | paste -sd ' ' || true)
+  if [[ -n $removed ]]; then
+    echo "warning: These names were removed from the certificate: $removed. To keep them, run: $manage renew-certificate $* $removed" >&2
+  fi
 }
 
 reject() {

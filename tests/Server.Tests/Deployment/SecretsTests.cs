@@ -138,6 +138,21 @@ public sealed class SecretsTests : IDisposable
         }
     }
 
+    [OpenSslFact]
+    public void Renewal_ListsTheNamesThatItRemoves_WithARemedyThatWorks()
+    {
+        // With tokens in place, the script does not start the tool.
+        _container.Run("cd secrets; mkdir tokens; echo unused | tee {admin,client,metrics}-token tokens/tokens.json; manage prepare");
+        Assert.DoesNotContain("warning", _container.Run("manage renew-certificate starling.example 192.0.2.7"));
+
+        var warning = _container.Run("manage renew-certificate silo-3").Split('\n')[0];
+
+        Assert.Contains("removed from the certificate: starling.example 192.0.2.7.", warning);
+        Assert.DoesNotContain("warning", _container.Run($"manage {warning.Split("./manage.sh ")[1]}"));
+        using var certificate = X509Certificate2.CreateFromPem(_container.Read("readers/silo/tls_certificate"));
+        Assert.All(["silo-3", "starling.example", "192.0.2.7"], host => Assert.True(certificate.MatchesHostname(host), host));
+    }
+
     private void AssertUsable(string host = "silo-2")
     {
         var files = _container.ReadAll("readers");
