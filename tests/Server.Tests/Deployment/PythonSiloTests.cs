@@ -7,6 +7,7 @@ public sealed class PythonSiloTests : IDisposable
 {
     private const string Cluster = "docker-compose.yml";
     private const string Python = "deploy/compose.python.yml";
+    private const string AcceptCode = "deploy/compose.accept-code.yml";
     private const string Gpu = "deploy/compose.python.gpu.yml";
 
     private readonly TempFolder _folder = new();
@@ -42,6 +43,16 @@ public sealed class PythonSiloTests : IDisposable
 
         Assert.StartsWith("/plugin/${STARLING_PLUGIN:?", line[2]);
         Assert.Equal(Items(Services(Cluster)[name], "entrypoint"), [.. line[..2], .. line[3..]]);
+    }
+
+    [Fact]
+    public void SubmittedCode_IsAcceptedOnlyByItsOwnOverride_WhichNeedsNoServedPlugIn()
+    {
+        var plugIn = Items(Services(Python)["silo-1"], "entrypoint")[2];
+        var expected = Parse(SourceTree.Read(Python).Replace(plugIn, "--accept-code"));
+
+        Assert.Equal($"{expected}", $"{Parse(SourceTree.Read(AcceptCode))}");
+        Assert.All([Cluster, Python, Gpu], file => Assert.DoesNotContain("--accept-code", SourceTree.Read(file)));
     }
 
     [Fact]

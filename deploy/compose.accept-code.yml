@@ -1,0 +1,50 @@
+# Gives the cluster's silos (Orleans server processes) Python and PyTorch, and lets administrators submit code, which runs without a sandbox.
+# Use it instead of compose.python.yml, which serves one fixed plug-in. See docs/cluster.md for details.
+#   STARLING_PLUGIN_DIR=$PWD/project docker compose -f docker-compose.yml -f deploy/compose.accept-code.yml up -d --build
+x-python: &python
+  image: starling/server-python:${STARLING_VERSION:-0.1.0}
+  working_dir: /plugin
+  volumes:
+    - type: bind
+      source: ${STARLING_PLUGIN_DIR:?set it to the directory that contains your plug-in}
+      target: /plugin
+      read_only: true
+
+# The GPU overrides replace `command`, so this repeats the entry point of docker-compose.yml.
+x-serve: &serve
+  - /app/starling
+  - serve
+  - --accept-code
+  - --json
+  - --data=/data
+  - --tokens=/run/tokens
+  - --urls=https://0.0.0.0:5080,https://0.0.0.0:5081
+  - --cert=/run/secrets/tls_certificate
+  - --key=/run/secrets/tls_key
+  - --cluster=starling
+  - --cluster-authority=/run/secrets/tls_authority
+  - --silo-port=11111
+  - --gateway-port=30000
+
+services:
+  silo-1:
+    <<: *python
+    entrypoint: *serve
+    build:
+      target: server-python
+      args:
+        TorchIndex: ${STARLING_TORCH_INDEX:-https://download.pytorch.org/whl/cpu}
+        TorchVersion: ${STARLING_TORCH_VERSION:-2.10.0}
+        PythonPackages: ${STARLING_PYTHON_PACKAGES:-}
+
+  silo-2:
+    <<: *python
+    entrypoint: *serve
+
+  # `submit` loads the plug-in and its model to validate the experiment.
+  admin:
+    <<: *python
+    healthcheck: { disable: true }
+    deploy:
+      resources:
+        limits: { memory: "${STARLING_SILO_MEMORY:-4g}" }
