@@ -39,6 +39,9 @@ public sealed class Codec<T>
     /// <param name="dim">Number of parameters d.</param>
     internal long LeastSize(long dim) => _root.LeastSize(dim);
 
+    /// <summary>Returns the <see cref="FieldCodec.FilledSize"/> of a record's first field.</summary>
+    internal long EstimateFirstField(long dim) => ((RecordCodec)_root).First.FilledSize(dim);
+
     /// <summary>The fields of the record; none where it is one of several.</summary>
     /// <param name="dim">Number of parameters d.</param>
     internal IReadOnlyList<MessageField> Fields(int dim) => _root switch

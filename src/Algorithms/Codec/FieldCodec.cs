@@ -16,6 +16,9 @@ internal abstract class FieldCodec
     /// <param name="dim">Number of parameters d.</param>
     public virtual long LeastSize(long dim) => 0;
 
+    /// <summary>Like <see cref="LeastSize"/>, but with all optional values present.</summary>
+    public virtual long FilledSize(long dim) => LeastSize(dim);
+
     /// <summary>Writes the value.</summary>
     public abstract void Write(object value, ref WireWriter to);
 

@@ -5,6 +5,8 @@ internal sealed class OptionalCodec(FieldCodec inner) : FieldCodec
 {
     public override int Size(object value) => 1 + (value is null ? 0 : inner.Size(value));
 
+    public override long FilledSize(long dim) => inner.FilledSize(dim);
+
     public override void Write(object value, ref WireWriter to)
     {
         to.Write((byte)(value is null ? 0 : 1));

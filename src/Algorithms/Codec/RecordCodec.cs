@@ -37,6 +37,8 @@ internal sealed class RecordCodec : FieldCodec
 
     public override long LeastSize(long dim) => _fields.Sum(field => field.LeastSize(dim));
 
+    public override long FilledSize(long dim) => _fields.Sum(field => field.FilledSize(dim));
+
     public override int Size(object value)
     {
         var size = 0;

@@ -46,6 +46,9 @@ public interface IFederatedAlgorithm<TServer, TClient, TDown, TUp, TPart>
     /// <summary>Describes the server and client state if their types do not; otherwise null.</summary>
     internal string? StateNames => null;
 
+    /// <summary>The bytes of a client's state that its type does not show.</summary>
+    internal long DeclaredClientBytes => 0;
+
     /// <summary>Returns a personal model, shape (d), that also depends on the server state, or null if there is none.</summary>
     /// <param name="open">Returns the client's objective and a context whose changes are discarded. Null outside an evaluation.</param>
     internal Vector? ComputePersonalModel(TServer server, Func<TClient> readClient, Func<(IObjective, LocalContext)>? open) => null;

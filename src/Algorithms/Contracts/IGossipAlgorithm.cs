@@ -29,6 +29,9 @@ public interface IGossipAlgorithm<TNode, TMessage>
     /// <summary>Describes the node state if its type does not; otherwise null.</summary>
     internal string? StateNames => null;
 
+    /// <summary>The bytes of a node's state that its type does not show.</summary>
+    internal long DeclaredNodeBytes => 0;
+
     /// <summary>Throws a <see cref="CodecException"/> if an external node's message is invalid in a way that its type allows.</summary>
     internal void CheckMessage(TMessage message)
     {

@@ -11,9 +11,12 @@ namespace Starling.Algorithms.Federated;
 /// <param name="correction">Weight c of what the other clients have learned.</param>
 /// <param name="weighting">How p_i is formed.</param>
 internal sealed class FZooS(
-    GaussianProcess.Options surrogate, Lazy<RandomFeatures>? features, int extra, double radius, double correction, Weighting weighting)
+    GaussianProcess.Options surrogate, Lazy<RandomFeatures>? features, int extra, double radius, double correction, Weighting weighting,
+    long pointBytes)
     : IFederatedAlgorithm<FZooS.Server, FZooS.Client, FZooS.Down, FZooS.Up, FZooS.Part>
 {
+    long IFederatedAlgorithm<Server, Client, Down, Up, Part>.DeclaredClientBytes => surrogate.Most * pointBytes;
+
     public static AlgorithmEntry Entry { get; } = new(
         "fzoos", "FZooS", "Shu et al., 2023", AlgorithmKind.Federated, CompressionUse.None,
         [
@@ -36,7 +39,7 @@ internal sealed class FZooS(
                 new(o.Number("length_scale"), o.Number("noise"), HistoryOf(o, s)),
                 o.Number("correction") == 0 ? null
                     : new(() => new(new RandomKey(s.Seed), o.Integer("features"), s.Problem.X0.Length, o.Number("length_scale"))),
-                o.Integer("extra"), o.Number("radius"), o.Number("correction"), o.Choice<Weighting>("weighting")),
+                o.Integer("extra"), o.Number("radius"), o.Number("correction"), o.Choice<Weighting>("weighting"), s.Problem.ModelBytes),
             s))
     {
         AsksForLosses = true,

@@ -89,6 +89,13 @@ internal sealed class Optimizer
         return _lookahead is null ? state : state with { Vectors = [.. state.Vectors, x.Clone()] };
     }
 
+    /// <summary>Returns the number of vectors in its state.</summary>
+    public int CountStateVectors()
+    {
+        using var scope = new VectorScope();
+        return Start(Vector.Of([0])).Vectors.Length;
+    }
+
     /// <summary>Makes a step.</summary>
     /// <param name="x">Parameters, shape (d), changed in place.</param>
     /// <param name="g">Gradient, shape (d).</param>

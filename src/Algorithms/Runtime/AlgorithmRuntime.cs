@@ -42,6 +42,9 @@ public abstract class AlgorithmRuntime
     /// </summary>
     internal abstract LeastSize[] LeastSizes { get; }
 
+    /// <summary>Estimates the bytes of the state of a client or node that has taken part, without running the algorithm.</summary>
+    internal abstract long EstimateClientState();
+
     /// <summary>Returns the state of a client or node before it first participates.</summary>
     /// <param name="owner">Client or node, 0-based.</param>
     public abstract object InitRow(int owner);

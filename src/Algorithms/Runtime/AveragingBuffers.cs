@@ -16,6 +16,9 @@ internal sealed class AveragingBuffers<TServer, TClient, TDown, TUp, TPart>(
     string? IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.StateNames =>
         inner.StateNames is { } names ? $"buffers, {names}" : null;
 
+    long IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.DeclaredClientBytes =>
+        inner.DeclaredClientBytes;
+
     long? IFederatedAlgorithm<WithBuffers<TServer>, TClient, WithBuffers<TDown>, WithBuffers<TUp>, BufferSum<TPart>>.OwnMessageBytes =>
         inner.OwnMessageBytes + buffers.Averaged.MessageBytes;
 

@@ -63,6 +63,16 @@ internal sealed class ClientSlots
     /// <summary>The codec of an array of values.</summary>
     public FieldCodec Codec { get; }
 
+    /// <summary>Estimates the bytes of the values after a round, including an optimiser's state that the algorithm keeps itself.</summary>
+    public long EstimateBytes(RuntimeSettings settings)
+    {
+        var vectors = settings.Local.KeepsState ? 1 : 0;
+        if (settings.Local.Optimizer is { } section && section["keep_state"] is true)
+            vectors = new Optimizer(section, settings.Problem.Layout).CountStateVectors();
+        var parameters = (long)settings.Problem.X0.Length + (settings.Problem.Parts?.Layout.Personal.Dim ?? 0);
+        return sizeof(float) * (Initial.OfType<float[]>().Sum(values => values.LongLength) + (vectors * parameters));
+    }
+
     /// <summary>Returns the layout of the algorithm's state together with the slots.</summary>
     public string Extend(string layout) => _slots.Aggregate(layout, (inner, slot) => slot.Extend(inner));
 

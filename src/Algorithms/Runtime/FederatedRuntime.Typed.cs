@@ -97,6 +97,14 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
     // A state may hold x₀ itself, and is recycled when it is replaced.
     private Problem WithOwnX0 => Settings.Problem with { X0 = X0.Clone() };
 
+    internal override long EstimateClientState()
+    {
+        if (!KeepsClientState)
+            return 0;
+        var forCompression = LeastSizes[1].Bytes - _clients.LeastSize(X0.Length);
+        return _clients.EstimateOwnState() + _algorithm.DeclaredClientBytes + _slots.EstimateBytes(Settings) + forCompression;
+    }
+
     internal override bool Continues(string stored) => stored == Layout || stored == Types;
 
     public override AlgorithmRuntime With(RuntimeSettings other) => new FederatedRuntime<TServer, TClient, TDown, TUp, TPart>(

@@ -33,6 +33,9 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
 
     private Vector X0 => Settings.Problem.X0;
 
+    internal override long EstimateClientState() =>
+        _nodes.EstimateOwnState() + _algorithm.DeclaredNodeBytes + Slots.EstimateBytes(Settings);
+
     public override AlgorithmRuntime With(RuntimeSettings other) =>
         new GossipRuntime<TNode, TMessage>(_algorithm, other, _compressor, _keepsOptimizer);
 

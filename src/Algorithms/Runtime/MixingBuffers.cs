@@ -28,6 +28,8 @@ internal sealed class MixingBuffers<TNode, TMessage>(IGossipAlgorithm<TNode, TMe
 
     string? IGossipAlgorithm<TNode, WithBuffers<TMessage>>.StateNames => inner.StateNames;
 
+    long IGossipAlgorithm<TNode, WithBuffers<TMessage>>.DeclaredNodeBytes => inner.DeclaredNodeBytes;
+
     void IGossipAlgorithm<TNode, WithBuffers<TMessage>>.CheckMessage(WithBuffers<TMessage> message) => inner.CheckMessage(message.Value);
 
     private static double WeightOf(Inbound<WithBuffers<TMessage>> l) => (double)l.Weight * ((l.Message.Value as IHasPushWeight)?.W ?? 1);

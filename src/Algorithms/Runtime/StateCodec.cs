@@ -45,6 +45,9 @@ internal sealed class StateCodec<T>(Vector like, ClientSlots? slots = null) : St
 
     internal override long LeastSize(long dim) => _codec.LeastSize(dim);
 
+    /// <summary>Returns the <see cref="FieldCodec.FilledSize"/> of the first field, which is the algorithm's own state.</summary>
+    public long EstimateOwnState() => _codec.EstimateFirstField(like.Length);
+
     public override WireBuffer Encode(object state) => _codec.Encode((T)state);
 
     public override object Decode(WireBuffer encoded)

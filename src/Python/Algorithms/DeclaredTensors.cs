@@ -25,6 +25,8 @@ internal sealed class DeclaredTensors
 
     public bool HasModelShape(string name) => _specs[name].Shape is [var length] && length == _dim;
 
+    public long CountBytes(string[] names) => sizeof(float) * names.Sum(name => _specs[name].Length);
+
     public TensorSpec[] GetSpecs(IEnumerable<string> names) => [.. names.Select(name => _specs[name])];
 
     public TensorArgument[] CreateArguments(string[] names, Vector[] values) =>

@@ -17,8 +17,9 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
     string? IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>.StateNames =>
         $"{tensors.DescribeState(_names.Kept)} on the server and {tensors.DescribeState(_names.Own)} with clients";
 
-    public long? OwnMessageBytes { get; } =
-        rule.Signature.Addressed is [] ? null : sizeof(float) * rule.Signature.Down.Sum(name => tensors[name].Length);
+    long IFederatedAlgorithm<TState, TState, TDown, TUp, TSum>.DeclaredClientBytes => tensors.CountBytes(_names.Own);
+
+    public long? OwnMessageBytes { get; } = rule.Signature.Addressed is [] ? null : tensors.CountBytes(rule.Signature.Down);
 
     public Func<int, string>? DescribeMessages => _names.HasSends ? round => string.Join(' ', sentNames.Find(round).All) : null;
 

@@ -15,6 +15,8 @@ internal sealed class PythonGossip<TNode, TMessage>(
 
     string? IGossipAlgorithm<TNode, TMessage>.StateNames => $"{tensors.DescribeState(_names.Own)} on each node";
 
+    long IGossipAlgorithm<TNode, TMessage>.DeclaredNodeBytes => tensors.CountBytes(_names.Own);
+
     private bool HasPacket => tensors.HasModelShape(_names.Up[0]);
 
     public AlgorithmRuntime CreateRuntime(RuntimeSettings settings) => GossipRuntime.Of(this, settings, compressor);

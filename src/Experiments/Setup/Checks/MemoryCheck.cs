@@ -25,7 +25,7 @@ internal static class MemoryCheck
     /// <exception cref="InputException">It cannot.</exception>
     public static void CheckMinimum(RunSetup setup)
     {
-        var needed = MemoryEstimate.Of(setup).Minimum;
+        var needed = MemoryEstimate.FindLowerBound(setup).Minimum;
         if (needed > MemoryBudget.Limit)
             throw new InputException($"model: its vectors and the data take at least {needed / 1e9:0.##} GB. {MemoryBudget.Exhausted}");
     }

@@ -46,8 +46,11 @@ internal sealed record MemoryEstimate(RunSetup Setup, long ServerState, long Cli
 
     private long Network => Setup.Architecture.ActivationBytes?.Invoke(Setup.Local.BatchSize ?? 0) ?? 0;
 
-    /// <summary>Estimates from the types of the states, without running the algorithm. Optional vectors are not counted.</summary>
-    public static MemoryEstimate Of(RunSetup setup)
+    /// <summary>Estimates from the types of the states, without running the algorithm. Use it to plan, but not to reject.</summary>
+    public static MemoryEstimate Of(RunSetup setup) => FindLowerBound(setup) with { ClientState = setup.Runtime.EstimateClientState() };
+
+    /// <summary>Counts only the vectors that every state is certain to have.</summary>
+    public static MemoryEstimate FindLowerBound(RunSetup setup)
     {
         var personal = sizeof(float) * (long)(setup.Problem.Parts?.Layout.Personal.Dim ?? 0);
         var sizes = setup.Runtime.LeastSizes;
