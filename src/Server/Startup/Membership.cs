@@ -80,6 +80,7 @@ internal static class Membership
     private static string ForMembership(string database) => new NpgsqlConnectionStringBuilder(database)
     {
         MinPoolSize = 0,
+        MaxPoolSize = ConnectionPool.MembershipSize,
         Timeout = TableTimeoutSeconds,
         CommandTimeout = TableTimeoutSeconds,
         CancellationTimeout = -1,

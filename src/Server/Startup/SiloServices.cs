@@ -36,7 +36,7 @@ internal static class SiloServices
         services.AddSingleton<Instruments>();
         services.AddSingleton<Rejections>();
         if (database is not null)
-            services.AddSingleton(_ => NpgsqlDataSource.Create(database));
+            services.AddSingleton(_ => NpgsqlDataSource.Create(ConnectionPool.ApplyDefaults(database)));
         services.AddSingleton(new WriteGate(TimeProvider.System));
         services.AddSingleton(provider => CreateRecordStore(provider, folder));
         services.AddSingleton<ExperimentStore>();

@@ -16,9 +16,11 @@ internal sealed class PostgresRecordStore(
     private const string InsertMany =
         Into + "SELECT $1, $2, $3, $4 + number - 1, value FROM unnest($5) WITH ORDINALITY AS given (value, number)";
     private readonly LargeRecords _large = new(source, most, piece);
+    private readonly ConnectionPool _pool = new(source);
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value)
     {
+        using var turn = _pool.TakeTurn();
         using var command = Command(Insert + "NOTHING", key);
         command.Parameters.Add(Parameter(Content(value)));
         return command.ExecuteNonQuery() == 1;
@@ -26,6 +28,7 @@ internal sealed class PostgresRecordStore(
 
     public bool Add(RecordKey key, ReadOnlySpan<byte> value, RecordKey with, ReadOnlySpan<byte> content)
     {
+        using var turn = _pool.TakeTurn();
         if (_large.IsTooMuch((long)value.Length + content.Length))
         {
             var added = Content(value);
@@ -46,6 +49,7 @@ internal sealed class PostgresRecordStore(
 
     public bool Add(RecordKey first, byte[][] values, RecordKey with, ReadOnlySpan<byte> content)
     {
+        using var turn = _pool.TakeTurn();
         var records = Array.ConvertAll(values, value => Content(value));
         try
         {
@@ -65,6 +69,7 @@ internal sealed class PostgresRecordStore(
 
     public void Write(RecordKey key, ReadOnlySpan<byte> value)
     {
+        using var turn = _pool.TakeTurn();
         if (_large.IsTooMuch(value.Length))
         {
             _large.Write(key, value);
@@ -77,6 +82,8 @@ internal sealed class PostgresRecordStore(
 
     public void Write(RecordKey key, IEnumerable<(int Owner, int Start, WireBuffer Value)> rows, int kept)
     {
+        using var turn = _pool.TakeTurn();
+
         // In one order for all, so that two silos with the same rows do not wait for each other.
         var sorted = rows.OrderBy(row => row.Owner).ToArray();
         var owners = Array.ConvertAll(sorted, row => row.Owner);
@@ -118,6 +125,8 @@ internal sealed class PostgresRecordStore(
 
     public WireBuffer? Read(RecordKey key)
     {
+        using var turn = _pool.TakeTurn();
+
         // Of a larger row, this is its beginning.
         using (var command = Command("SELECT octet_length(content), substring(content, 1, $5) FROM starling_row" + Where, key))
         {
@@ -136,6 +145,7 @@ internal sealed class PostgresRecordStore(
 
     public IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0)
     {
+        using var turn = _pool.TakeTurn();
         using var command = Command(
             "SELECT round FROM starling_row WHERE experiment = $1 AND kind = $2 AND owner = $3 AND round >= $4 ORDER BY round",
             new(experiment, table, owner));
@@ -148,19 +158,33 @@ internal sealed class PostgresRecordStore(
 
     public void Delete(RecordKey key)
     {
+        using var turn = _pool.TakeTurn();
         using var command = Command($"WITH pieces AS (DELETE FROM starling_piece{Where}) DELETE FROM starling_row{Where}", key);
         command.ExecuteNonQuery();
     }
 
-    public void DeleteAll(string experiment, Table table) => BulkRecords.DeleteAll(source, experiment, table);
+    public void DeleteAll(string experiment, Table table)
+    {
+        using var turn = _pool.TakeTurn();
+        BulkRecords.DeleteAll(source, experiment, table);
+    }
 
-    public IReadOnlyList<Table> Tables(string experiment) => BulkRecords.ListTables(source, experiment);
+    public IReadOnlyList<Table> Tables(string experiment)
+    {
+        using var turn = _pool.TakeTurn();
+        return BulkRecords.ListTables(source, experiment);
+    }
 
-    public IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length) =>
-        BulkRecords.ReadPrefixes(source, experiment, table, length);
+    public IEnumerable<byte[]> ReadPrefixes(string experiment, Table table, int length)
+    {
+        using var turn = _pool.TakeTurn();
+        foreach (var prefix in BulkRecords.ReadPrefixes(source, experiment, table, length))
+            yield return prefix;
+    }
 
     public IReadOnlyList<string> Experiments(Table table)
     {
+        using var turn = _pool.TakeTurn();
         using var command = source.CreateCommand("SELECT experiment FROM starling_row WHERE kind = $1 ORDER BY experiment COLLATE \"C\"");
         command.Parameters.Add(new() { Value = (short)table });
         using var reader = command.ExecuteReader();
