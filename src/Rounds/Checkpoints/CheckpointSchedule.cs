@@ -14,7 +14,7 @@ internal sealed class CheckpointSchedule(RunSetup setup, TimeProvider time)
     private readonly CommitInterval _interval = new(time);
 
     /// <summary>Whether a checkpoint follows round 1, which reveals at once if the disk cannot store one.</summary>
-    public bool SavesFirstRound => !FollowsCost || _policy.ChooseMode(setup) != CommitMode.Deferred;
+    public bool SavesFirstRound => !FollowsCost || !_policy.HasLargeRounds(setup);
 
     private bool FollowsCost => _leastSeconds == ExperimentSchema.DefaultCheckpointSeconds;
 

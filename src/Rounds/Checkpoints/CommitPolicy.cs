@@ -1,7 +1,7 @@
 namespace Starling.Rounds.Checkpoints;
 
 /// <summary>Decides how often the states of an experiment are stored, on a server and in checkpoints.</summary>
-/// <param name="largeRoundBytes">The size of the states that a round must change for its commit to be deferred.</param>
+/// <param name="largeRoundBytes">The size of the states that a round must change to count as large.</param>
 internal class CommitPolicy(long largeRoundBytes = 16_000_000)
 {
     // On a disk of this speed, commits take about 3 % of the time.
@@ -12,13 +12,18 @@ internal class CommitPolicy(long largeRoundBytes = 16_000_000)
     // A crash costs at most five minutes, of which one is left for the commit itself.
     private static readonly TimeSpan _longestInterval = TimeSpan.FromMinutes(4);
 
+    // Rounds whose client states justify a shorter interval than this are cheap enough to commit one by one.
+    private static readonly TimeSpan _shortestInterval = TimeSpan.FromSeconds(1);
+
+    public bool HasLargeRounds(RunSetup setup) => MemoryEstimate.Of(setup).ChangedPerRound >= largeRoundBytes;
+
     /// <param name="canDefer">Whether all silos can hold uncommitted states.</param>
     /// <param name="canGather">Whether storage commits several rounds of this model faster together than one by one.</param>
     public CommitMode ChooseMode(RunSetup setup, bool canDefer = true, bool canGather = false) => setup switch
     {
         // External clients discard their previous state when the next round starts.
         { HasExternalClients: true } => CommitMode.Waiting,
-        _ when canDefer && MemoryEstimate.Of(setup).ChangedPerRound >= largeRoundBytes => CommitMode.Deferred,
+        _ when canDefer && (HasLargeRounds(setup) || HasCostlyClientStates(setup)) => CommitMode.Deferred,
         { IsGossip: true } or { Time.TakesAll: false } => CommitMode.Waiting,
         _ => canGather && !setup.Federated.KeepsClientState ? CommitMode.Gathered : CommitMode.Trailing,
     };
@@ -36,6 +41,14 @@ internal class CommitPolicy(long largeRoundBytes = 16_000_000)
     {
         var writeSeconds = (bytes / BytesPerSecond) + (records * SecondsPerRecord);
         return TimeSpan.FromSeconds(Math.Min(WorkPerWrite * writeSeconds, _longestInterval.TotalSeconds));
+    }
+
+    // Nodes store their states one by one, whereas a silo stores those of its clients in batches.
+    private static bool HasCostlyClientStates(RunSetup setup)
+    {
+        var estimate = MemoryEstimate.Of(setup);
+        var records = setup.IsGossip ? (int)estimate.Participants : 1;
+        return ChooseInterval(estimate.ChangedPerRound - estimate.ServerState, records) >= _shortestInterval;
     }
 }
 

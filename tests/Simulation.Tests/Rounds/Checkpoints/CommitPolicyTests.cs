@@ -20,4 +20,18 @@ public sealed class CommitPolicyTests
 
         Assert.Equal(mode, new CommitPolicy().ChooseMode(ExperimentSetup.Load(experiment)).ToString());
     }
+
+    [Theory]
+    [InlineData("fedspeed", 16, 830, "Deferred")]
+    [InlineData("fedspeed", 64, 16, "Trailing")]
+    [InlineData("dfedsam", 64, 16, "Deferred")]
+    [InlineData("dfedsam", 16, 16, "Waiting")]
+    public void SmallStates_AreDeferredIfTheirWritesAreCostly(string algorithm, int clients, int hidden, string mode)
+    {
+        var experiment = Digits.Of(
+            algorithm, $"model={{ kind: mlp, hidden: [{hidden}] }}", $"data.clients={clients}", "data.partition={ kind: iid }",
+            "participation={ kind: full }");
+
+        Assert.Equal(mode, new CommitPolicy().ChooseMode(ExperimentSetup.Load(experiment)).ToString());
+    }
 }
