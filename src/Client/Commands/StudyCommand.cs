@@ -35,7 +35,9 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
         StoredRunFindings findings;
         using (showsProgress && terminal.IsInteractive ? new StatusArea(terminal, _ => ["Checking the runs…"]) : null)
         {
-            study = await Task.Run(() => Plan(loader.Load(cancellation)), cancellation);
+            var arms = await Task.Run(() => loader.Load(cancellation), cancellation);
+            var places = server is null ? null : await server.CountPlaces(cancellation);
+            study = await Task.Run(() => Plan(arms, places), cancellation);
             forecast = await Task.Run(() => study.Forecast(cancellation), cancellation);
             findings = await Task.Run(() => study.CheckStoredRuns(TimeProvider.System, cancellation), cancellation);
         }
@@ -64,12 +66,12 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
             Warn(warning);
         return ExitCode.Done;
 
-        Study Plan(PlannedArm[] arms)
+        Study Plan(PlannedArm[] arms, int? places)
         {
             var outputs = StudyPackage.Results.Append(StudyFile.Name).Append(StudyPackage.Name).Select(name => Path.Combine(folder, name));
             foreach (var (i, arm) in arms.Index())
                 InputGuard.For(request.Paths[i % request.Paths.Length], arm.Experiment).Check("--out", outputs);
-            return new(folder, arms, request.Seeds, ServedBy(terminal, server), request.Measure)
+            return new(folder, arms, request.Seeds, ServedBy(terminal, server, places), request.Measure)
             {
                 Warn = Warn,
                 Waiting = runs => ReportWaiting(parsed, runs),
@@ -79,8 +81,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     }
 
     /// <summary>Runs experiments on a server; null without one: this process does.</summary>
-    public static IRemoteRuns? ServedBy(Terminal terminal, ServerConnection? server) =>
-        server is null ? null : new RemoteRuns(terminal, server);
+    public static IRemoteRuns? ServedBy(Terminal terminal, ServerConnection? server, int? places = null) =>
+        server is null ? null : new RemoteRuns(terminal, server, places);
 
     /// <summary>The lines of <c>--json</c>, one for each arm and setting.</summary>
     public static IEnumerable<object> Json(IStudyTable table) =>

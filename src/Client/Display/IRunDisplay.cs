@@ -29,6 +29,11 @@ internal interface IRunDisplay : IDisposable
     {
     }
 
+    /// <summary>A server has sent the run's status. <see cref="Waits"/> follows if it has a new reason to wait.</summary>
+    void ReportStatus(Protos.V1.Experiment experiment)
+    {
+    }
+
     /// <summary>The connection to the run's server was lost or restored.</summary>
     void ReportConnection(string text) => Waits(text);
 

@@ -27,7 +27,7 @@ internal sealed class LiveStudyDisplay : IStudyDisplay
         if (step.IsReused)
             _reused++;
         else
-            _terminal.Out.WriteLine($"finished {step.Done}/{_study.Runs}: {StudyDisplay.NameRun(step.Run, step.IsTrial)}");
+            _terminal.Out.WriteLine($"finished {step.Done}/{_study.Runs}: {StudyDisplay.NameRun(step.Run, step.IsTrial, step.Location)}");
     }
 
     public void Dispose()
@@ -44,10 +44,10 @@ internal sealed class LiveStudyDisplay : IStudyDisplay
         var reused = _reused > 0 ? $"({_reused} reused)" : null;
         List<string> lines = [StatusLine.Join(width, bar, $"{_study.FinishedRuns}/{_study.Runs} runs finished", left, reused)];
         var running = _study.ListRunning();
-        foreach (var (run, round) in running.Take(MaxListedRuns))
+        foreach (var (run, round, location) in running.Take(MaxListedRuns))
         {
             var rounds = $"{run.Experiment.Rounds}";
-            var line = $"  round {$"{round}".PadLeft(rounds.Length)}/{rounds}  {StudyDisplay.NameRun(run, _study.IsTuning)}";
+            var line = $"  round {$"{round}".PadLeft(rounds.Length)}/{rounds}  {StudyDisplay.NameRun(run, _study.IsTuning, location)}";
             lines.AddRange(LineWrapping.WrapProse(line, width, indent: 2));
         }
 

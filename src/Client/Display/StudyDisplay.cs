@@ -37,14 +37,18 @@ internal sealed class StudyDisplay : IStudyDisplay
         _estimates = EstimateAsync();
     }
 
-    public static string NameRun(PlannedRun run, bool isTrial) => isTrial ? $"{run.Setting.Qualify(run.Arm)}, tuning" : run.Label;
+    public static string NameRun(PlannedRun run, bool isTrial, string location)
+    {
+        var name = isTrial ? $"{run.Setting.Qualify(run.Arm)}, tuning" : run.Label;
+        return location == "" ? name : $"{name}, {location}";
+    }
 
     public void Ended(StudyStep step)
     {
         lock (_lock)
         {
             var end = step.IsReused ? " (reused)" : Left();
-            _terminal.Out.WriteLine($"run {step.Done}/{_study.Runs}: {NameRun(step.Run, step.IsTrial)}{end}");
+            _terminal.Out.WriteLine($"run {step.Done}/{_study.Runs}: {NameRun(step.Run, step.IsTrial, step.Location)}{end}");
             if (!step.IsReused)
                 _nextEstimate = _clock.Elapsed + _estimateInterval;
         }

@@ -16,10 +16,7 @@ internal static class FetchedRun
     {
         var folder = Path.GetFullPath(Path.Combine(root, FileName(experiment.Name), FileName(experiment.Id)));
         RequireFree(folder);
-        var patience = new RetryPolicy(TimeProvider.System);
-        RunFolder? run;
-        while ((run = await TryAsync()) is null)
-            await patience.PauseAsync(cancellation);
+        var run = await DownloadWithRetriesAsync(server, experiment, folder, report, cancellation);
         var isIncomplete = File.Exists(run.In(IncompleteNote));
         if (isIncomplete)
             report($"note: {File.ReadAllText(run.In(IncompleteNote)).Trim()}");
@@ -28,8 +25,40 @@ internal static class FetchedRun
         if (!isIncomplete || File.Exists(run.Manifest))
             new RunExports(run).Dispose();
         return run.Path;
+    }
 
-        async Task<RunFolder?> TryAsync()
+    /// <summary>Downloads a diverged run for a study. It cannot be resumed, so its directory is named like a complete one.</summary>
+    /// <param name="target">ROOT/NAME/ID.</param>
+    /// <returns>The run directory, or null if the server is too old, has no round of it, or cannot load its model.</returns>
+    public static async Task<string?> TryFetchDivergedAsync(
+        ServerConnection server, Experiment experiment, RunFolder target, CancellationToken cancellation)
+    {
+        // The study must not find a download that turns out to be unusable, or that a crash has left.
+        var staging = Path.Combine(Path.GetDirectoryName(target.Path)!, $".{FileName(experiment.Id)}.{Environment.ProcessId}.tmp");
+        Directory.CreateDirectory(staging);
+        try
+        {
+            var fetched = await DownloadWithRetriesAsync(server, experiment, Path.Combine(staging, "run"), _ => { }, cancellation);
+            if (StoredRun.Read(fetched) is not { HasEnded: true })
+                return null;
+            Directory.Move(fetched.Path, target.Path);
+            new RunExports(target).Dispose();
+            return target.Path;
+        }
+        catch (StarlingException e) when (e is not ServerException)
+        {
+            return null;
+        }
+        finally
+        {
+            Directory.Delete(staging, recursive: true);
+        }
+    }
+
+    private static async Task<RunFolder> DownloadWithRetriesAsync(
+        ServerConnection server, Experiment experiment, string folder, Action<string> report, CancellationToken cancellation)
+    {
+        for (var patience = new RetryPolicy(TimeProvider.System); ; await patience.PauseAsync(cancellation))
         {
             try
             {
@@ -38,7 +67,6 @@ internal static class FetchedRun
             catch (ServerException e) when (e.IsAway && patience.IsLeft)
             {
                 report($"The download was interrupted and is restarting. {e.Message}");
-                return null;
             }
         }
     }

@@ -12,21 +12,23 @@ internal sealed partial class ReceivedRunWarnings
     /// <summary>Compares a run with the experiment as this machine has loaded it.</summary>
     /// <param name="submitted">The inputs with which it was submitted, or null if they are not known.</param>
     /// <param name="isKept">Whether an earlier command has fetched it.</param>
-    public void Add(StoredRun run, RunSetup setup, RunInputs? submitted, bool isKept)
+    public void Add(StoredRun run, Experiment experiment, ResolvedFile file, RunInputs? submitted, bool isKept)
     {
+        var hasSites = experiment.Data.ExternalClients > 0;
+
         // The sites' statistics complete the keys of their experiments, and the server may have only the model's parameters.
-        string[] differing = setup.HasExternalClients || submitted is null ? [] : [.. ListDifferences(run, setup, submitted)];
+        string[] differing = hasSites || submitted is null ? [] : [.. ListDifferences(run, file, submitted)];
         lock (_lock)
         {
             if (differing.Length > 0)
             {
                 _warnings.Add(
-                    $"{setup.Experiment.Name}: the server has other versions of {RunInput.JoinLabels(differing)} than this machine, so "
+                    $"{experiment.Name}: the server has other versions of {RunInput.JoinLabels(differing)} than this machine, so "
                     + "its results may differ from those of a local study. If that is not intended, give the server the same files, "
                     + "and use a new --out.");
             }
 
-            if (isKept && setup.HasExternalClients)
+            if (isKept && hasSites)
                 _datesWithSites.Add(FindDate(run.Folder));
         }
     }
@@ -46,11 +48,11 @@ internal sealed partial class ReceivedRunWarnings
     }
 
     // The server's own warnings are printed too, and also name the silo.
-    private static IEnumerable<string> ListDifferences(StoredRun run, RunSetup setup, RunInputs submitted)
+    private static IEnumerable<string> ListDifferences(StoredRun run, ResolvedFile file, RunInputs submitted)
     {
         var files = submitted.ListChanges(run.Inputs).Where(change => change.Kind == InputKind.OpenedFile).Select(change => change.Label);
         var reported = string.Join('\n', run.Manifest.Inputs?.Warnings ?? []);
-        return SetupKeys.ListDiffering(setup.File.Text, run.Text).Concat(files)
+        return SetupKeys.ListDiffering(file.Text, run.Text).Concat(files)
             .Where(name => !reported.Contains(name, StringComparison.Ordinal));
     }
 

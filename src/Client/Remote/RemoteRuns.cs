@@ -1,15 +1,24 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using Api = Starling.Protos.V1;
 
 namespace Starling.Client.Remote;
 
 /// <summary>Runs the experiments of a study on a server, which sends their run directories back.</summary>
 /// <param name="terminal">Gets messages about failures.</param>
-internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : IRemoteRuns
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds no resource.")]
+internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int? places) : IRemoteRuns
 {
     // Two equal runs of a study share a record, but each must fetch its own experiment. This set is also the lock of the records.
     private readonly HashSet<string> _followed = [];
     private readonly ReceivedRunWarnings _warnings = new();
+    private readonly ConcurrentDictionary<string, bool> _pauses = new();
+
+    // The server may have many more places than this machine has cores and memory.
+    private readonly SemaphoreSlim _loading = new(Environment.ProcessorCount);
     private volatile bool _hasAnswered;
+
+    public int? Places => places;
 
     public RunNeed Assess(Experiment experiment, KnownRuns known, CancellationToken cancellation)
     {
@@ -25,29 +34,67 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
 
     /// <inheritdoc/>
     /// <exception cref="StarlingException">It did not come to its end; the reason is on the terminal.</exception>
-    public string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
+    public string? Run(Experiment experiment, KnownRuns known, IRemoteRunObserver observer, CancellationToken cancellation)
     {
-        var setup = Load(experiment, cancellation);
+        var (kept, run) = UseSetup(experiment, setup => KeepOrSubmit(setup, known, observer, cancellation), cancellation);
+        if (run is null)
+            return kept;
+        var display = new RemoteRunDisplay(observer, terminal, experiment, _pauses);
+        var directory = FollowAsync(run, display, cancellation).GetAwaiter().GetResult();
+        if (display.Status.State != Api.State.Diverged)
+            return directory;
+
+        // Without the clients' data, a run cannot be repeated here. Without a round, there is nothing to repeat.
+        if (directory is null && (experiment.Data.ExternalClients > 0 || display.Records.Count == 0))
+            directory = UseSetup(experiment, setup => WriteDiverged(setup, display), cancellation);
+        if (directory is not null)
+            observer.ReportDivergence(display.Status.Message);
+        return directory;
+    }
+
+    public IReadOnlyList<string> ListWarnings() => _warnings.List();
+
+    // The result must not refer to the set-up, so that its data is freed while the server trains.
+    private T UseSetup<T>(Experiment experiment, Func<RunSetup, T> use, CancellationToken cancellation)
+    {
+        _loading.Wait(cancellation);
+        try
+        {
+            return use(Load(experiment, cancellation));
+        }
+        finally
+        {
+            _loading.Release();
+        }
+    }
+
+    // Returns neither if the run must be trained on this machine.
+    private (string? Kept, FollowedRun? Run) KeepOrSubmit(
+        RunSetup setup, KnownRuns known, IRunObserver observer, CancellationToken cancellation)
+    {
+        var experiment = setup.Experiment;
         var check = new ReuseCheck(setup);
         if (FindEnded(check, known) is { } ended)
-            return ended.Folder.Path;
+            return (ended.Folder.Path, null);
         if (NeedsEarlierRules(setup))
         {
             terminal.Error.WriteLine(
                 $"note: {experiment.Name}, seed {experiment.Seed} runs on this machine, because this study keeps the rules of an "
                 + "earlier version, which a server does not apply to new runs.");
-            return null;
+            return (null, null);
         }
 
         observer.Started(setup, experiment.Output.Directory, roundsDone: 0);
-        var display = new Rounds(observer, terminal, experiment) { ShowsWaiting = setup.HasExternalClients };
-        var directory = RunAsync(check, display, cancellation).GetAwaiter().GetResult();
+        var record = new RemoteRunRecord(experiment.Output.Directory, setup);
+        var submitted = new SubmittedRuns(check);
+        var id = AttachAsync(record, submitted, cancellation).GetAwaiter().GetResult()
+            ?? SubmitAsync(setup, record, submitted, cancellation).GetAwaiter().GetResult();
 
-        // A diverged run cannot be repeated here without the clients' data.
-        return directory ?? (setup.HasExternalClients ? WriteDiverged(setup, display.Records) : null);
+        // An earlier version may have submitted it.
+        if (submitted.Manifests.ReadInputs(id) is null)
+            submitted.Manifests.Add(id, setup);
+        return (null, new(id, experiment, setup.File, record));
     }
-
-    public IReadOnlyList<string> ListWarnings() => _warnings.List();
 
     private RunSetup Load(Experiment experiment, CancellationToken cancellation) =>
         ExperimentSetup.Load(SubmittedModule.AdaptAsync(experiment, server, cancellation).GetAwaiter().GetResult());
@@ -60,22 +107,22 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
 
         // Earlier versions kept the record of a run with external clients, whose hash may differ from that on this machine.
         if (run is null && setup.HasExternalClients && new RemoteRunRecord(setup.Experiment.Output.Directory, setup).ReadId() is { } id)
-            run = submitted.IsOutdated(id) ? null : StoredRun.Read(submitted.LocateRun(id));
+            run = submitted.IsOutdated(id) ? null : StoredRun.Read(submitted.Manifests.LocateRun(id));
         if (run is not null)
-            _warnings.Add(run, setup, submitted.ReadInputs(GetId(run)), isKept: true);
+            _warnings.Add(run, setup.Experiment, setup.File, submitted.Manifests.ReadInputs(GetId(run)), isKept: true);
         return run;
     }
 
     private static string GetId(StoredRun run) => Path.GetFileName(run.Folder.Path);
 
-    private static string WriteDiverged(RunSetup setup, List<RoundRecord> records)
+    private static string WriteDiverged(RunSetup setup, RemoteRunDisplay display)
     {
         var output = setup.Experiment.Output.Directory;
         var folder = RunFolder.Create(output, setup.Experiment.Name, TimeProvider.System.GetUtcNow(), setup.File.Hash);
-        var files = new RunFiles(folder, setup);
+        var files = new RunFiles(folder, setup) { Notes = [display.Status.Message] };
         files.Begin(output);
-        new MetricsCsv(folder.Metrics, records).Dispose();
-        files.Stopped("diverged", records);
+        new MetricsCsv(folder.Metrics, display.Records).Dispose();
+        files.Stopped("diverged", display.Records);
         return folder.Path;
     }
 
@@ -83,36 +130,32 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
     private static bool NeedsEarlierRules(RunSetup setup) =>
         EarlierStudyNotes.DescribeRun(setup).Any() || (setup.Mixing?.Period.Count > 1 && !setup.Experiment.Rules.Has(Rule.CycleGap));
 
-    // Returns the fetched directory, or null if the run diverged.
-    private async Task<string?> RunAsync(ReuseCheck check, Rounds display, CancellationToken cancellation)
+    // Returns the fetched directory, or null if the run has diverged and the server cannot send it.
+    private async Task<string?> FollowAsync(FollowedRun run, RemoteRunDisplay display, CancellationToken cancellation)
     {
-        var setup = check.Setup;
-        var output = setup.Experiment.Output.Directory;
-        var record = new RemoteRunRecord(output, setup);
-        var submitted = new SubmittedRuns(check);
-        var id = await AttachAsync(record, submitted, cancellation) ?? await SubmitAsync(setup, record, submitted, cancellation);
-        var code = await new RemoteWatch(terminal, display, server, _hasAnswered).FollowAsync(id, output, cancellation);
+        var watch = new RemoteWatch(terminal, display, server, _hasAnswered) { ReportsDivergence = false };
+        var code = await watch.FollowAsync(run.Id, run.Experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
+        var manifests = new SubmittedManifests(run.Experiment, run.File);
+        var directory = display.Directory;
         if (code == ExitCode.Diverged)
-        {
-            submitted.Remove(id);
-        }
-        else if (display.Directory is null)
-        {
+            directory = await FetchedRun.TryFetchDivergedAsync(server, display.Status, manifests.LocateRun(run.Id), cancellation);
+        else if (directory is null)
             throw new ServerException("The study was stopped; run the same command again to resume it.", code);
-        }
-        else if (StoredRun.Read(new(display.Directory)) is { } run)
+
+        if (directory is null)
         {
-            // An earlier version may have submitted it.
-            if (submitted.ReadInputs(id) is null)
-                submitted.Add(id);
-            submitted.AddOpenedFiles(run);
-            _warnings.Add(run, setup, submitted.ReadInputs(id), isKept: false);
+            manifests.Remove(run.Id);
+        }
+        else if (StoredRun.Read(new(directory)) is { } fetched)
+        {
+            manifests.AddOpenedFiles(fetched);
+            _warnings.Add(fetched, run.Experiment, run.File, manifests.ReadInputs(run.Id), isKept: false);
         }
 
         lock (_followed)
-            record.Delete();
-        return display.Directory;
+            run.Record.Delete();
+        return directory;
     }
 
     // Returns the id that an interrupted study submitted, or null if the run must be submitted.
@@ -127,7 +170,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
         }
 
         // A fetched run that is not kept is outdated or damaged.
-        if (submitted.IsOutdated(id) || Directory.Exists(submitted.LocateRun(id).Path))
+        if (submitted.IsOutdated(id) || Directory.Exists(submitted.Manifests.LocateRun(id).Path))
             return null;
         try
         {
@@ -149,7 +192,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
         using var fitted = new FittedFiles(server);
         var file = await RetryAsync(() => fitted.Resolve(setup, cancellation), cancellation);
         var id = (await RetryAsync(() => server.Submit(file, cancellation), cancellation)).Id;
-        submitted.Add(id);
+        submitted.Manifests.Add(id, setup);
         lock (_followed)
         {
             _followed.Add(id);
@@ -180,29 +223,5 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server) : I
         }
     }
 
-    private sealed class Rounds(IRunObserver observer, Terminal terminal, Experiment experiment) : IRunDisplay
-    {
-        public string? Directory { get; private set; }
-
-        /// <summary>Whether to say what the experiment is waiting for.</summary>
-        public bool ShowsWaiting { get; init; }
-
-        public List<RoundRecord> Records { get; } = [];
-
-        public void Waits(string why)
-        {
-            if (ShowsWaiting)
-                terminal.Error.WriteLine($"{experiment.Name}: {why}");
-        }
-
-        public void ReportConnection(string text) => terminal.Error.WriteLine($"{experiment.Name}, seed {experiment.Seed}: {text}");
-
-        public void Finished(RoundRecord round, RunProgress progress)
-        {
-            Records.Add(round);
-            observer.RoundFinished(round);
-        }
-
-        public void Ended(RunEnd end, RunProgress progress) => Directory = end.Directory;
-    }
+    private sealed record FollowedRun(string Id, Experiment Experiment, ResolvedFile File, RemoteRunRecord Record);
 }

@@ -17,6 +17,9 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
     private double _seconds;
     private long _replayedRounds;
 
+    /// <summary>Whether a divergence is written as an error. For a study, it is a result.</summary>
+    public bool ReportsDivergence { get; init; } = true;
+
     /// <summary>Watches an experiment to its end, and fetches its run directory where a folder is given.</summary>
     /// <param name="root">Folder of run directories, or null: nothing is fetched.</param>
     /// <param name="cancellation">Stops to watch; the experiment goes on.</param>
@@ -42,6 +45,10 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             }
 
             return ExitCode.Done;
+        }
+        catch (ServerException e) when (e.Code == ExitCode.Diverged && !ReportsDivergence)
+        {
+            return e.Code;
         }
         catch (Exception failure)
         {
@@ -122,6 +129,7 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
             display.Started(plan);
         }
 
+        display.ReportStatus(experiment);
         var isNew = experiment.Message != _waitsFor;
         _waitsFor = experiment.Message;
         if (isNew && _waitsFor != "" && experiment.State is State.Queued or State.Running)

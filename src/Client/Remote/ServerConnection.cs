@@ -13,6 +13,9 @@ internal sealed class ServerConnection : IDisposable
 
     private const int PageSize = 500;
 
+    // A study follows each of its running experiments on a thread.
+    private const int MaxPlaces = 1024;
+
     private readonly FailoverInvoker _servers;
     private readonly Api.Experiments.ExperimentsClient _experiments;
     private readonly Metadata _headers = [];
@@ -45,9 +48,10 @@ internal sealed class ServerConnection : IDisposable
         Call(() => Heard(_experiments.GetAsync(new GetRequest { Id = id }, With(cancellation)).ResponseAsync, cancellation), cancellation);
 
     /// <summary>All experiments, page by page. Earlier servers send them in one message.</summary>
-    public async IAsyncEnumerable<Api.Experiment> List([EnumeratorCancellation] CancellationToken cancellation)
+    /// <param name="newest">Lets the server skip all but this many of the newest; 0 for all.</param>
+    public async IAsyncEnumerable<Api.Experiment> List(int newest, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        for (var request = new ListRequest { PageSize = PageSize }; ;)
+        for (var request = new ListRequest { PageSize = PageSize, Newest = (uint)newest }; ;)
         {
             var page = await Call(
                 () => Heard(_experiments.ListAsync(request, With(cancellation)).ResponseAsync, cancellation), cancellation);
@@ -81,6 +85,22 @@ internal sealed class ServerConnection : IDisposable
         catch (ServerException e) when (e.IsUnknown)
         {
             throw new ServerException($"{Address}: this server runs an earlier version, which cannot delete experiments; update it.");
+        }
+    }
+
+    /// <summary>Returns how many experiments the server runs at a time, or null if it is too old or cannot be asked now.</summary>
+    public async Task<int?> CountPlaces(CancellationToken cancellation)
+    {
+        var options = With(cancellation).WithDeadline(TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(20));
+        try
+        {
+            var capacity = await Call(() => _experiments.GetCapacityAsync(new(), options).ResponseAsync, cancellation);
+            return capacity.Places == 0 ? null : (int)Math.Min(capacity.Places, MaxPlaces);
+        }
+        catch (StarlingException)
+        {
+            // A study whose runs are all kept needs no server. Otherwise, its first submission reports the fault.
+            return null;
         }
     }
 

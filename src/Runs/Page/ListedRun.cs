@@ -69,6 +69,10 @@ internal sealed record ListedRun(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Submitter { get; init; }
 
+    /// <summary>The silos of a cluster on which it is running, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Silos { get; init; }
+
     /// <summary>Its experiment.yaml, as resolved; empty where it cannot be read.</summary>
     [JsonIgnore]
     public string Experiment { get; init; } = "";

@@ -7,11 +7,15 @@ namespace Starling.Server.Api;
 /// <param name="lifetime">Ends <see cref="Watch"/> when the server stops.</param>
 internal sealed class ExperimentControl(
     ExperimentStore store, FileChunks files, IGrainFactory grains, TimeProvider time, IHostApplicationLifetime lifetime,
-    ClusterHealth health, ILogger<ExperimentControl> log)
+    ClusterHealth health, ClusterView cluster, ILogger<ExperimentControl> log)
 {
     private const string SiloAway = "The silo that runs this experiment is not responding.";
     private const string StorageAway = "Storage is unavailable; the experiment will resume when storage is available again.";
     private static readonly TimeSpan _interval = TimeSpan.FromMilliseconds(200);
+
+    // A study watches all of its runs. With many streams, each polls less often, so that together they do not saturate the database.
+    private const int WatchersAtFullRate = 4;
+    private const int MaxSlowdown = 25;
 
     // Proxies end a stream that is silent for a minute.
     private static readonly TimeSpan _silence = TimeSpan.FromSeconds(15);
@@ -19,24 +23,27 @@ internal sealed class ExperimentControl(
     // Timeout of asking an aggregator what it waits for.
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(2);
 
-    // It never changes, and the order of a list should not cost what its experiments do.
-    private readonly ConcurrentDictionary<string, DateTimeOffset> _submitted = new();
+    private readonly ExperimentIndex _index = new(store);
+    private int _watchers;
 
     /// <summary>The ids of all experiments, in the order in which they were submitted.</summary>
-    public Task<string[]> Ids() => Query(() => store.All()
-        .OrderBy(id => _submitted.GetOrAdd(id, id => SubmissionOf(id)?.SubmittedAt ?? DateTimeOffset.UnixEpoch))
-        .ThenBy(id => id, StringComparer.Ordinal).ToArray());
+    public Task<string[]> Ids() => Query(_index.ListIds);
+
+    /// <summary>Returns how many experiments run at a time, or 0 while a silo of an earlier version is in the cluster.</summary>
+    public async Task<int> CountPlaces() =>
+        cluster.AllKnow(typeof(IPlacementGrain)) ? await grains.GetGrain<IPlacementGrain>(0).CountPlaces() : 0;
 
     /// <summary>Experiments in the order in which they were submitted.</summary>
     /// <param name="after">Id of the one before the first; empty: from the first one on.</param>
     /// <param name="count">At most so many, at least 1.</param>
+    /// <param name="newest">The first page skips all but this many of the newest experiments.</param>
     /// <exception cref="InputException">There is none of this id, or the number is below 1.</exception>
-    public async Task<IReadOnlyList<ExperimentInfo>> List(string after = "", int count = int.MaxValue)
+    public async Task<IReadOnlyList<ExperimentInfo>> List(string after = "", int count = int.MaxValue, int newest = int.MaxValue)
     {
         if (count < 1)
             throw new InputException($"Cannot list {count} experiments; the limit must be an integer >= 1.");
         var ids = await Ids();
-        var first = after == "" ? 0 : Array.IndexOf(ids, after) + 1;
+        var first = after == "" ? Math.Max(0, ids.Length - newest) : Array.IndexOf(ids, after) + 1;
         return after == "" || first > 0
             ? await List(ids.Skip(first).Take(count))
             : throw new InputException(
@@ -46,7 +53,7 @@ internal sealed class ExperimentControl(
     /// <summary>The experiments of these ids, but for those that are not there.</summary>
     public async Task<IReadOnlyList<ExperimentInfo>> List(IEnumerable<string> ids)
     {
-        var found = await Query(() => ids.Select(Find).OfType<ExperimentInfo>().ToArray());
+        var found = await Query(() => ids.Select(_index.FindListed).OfType<ExperimentInfo>().ToArray());
         return await Task.WhenAll(found.Select(WithWaiting));
     }
 
@@ -83,21 +90,21 @@ internal sealed class ExperimentControl(
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lifetime.ApplicationStopping);
         var info = await Stored(id);
-        ExperimentStatus? told = null;
+        ExperimentInfo? told = null;
         var spoken = time.GetTimestamp();
-        for (var next = Math.Max(from, 1); ; await Task.Delay(_interval, time, either.Token))
+        for (var next = Math.Max(from, 1); ; await WaitForNextPoll(either.Token))
         {
             // Read the status before the rounds, so that no round of a finished experiment is missed.
             (info, var isAway) = await Try(() => Get(id), info);
             if (isAway)
                 info = info with { Status = info.Status with { Message = health.LacksDatabase ? health.Text : StorageAway } };
-            if (info.Status != told || time.GetElapsedTime(spoken) > _silence)
+            if (info.Status != told?.Status || !info.Silos.SequenceEqual(told.Silos) || time.GetElapsedTime(spoken) > _silence)
             {
                 yield return new() { Experiment = info.ToProto() };
                 spoken = time.GetTimestamp();
             }
 
-            told = info.Status;
+            told = info;
             while (!isAway)
             {
                 (var round, isAway) = await Try(() => Query(() => store.FinishedRound(id, next)), null);
@@ -153,6 +160,19 @@ internal sealed class ExperimentControl(
 
     private IExperimentGrain Grain(string id) => grains.GetGrain<IExperimentGrain>(id);
 
+    private async Task WaitForNextPoll(CancellationToken cancellation)
+    {
+        var watchers = Interlocked.Increment(ref _watchers);
+        try
+        {
+            await Task.Delay(_interval * Math.Clamp((double)watchers / WatchersAtFullRate, 1, MaxSlowdown), time, cancellation);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _watchers);
+        }
+    }
+
     private IEnumerable<Commit> RoundsFrom(string id, int round)
     {
         for (; store.FinishedRound(id, round) is { } commit; round++)
@@ -161,7 +181,7 @@ internal sealed class ExperimentControl(
 
     // Without asking its grain what it waits for.
     private Task<ExperimentInfo> Stored(string id) =>
-        Query(() => Find(ExperimentId.Require(id)) ?? throw ApiProblem.ForUnknownExperiment(id));
+        Query(() => _index.Find(ExperimentId.Require(id)) ?? throw ApiProblem.ForUnknownExperiment(id));
 
     // Reads from storage, or returns the alternative while storage is unavailable.
     private static async Task<(T Value, bool IsAway)> Try<T>(Func<Task<T>> read, T otherwise)
@@ -195,88 +215,32 @@ internal sealed class ExperimentControl(
     {
         if (!info.Status.IsActive)
             return info;
-        var waiting = health.Faults.Count > 0 ? "" : await Waiting(info);
+        var (waiting, silos) = health.Faults.Count > 0 ? ("", []) : await DescribeActivity(info);
         string[] parts = [health.Text, waiting, info.Status.Message];
-        return info with { Status = info.Status with { Message = string.Join(' ', parts.Where(part => part != "").Distinct()) } };
+        var message = string.Join(' ', parts.Where(part => part != "").Distinct());
+        return info with { Status = info.Status with { Message = message }, Silos = silos };
     }
 
-    private async Task<string> Waiting(ExperimentInfo info)
+    private async Task<(string Waiting, string[] Silos)> AskAggregator(ExperimentInfo info)
+    {
+        if (info.Status.Phase == ExperimentPhase.Running && cluster.HasSeveralSilos && cluster.AllConfirm(typeof(IPlacedAggregator)))
+            return await grains.GetGrain<IPlacedAggregator>(info.Id).DescribeActivity();
+        return (await grains.GetGrain<IAggregatorGrain>(info.Id).Waiting(), []);
+    }
+
+    private async Task<(string Waiting, string[] Silos)> DescribeActivity(ExperimentInfo info)
     {
         try
         {
-            var text = await grains.GetGrain<IAggregatorGrain>(info.Id).Waiting().WaitAsync(_patience, time);
+            var (text, silos) = await AskAggregator(info).WaitAsync(_patience, time);
             if (!Messaging.Waiting.IsForClients(text))
-                return text;
+                return (text, silos);
             var reasons = await Task.Run(() => new MissingSites(store, grains).Explain(info)).WaitAsync(_patience, time);
-            return string.Join(' ', [text, .. reasons]);
+            return (string.Join(' ', [text, .. reasons]), silos);
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)
         {
-            return SiloAway;
-        }
-    }
-
-    private ExperimentInfo? Find(string id)
-    {
-        if (SubmissionOf(id) is not { } submission)
-            return null;
-        var status = store.Status(id);
-        if (submission is { Program: not null, ExternalClients: > 0 } && store.DescribeOtherCode(id) is [var note])
-        {
-            submission = submission with { Notes = [.. submission.Notes, note] };
-            status = status with { Message = $"{status.Message} {note}".Trim() };
-        }
-
-        var done = status.IsActive ? store.RoundsFinished(id) : store.RoundsDone(id);
-        try
-        {
-            var isMixed = done > 0 && store.FinishedRound(id, done)?.MixedKernels == true;
-            return AddSiloWarnings(AddKernelNote(new(id, submission, status, done, isMixed)));
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException)
-        {
-            return new(id, submission, status.Message == "" ? status with { Message = e.Message } : status, done, false);
-        }
-    }
-
-    // The last commit of a complete experiment is final, whichever silo loads the experiment afterwards.
-    private ExperimentInfo AddKernelNote(ExperimentInfo info)
-    {
-        var isComplete = info.Status.Phase == ExperimentPhase.Complete;
-        if ((isComplete && !info.MixedKernels) || store.DescribeOtherKernels(info.Id, info.Submission) is not { } note)
-            return info;
-        return info with
-        {
-            MixedKernels = true,
-            Submission = info.Submission with { Notes = [.. info.Submission.Notes, note] },
-            Status = isComplete ? info.Status with { Message = $"{info.Status.Message} {note}".TrimStart() } : info.Status,
-        };
-    }
-
-    // They are not part of the stored status, which external clients receive. The message of an active experiment says why it waits.
-    private ExperimentInfo AddSiloWarnings(ExperimentInfo info)
-    {
-        var warnings = SiloComparison.ReadInputs(store, info.Id, info.Submission).Warnings;
-        if (warnings.Count == 0)
-            return info;
-        var message = string.Join(' ', [info.Status.Message, .. warnings]).TrimStart();
-        return info with
-        {
-            Submission = info.Submission with { Notes = [.. info.Submission.Notes, .. warnings] },
-            Status = info.Status.IsActive ? info.Status : info.Status with { Message = message },
-        };
-    }
-
-    // List damaged experiments, too, and those of newer versions.
-    private Submission? SubmissionOf(string id)
-    {
-        try
-        {
-            return store.Submission(id);
-        }
-        catch (Exception e) when (e is StorageException or NewerVersionException)
-        {
-            return new("", id, 0, DateTimeOffset.UnixEpoch, []);
+            return (SiloAway, []);
         }
     }
 
@@ -284,8 +248,3 @@ internal sealed class ExperimentControl(
         ProblemKind.Precondition,
         (await Stored(id)).Status is var status && status.IsNewer ? status.Message : $"Experiment {id} is {status.State}; {rule}.");
 }
-
-/// <summary>An experiment as shown to users.</summary>
-/// <param name="RoundsDone">Finished rounds. With large states, the last of them may not be committed yet.</param>
-/// <param name="MixedKernels">Whether clients or silos with different kernel signatures took part.</param>
-internal sealed record ExperimentInfo(string Id, Submission Submission, ExperimentStatus Status, int RoundsDone, bool MixedKernels);

@@ -47,6 +47,9 @@ internal sealed class ExperimentsService(
             ReadsAllGraphs = true,
         });
 
+    public override async Task<GetCapacityResponse> GetCapacity(GetCapacityRequest request, ServerCallContext context) =>
+        new() { Places = (uint)await control.CountPlaces() };
+
     public override async Task<Proto.Experiment> Get(GetRequest request, ServerCallContext context) =>
         (await control.Get(request.Id)).ToProto();
 
@@ -54,7 +57,10 @@ internal sealed class ExperimentsService(
     {
         var isPage = request.PageSize > 0;
         var count = isPage ? (int)Math.Min(request.PageSize, MaxPage) : int.MaxValue;
-        var (found, response, size) = (await control.List(request.PageToken, count), new ListResponse(), 0);
+        var newest = request.Newest > 0 ? (int)Math.Min(request.Newest, int.MaxValue) : int.MaxValue;
+        var found = await control.List(request.PageToken, count, newest);
+        var response = new ListResponse();
+        var size = 0;
         foreach (var experiment in found.Select(info => info.ToProto()))
         {
             size += experiment.CalculateSize();

@@ -13,6 +13,7 @@ internal static class ProtoMapping
     {
         Notes = { info.Submission.Notes },
         ChanceAccuracy = info.Submission.ChanceAccuracy ?? 0,
+        Silos = { info.Silos },
         Id = info.Id,
         Name = info.Submission.Name,
         State = Enum.Parse<State>($"{info.Status.Phase}"),

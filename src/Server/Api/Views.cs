@@ -15,9 +15,11 @@ namespace Starling.Server.Api;
 /// <param name="MixedKernels">Whether clients or silos with different kernel signatures took part.</param>
 /// <param name="Notes">How the data were read where that is a choice; a sentence each.</param>
 /// <param name="Submitter">The name of the token that submitted it, or null.</param>
+/// <param name="Silos">The silos of a cluster on which it is running.</param>
 internal sealed record ExperimentView(
     string Id, string Name, string State, string Algorithm, int Clients, long Parameters, int RoundsDone, int Rounds, string Message,
-    string? FinalHash, DateTimeOffset SubmittedAt, bool MixedKernels, IReadOnlyList<string> Notes, string? Submitter)
+    string? FinalHash, DateTimeOffset SubmittedAt, bool MixedKernels, IReadOnlyList<string> Notes, string? Submitter,
+    IReadOnlyList<string> Silos)
 {
     public static ExperimentView From(ExperimentInfo info)
     {
@@ -25,7 +27,7 @@ internal sealed record ExperimentView(
         return new(
             info.Id, submission.Name, status.State, submission.Algorithm, submission.Clients, submission.Parameters,
             info.RoundsDone, submission.Rounds, status.Message, status.FinalHash, submission.SubmittedAt, info.MixedKernels,
-            submission.Notes, submission.Submitter);
+            submission.Notes, submission.Submitter, info.Silos);
     }
 }
 

@@ -25,9 +25,12 @@ internal sealed class AssignedRounds(RunSetup setup, SiloResources silo, IGrainF
         foreach (var order in orders)
             work[order.Block] = Work.From(setup, order.Participants.Select(who => who.Client));
 
+        var at = orders[0].At;
+        var silos = new RoundSilos(at.Experiment, at.Silos, setup.Clients, silo.Cluster);
+
         // The other silos first: their orders leave before this one's threads take its cores.
         var round = new SharedRound(setup, silo, _others, message, orders, cancellation);
-        var parts = await Task.WhenAll(_placement.Divide(work, silo.Cluster.Silos).GroupBy(branch => branch.Silo)
+        var parts = await Task.WhenAll(_placement.Divide(work, silos.Live).GroupBy(branch => branch.Silo)
             .OrderBy(branches => branches.Key == silo.Cluster.Here)
             .Select(branches => round.Do(branches.Key, branches, _placement.Pace(branches.Key).SecondsPerMessage)));
         Array.ForEach(parts, Learn);

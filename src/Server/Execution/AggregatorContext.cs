@@ -4,6 +4,8 @@ namespace Starling.Server.Execution;
 /// <param name="Id">The experiment ID.</param>
 internal sealed record AggregatorContext(string Id, SiloResources Silo, IGrainFactory Grains, ILogger Log)
 {
+    private static readonly TimeSpan _statusTimeout = TimeSpan.FromSeconds(1);
+
     private readonly TaskScheduler _turns = TaskScheduler.Current;
 
     /// <summary>What the experiment is waiting for. Use it only within the grain's turns.</summary>
@@ -12,6 +14,12 @@ internal sealed record AggregatorContext(string Id, SiloResources Silo, IGrainFa
     public Attempts Attempts { get; } = new(Silo.Time);
 
     public IExperimentGrain Experiment => Grains.GetGrain<IExperimentGrain>(Id);
+
+    /// <summary>The silos of the experiment, or null for all. They change only while no run is loaded.</summary>
+    public SiloSet? Silos { get; set; }
+
+    /// <summary>Returns the address of a new attempt at a round on the experiment's silos.</summary>
+    public RoundAddress BeginAttempt(int round) => new(Id, round, Attempts.Next(round)) { Silos = RoundSilos.Format(Silos, Silo.Cluster) };
 
     /// <summary>Runs work within the grain's turns, where it needs no lock against incoming calls. The engine runs outside them.</summary>
     public Task<T> InTurn<T>(Func<Task<T>> work) =>
@@ -25,6 +33,14 @@ internal sealed record AggregatorContext(string Id, SiloResources Silo, IGrainFa
     {
         Log.ExperimentPaused(Id, reason);
         Waiting.Paused(reason);
+    }
+
+    /// <summary>Calls <see cref="Pause"/> unless the experiment has been cancelled or deleted, which also interrupts its work.</summary>
+    public async Task PauseIfActive(string reason)
+    {
+        var isActive = await Task.WhenAny(Experiment.MayContinue().WaitAsync(_statusTimeout, Silo.Time));
+        if (!isActive.IsCompletedSuccessfully || await isActive)
+            Pause(reason);
     }
 
     /// <summary>Sends requests. A transient failure is only reported, because the periodic check resends requests that were lost.</summary>

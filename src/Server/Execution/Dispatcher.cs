@@ -43,11 +43,12 @@ internal sealed class Dispatcher(RunSetup setup, AggregatorContext context)
         // Where a silo cannot be reached, its clients are found to be lost.
         foreach (var (who, _) in dispatches)
             Forget(who.Client);
-        var (silos, deadline) = (_silo.Cluster.Silos, setup.Experiment.Federation.RoundDeadlineSeconds);
+        var silos = FindSilos();
+        var deadline = setup.Experiment.Federation.RoundDeadlineSeconds;
         foreach (var version in dispatches.GroupBy(dispatch => dispatch.Message))
         {
-            var at = new RoundAddress(context.Id, version.Key.Round, context.Attempts.Next(version.Key.Round));
-            foreach (var clients in version.GroupBy(dispatch => SiloOf(dispatch.Who.Client, silos)))
+            var at = context.BeginAttempt(version.Key.Round);
+            foreach (var clients in version.GroupBy(dispatch => silos.FindSiloOfClient(dispatch.Who.Client)))
             {
                 ClientRequest[] orders =
                     [.. clients.Select(dispatch =>
@@ -68,15 +69,16 @@ internal sealed class Dispatcher(RunSetup setup, AggregatorContext context)
         foreach (var client in clients)
         {
             if (_sent.Remove(client, out var at))
-                await context.Grains.Participant(context.Id, client, isNode: false).Drop(at);
+                await context.Grains.Participant(at, client, isNode: false).Drop(at);
         }
     }
 
     /// <summary>Returns the dispatches in progress that their clients have no record of.</summary>
     public async Task<IReadOnlyList<ClientDispatch>> Lost(ClientDispatch[] atWork)
     {
-        var (silos, lost) = (_silo.Cluster.Silos, new List<ClientDispatch>());
-        foreach (var clients in atWork.GroupBy(dispatch => SiloOf(dispatch.Who.Client, silos)))
+        var silos = FindSilos();
+        var lost = new List<ClientDispatch>();
+        foreach (var clients in atWork.GroupBy(dispatch => silos.FindSiloOfClient(dispatch.Who.Client)))
         {
             var known = clients.Where(dispatch => _sent.ContainsKey(dispatch.Who.Client)).ToArray();
             var working = await context.Grains.GetGrain<ISiloGrain>(clients.Key)
@@ -97,8 +99,7 @@ internal sealed class Dispatcher(RunSetup setup, AggregatorContext context)
 
     private bool IsCurrent(ClientResult result) => _sent.GetValueOrDefault(result.Client) == result.At;
 
-    private string SiloOf(int client, string[] silos) =>
-        Rendezvous.SiloOf(context.Id, new Blocks(setup.Clients).Of(client), silos);
+    private RoundSilos FindSilos() => new(context.Id, RoundSilos.Format(context.Silos, _silo.Cluster), setup.Clients, _silo.Cluster);
 }
 
 /// <summary>A client and the model version that is sent to it.</summary>

@@ -96,7 +96,7 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     private async Task<IReadOnlyCollection<BlockResult>> Attempt(
         int round, BroadcastMessage? message, Participant[] selected, int[] absent, CancellationToken cancellation)
     {
-        var at = new RoundAddress(context.Id, round, context.Attempts.Next(round));
+        var at = context.BeginAttempt(round);
         var participants = Array.FindAll(selected, who => Array.BinarySearch(absent, who.Client) < 0);
         _silo.Transfers.Sendable(message);
         if (_secure is not null)
@@ -122,8 +122,8 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
     // Each silo receives the broadcast once, together with the requests for its blocks.
     private Task Send(OpenRound open, IEnumerable<BlockRequest> orders)
     {
-        var silos = _silo.Cluster.Silos;
-        return Task.WhenAll(orders.GroupBy(order => Rendezvous.SiloOf(context.Id, order.Block, silos))
+        var silos = new RoundSilos(context.Id, open.At.Silos, _setup.Clients, _silo.Cluster);
+        return Task.WhenAll(orders.GroupBy(order => silos.FindSiloOfBlock(order.Block))
             .Select(blocks => _silo.Delivery.UntilOverdue(
                 context.Grains.GetGrain<ISiloGrain>(blocks.Key).Begin(new(open.Message, [.. blocks])),
                 open.At, $"silo {blocks.Key}", open.Message?.Payloads)));
@@ -141,5 +141,5 @@ internal sealed class GrainRounds(LoadedExperiment experiment, AggregatorContext
             throw new OperationCanceledException("The experiment is no longer active.");
     }
 
-    private IBlockGrain BlockOf(BlockRequest order) => context.Grains.Block(context.Id, order.Block);
+    private IBlockGrain BlockOf(BlockRequest order) => context.Grains.Block(order.At, order.Block);
 }

@@ -30,7 +30,7 @@ internal sealed class SynchronousExecutor(LoadedExperiment experiment, Aggregato
     private async Task<RoundResults> Assign(BroadcastMessage message, Participant[] participants, CancellationToken cancellation)
     {
         _assignments ??= new(Setup, Context.Silo, Context.Grains, Context.Log);
-        var at = new RoundAddress(Context.Id, message.Round, Context.Attempts.Next(message.Round));
+        var at = Context.BeginAttempt(message.Round);
         var blocks = await _assignments.Run(message, BlockRequest.Split(Setup, at, participants, absent: []), cancellation);
         WorkFailedException.ThrowIfFatal(blocks);
         return new(blocks, [], null);

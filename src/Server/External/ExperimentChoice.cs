@@ -55,7 +55,7 @@ internal sealed class ExperimentChoice(SiloResources silo, Hello hello, Caller c
         return waiting.FirstOrDefault() ?? throw Error(StatusCode.NotFound, NothingToFollow);
     }
 
-    private bool CanRun(Submission submission) => submission.ProgramName is null || silo.Experiments.CanRun(submission);
+    private bool CanRun(Submission submission) => submission.ProgramName is null || silo.Experiments.Code.CanRun(submission);
 
     private static bool IsExternal(Submission submission, uint client) => submission.CountExternalClients() is > 0 and var count
         && (submission.Clients == 0 || (client >= submission.Clients - count && client < submission.Clients));

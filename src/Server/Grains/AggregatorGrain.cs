@@ -7,7 +7,8 @@ namespace Starling.Server.Grains;
 /// Incoming calls interleave with it, and steer it by changing the <see cref="AggregatorState"/>.
 /// </summary>
 [Reentrant]
-internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrain> log) : Grain, IAggregatorGrain, IDeferringAggregator
+internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrain> log)
+    : Grain, IAggregatorGrain, IDeferringAggregator, IPlacedAggregator
 {
     private static readonly TimeSpan _lastCommitTimeout = TimeSpan.FromSeconds(1);
 
@@ -28,6 +29,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     private RunLoader Loader => field ??= new(Context, _retries);
 
+    private AggregatorPlacement Placement => field ??= new(Context, GrainContext);
+
     private CommittedRun? CurrentRun => (_state as Running)?.Run;
 
     // Rounds that run on this silo alone make no call that would notice the deactivation.
@@ -39,12 +42,16 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
 
     public Task Resume()
     {
+        if (CurrentRun is not null)
+            Placement.StartCheck();
         StartLoop();
         return CurrentRun?.Executor.Check() ?? Task.CompletedTask;
     }
 
     public async Task<string> Waiting() =>
         CurrentRun is null && Context.Waiting.Text == "" ? await GrainFactory.GetGrain<IQueueGrain>(0).Waiting(Id) : Context.Waiting.Text;
+
+    public async Task<(string Waiting, string[] Silos)> DescribeActivity() => (await Waiting(), Context.Silos?.Names ?? []);
 
     public Task Abandon()
     {
@@ -139,6 +146,9 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
             if (!await Context.Experiment.MayContinue())
                 return false;
             var polled = silo.Time.GetTimestamp();
+            await Loader.CloseCommits();
+            if (!await Placement.TrySettle())
+                return false;
             var (run, commits) = await Loader.Load();
             if (_state == loading)
                 MoveTo(new Running(run, commits) { LastPoll = polled });
@@ -172,7 +182,9 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
             return false;
         }
 
-        if (await ExecuteRound(running) is { } outcome)
+        if (Placement.IsOutdated)
+            Leave(running);
+        else if (await ExecuteRound(running) is { } outcome)
             await CommitRound(running, outcome);
         return true;
     }
@@ -255,14 +267,16 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
         var run = CurrentRun;
         var failure = _retries.Apply(WorkFailure.From(e));
         var isDamage = failure.Kind == FailureKind.Damaged;
-        var mustReload = isDamage || failure.IsOutOfMemory || StorageException.IsUnavailable(e);
+        var mustReload = isDamage || failure.IsOutOfMemory || failure.Silo is not null || StorageException.IsUnavailable(e);
         if (run is not null && (mustReload || !run.IsConsistent || run.Executor.DefersCommits))
             MoveTo(new Unloaded());
 
+        if (await Placement.TryAvoidSilo(failure))
+            return true;
         if (isDamage)
             await Loader.ReportDamage(failure.Reason);
         else if (failure.Kind == FailureKind.Interrupted)
-            Context.Pause(failure.Reason);
+            await Context.PauseIfActive(failure.Reason);
         else
             await FailExperiment(failure, run?.Experiment);
         return isDamage && run is not null;

@@ -72,7 +72,7 @@ internal sealed class BlockGrain(SiloResources silo) : Grain, IBlockGrain
     private IAggregatorGrain Aggregator => GrainFactory.GetGrain<IAggregatorGrain>(_order!.At.Experiment);
 
     private IParticipantGrain GrainOf(BlockRequest order, Participant who) =>
-        GrainFactory.Participant(order.At.Experiment, who.Client, isNode: order.Message is null);
+        GrainFactory.Participant(order.At, who.Client, isNode: order.Message is null);
 
     private Task Ask(BlockRequest order, Participant who) => silo.Delivery.UntilOverdue(
         GrainOf(order, who).Begin(new(order.At, order.Block, who, order.Message, order.WantsModels, order.DeadlineSeconds, order.Absent)),

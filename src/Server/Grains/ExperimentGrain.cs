@@ -15,8 +15,7 @@ internal sealed class ExperimentGrain(SiloResources silo) : Grain, IExperimentGr
                 return;
 
             // It may have been cancelled meanwhile.
-            if (await TryChange(status => status.Phase == ExperimentPhase.Queued ? status with { Phase = ExperimentPhase.Running } : null))
-                PreloadGrain.OnAll(GrainFactory, silo.Cluster, Id);
+            await TryChange(status => status.Phase == ExperimentPhase.Queued ? status with { Phase = ExperimentPhase.Running } : null);
         }
 
         if ((await Status()).IsActive)

@@ -1,28 +1,36 @@
 namespace Starling.Server.Grains;
 
-/// <summary>Decides which queued experiments must wait because they would not fit in memory beside those that run.</summary>
-/// <param name="limit">The bytes that a silo may use. Every silo loads every experiment, so more silos do not admit more.</param>
+/// <summary>
+/// Decides whether an experiment fits in one silo's memory beside those that it has. Together they may hold half of it, and the other half
+/// is for the vectors of the training threads, and for states. Small experiments can always use an eighth, also beside large ones.
+/// </summary>
+/// <param name="limit">The bytes that the silo may use.</param>
 internal sealed class MemoryAdmission(long limit)
 {
-    private long _admitted;
-    private bool _isFull;
+    private long _small;
+    private long _large;
 
-    /// <summary>Counts an experiment that is running.</summary>
+    private long SmallReserve => limit / 8;
+
+    /// <summary>Counts an experiment.</summary>
     /// <param name="bytes">Its <see cref="Submission.ResidentBytes"/>.</param>
-    public void Add(long bytes) => _admitted += IsSmall(bytes) ? 0 : bytes;
-
-    /// <summary>Counts the next queued experiment if it may start. Large ones start in order, and small ones never wait for them.</summary>
-    /// <inheritdoc cref="Add"/>
-    public bool TryAdmit(long bytes)
+    public void Add(long bytes)
     {
         if (IsSmall(bytes))
-            return true;
+            _small += bytes;
+        else
+            _large += bytes;
+    }
 
-        // The other half is for the vectors of the training threads, and for states.
-        _isFull |= _admitted > 0 && _admitted + bytes > limit / 2;
-        if (!_isFull)
-            Add(bytes);
-        return !_isFull;
+    /// <summary>Returns whether another experiment may be loaded. A single large one may exceed the half.</summary>
+    /// <param name="overtakes">Whether an earlier experiment waits for memory. Then only the reserve for small ones is available.</param>
+    public bool HasRoom(long bytes, bool overtakes)
+    {
+        if (IsSmall(bytes) && _small + bytes <= SmallReserve)
+            return true;
+        if (overtakes)
+            return false;
+        return _small + _large + bytes <= limit / 2 || (_large == 0 && _small <= SmallReserve);
     }
 
     private bool IsSmall(long bytes) => bytes <= limit / 16;

@@ -27,7 +27,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
     public Task Repeat(RoundAddress round, int phase, int to)
     {
         if (Request is { } order && order.At == round)
-            return _sent.ContainsKey(phase) ? Deliver(order, phase, to) : Task.CompletedTask;
+            return _sent.TryGetValue(phase, out var message) ? Deliver(message, [to]) : Task.CompletedTask;
         var times = _askedInVain[(round, to)] = _askedInVain.GetValueOrDefault((round, to)) + 1;
         return times < MostInVain ? Task.CompletedTask : Interrupt(round, to);
     }
@@ -39,7 +39,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
 
         // Messages that arrived before this activation are lost; ask their senders to repeat them.
         foreach (var (phase, from) in _mailbox.Missing())
-            await GrainFactory.Node(round.Experiment, from).Repeat(round, phase, order.Who.Client);
+            await GrainFactory.Node(round, from).Repeat(round, phase, order.Who.Client);
         return true;
     }
 
@@ -74,7 +74,7 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
                 continue;
             _sent[number] = message;
             lengths?[number] = message.Length;
-            await Task.WhenAll(wave.Receivers(node).Select(to => Deliver(order, number, to)));
+            await DeliverOncePerSilo(message, wave.Receivers(node), experiment.Setup.Clients);
             _mailbox.Put(message);
             var messages = await _mailbox.Take(at, number, [.. edges.Select(edge => edge.From)]);
             if (!await work.Mix(wave, messages))
@@ -92,11 +92,21 @@ internal sealed class NodeGrain(SiloResources silo, IGrainFactory grains) : Part
         var blocks = new Blocks((await Silo.LoadAsync(round.Experiment)).Setup.Clients);
         WorkFailure why = new(
             FailureKind.Interrupted, $"A message to node {waiting} was lost together with its sender; the round will restart.");
-        await GrainFactory.Block(round.Experiment, blocks.Of(waiting)).Finished(new(round, waiting, 0, null, 0, 0, [], why));
+        await GrainFactory.Block(round, blocks.Of(waiting)).Finished(new(round, waiting, 0, null, 0, 0, [], why));
     }
 
-    private Task Deliver(ClientRequest order, int phase, int to) =>
-        GrainFactory.Node(order.At.Experiment, to).Receive(_sent[phase]);
+    private Task DeliverOncePerSilo(NeighbourMessage message, IEnumerable<int> receivers, int nodes)
+    {
+        if (!RoundSilos.AreSeveral(message.At))
+            return Deliver(message, receivers);
+        var silos = new RoundSilos(message.At.Experiment, message.At.Silos, nodes, Silo.Cluster);
+        return Task.WhenAll(receivers.GroupBy(silos.FindSiloOfClient).Select(group => group.Key == Silo.Cluster.Here
+            ? Deliver(message, group)
+            : GrainFactory.GetGrain<IRelayGrain>(group.Key).Relay(message, [.. group])));
+    }
+
+    private Task Deliver(NeighbourMessage message, IEnumerable<int> receivers) =>
+        Task.WhenAll(receivers.Select(node => GrainFactory.Node(message.At, node).Receive(message)));
 }
 
 /// <summary>The messages that a node has received in the current round. Use it only within the turns of one grain.</summary>

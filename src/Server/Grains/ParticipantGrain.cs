@@ -79,6 +79,6 @@ internal abstract class ParticipantGrain(SiloResources silo, IGrainFactory grain
         Request = order.Block == ClientRequest.Scheduled ? null : order with { Message = null };
         await (order.Block == ClientRequest.Scheduled
             ? GrainFactory.GetGrain<IAggregatorGrain>(order.At.Experiment).Finished(result)
-            : GrainFactory.Block(order.At.Experiment, order.Block).Finished(result));
+            : GrainFactory.Block(order.At, order.Block).Finished(result));
     }
 }

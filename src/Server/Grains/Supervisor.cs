@@ -1,12 +1,12 @@
 namespace Starling.Server.Grains;
 
 /// <summary>
-/// Calls Touch on every active experiment once per second, so that an experiment whose silo has died resumes on another silo. It also
-/// releases the resources that finished experiments still hold on this silo.
+/// Calls Touch on this silo's share of the active experiments once per second, so that an experiment whose silo has died resumes on another
+/// silo. It also releases the resources that finished experiments still hold on this silo.
 /// </summary>
 internal sealed class Supervisor(
     ExperimentStore store, LoadedExperiments experiments, ReplyFiles replyFiles, IGrainFactory grains, ILocalSiloDetails silo,
-    ExperimentsInUse inUse, TimeProvider time, ILogger<Supervisor> log) : BackgroundService
+    ExperimentsInUse inUse, ClusterView cluster, TimeProvider time, ILogger<Supervisor> log) : BackgroundService
 {
     private static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
 
@@ -41,11 +41,24 @@ internal sealed class Supervisor(
     // The first pass reads the status of all: the index lacks experiments of older versions, and those that a crash kept from being listed.
     private string[] Active()
     {
-        string[] active = [.. (_isListed ? store.Active() : store.All()).Where(IsActive)];
-        if (!_isListed)
-            Array.ForEach(active, store.ListActive);
+        if (_isListed)
+        {
+            var listed = store.Active();
+            var relevant = SelectShare(listed).Concat(experiments.Ids).ToHashSet();
+            return [.. listed.Where(id => !relevant.Contains(id) || IsActive(id))];
+        }
+
+        string[] active = [.. store.All().Where(IsActive)];
+        Array.ForEach(active, store.ListActive);
         _isListed = true;
         return active;
+    }
+
+    // If every silo supervised every experiment, a full cluster's work would grow with the square of its size.
+    private IEnumerable<string> SelectShare(IEnumerable<string> ids)
+    {
+        string[] silos = [.. cluster.Active.Select(address => address.ToParsableString()).Union([cluster.Here])];
+        return ids.Where(id => Rendezvous.SiloOf(id, block: 0, silos) == cluster.Here);
     }
 
     // Null while storage is unavailable.
@@ -77,7 +90,7 @@ internal sealed class Supervisor(
             log.CleanUpFailed(e);
         }
 
-        foreach (var id in active)
+        foreach (var id in SelectShare(active))
         {
             try
             {

@@ -114,6 +114,21 @@ internal interface INodeGrain : IParticipantGrain
     Task Repeat(RoundAddress round, int phase, int to);
 }
 
+/// <summary>Lets a node's message cross the network once per silo. The grain key is the silo's address.</summary>
+[Alias("starling.IRelayGrain")]
+internal interface IRelayGrain : IGrainWithStringKey
+{
+    /// <summary>Passes a message on to its receivers on this silo.</summary>
+    [Alias("Relay")]
+    [OneWay]
+    Task Relay(NeighbourMessage message, int[] receivers);
+
+    /// <summary>Tells the holder of a message that one of its readers has used a copy, and will not fetch it.</summary>
+    [Alias("SkipReader")]
+    [OneWay]
+    Task SkipReader(NeighbourMessage message);
+}
+
 /// <summary>Gives access to the external clients connected to a silo and to their replies. The grain key is the silo's address.</summary>
 [Alias("starling.IGatewayGrain")]
 internal interface IGatewayGrain : IGrainWithStringKey

@@ -19,6 +19,8 @@ internal sealed class ClusterView(
     public IEnumerable<SiloAddress> Active =>
         members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress);
 
+    public bool HasSeveralSilos => Active.Skip(1).Any();
+
     /// <summary>Like <see cref="AllKnow"/>, but false while the version of an active silo is not known yet.</summary>
     public bool AllConfirm(Type grain) => Active.All(manifests.Current.Silos.ContainsKey) && AllKnow(grain);
 

@@ -6,7 +6,7 @@ namespace Starling.Server.Messaging;
 [Alias("starling.IExperimentGrain")]
 internal interface IExperimentGrain : IGrainWithStringKey
 {
-    /// <summary>Starts or resumes the experiment if it is active. Called every second by every silo.</summary>
+    /// <summary>Starts or resumes the experiment if it is active. A supervisor calls it every second.</summary>
     [Alias("Touch")]
     Task Touch();
 

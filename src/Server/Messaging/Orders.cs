@@ -49,7 +49,12 @@ internal readonly record struct Participant([property: Id(0)] int Client, [prope
 [GenerateSerializer]
 [Immutable]
 [Alias("starling.RoundAddress")]
-internal sealed record RoundAddress([property: Id(0)] string Experiment, [property: Id(1)] int Round, [property: Id(2)] int Attempt);
+internal sealed record RoundAddress([property: Id(0)] string Experiment, [property: Id(1)] int Round, [property: Id(2)] int Attempt)
+{
+    /// <summary>The silos that run the round, as <see cref="RoundSilos"/> reads them, or null for all.</summary>
+    [Id(3)]
+    public string? Silos { get; init; }
+}
 
 /// <summary>A request for one block of clients to run a round.</summary>
 /// <param name="Participants">The block's participants, in ascending order.</param>
@@ -139,6 +144,10 @@ internal sealed record NeighbourMessage(
     /// <summary>The length in bytes of a message that has a <see cref="Holder"/>.</summary>
     [Id(5)]
     public int HeldLength { get; init; }
+
+    /// <summary>The number of nodes on the receiver's silo that get this message, or 0 if it is unknown.</summary>
+    [Id(6)]
+    public int LocalReaders { get; init; }
 
     public int Length => Content?.Length ?? HeldLength;
 }

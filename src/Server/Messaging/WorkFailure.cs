@@ -17,6 +17,10 @@ internal sealed record WorkFailure([property: Id(0)] FailureKind Kind, [property
     [Id(4)]
     public bool IsOutOfMemory { get; init; }
 
+    /// <summary>The address of the silo that could not load the experiment, or null for any other failure.</summary>
+    [Id(5)]
+    public string? Silo { get; init; }
+
     public static WorkFailure From(Exception e) => e switch
     {
         WorkFailedException { Failure: var failure } => failure,

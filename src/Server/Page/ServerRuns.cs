@@ -25,7 +25,7 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
                 _listed[info.Id] = known = (info.Status, info.RoundsDone, run);
             }
 
-            runs.Add(known.Run);
+            runs.Add(known.Run with { Silos = info.Silos.Count > 0 ? info.Silos : null });
         }
 
         foreach (var deleted in _listed.Keys.Except(ids))

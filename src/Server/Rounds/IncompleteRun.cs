@@ -37,8 +37,7 @@ internal static class IncompleteRun
                 throw damage;
             Directory.CreateDirectory(folder.Path);
             var run = CommittedRun.Load(experiment, context, commits);
-            RunPublisher.WriteIncomplete(
-                context.Silo.Store, folder, run, status.Phase == ExperimentPhase.Diverged ? "diverged" : "interrupted");
+            RunPublisher.WriteIncomplete(context.Silo.Store, folder, run, status);
             return $"These are its metrics and its model after round {run.Commits.Count} of {submission.Rounds}.";
         }
         catch (Exception e) when (e is StarlingException or OutOfMemoryException)

@@ -51,7 +51,9 @@ internal sealed class InterimViews(SiloResources silo, ILogger log)
         }
         catch (Exception e)
         {
-            log.ViewsNotMade(e, id);
+            var isNeeded = await Task.WhenAny(Task.Run(() => HasStates(id)));
+            if (!isNeeded.IsCompletedSuccessfully || await isNeeded)
+                log.ViewsNotMade(e, id);
         }
     }
 

@@ -13,11 +13,10 @@ internal sealed class RunLoader(AggregatorContext context, RetryLimit retries)
 
     public bool HasDeferredCommits => _commits is { IsDeferred: true };
 
-    /// <summary>Loads the run in order to continue it, which may roll damaged rounds back.</summary>
+    /// <summary>Loads the run in order to continue it, after <see cref="CloseCommits"/>. It may roll damaged rounds back.</summary>
     public async Task<(CommittedRun Run, RunCommits Commits)> Load()
     {
-        await CloseCommits();
-        var experiment = await context.Silo.LoadAsync(context.Id);
+        var experiment = await context.Silo.LoadForTraining(context.Id);
         if (experiment.AwaitedStatistics is not null)
         {
             await new StatisticsCollector(experiment, context).Collect();

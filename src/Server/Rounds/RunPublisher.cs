@@ -7,7 +7,7 @@ internal static class RunPublisher
     public static RunResult Publish(SiloResources silo, CommittedRun run) => InFolder(silo, folder =>
     {
         var id = run.Experiment.Id;
-        var (files, soFar) = WriteRounds(silo.Store, folder, run);
+        var (files, soFar) = WriteRounds(silo.Store, folder, run, notes: []);
         var result = files.Complete(soFar);
         var paths = Directory.EnumerateFiles(folder.Path, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
         silo.Store.SetRunFiles(id, [.. paths.Select((path, number) =>
@@ -30,12 +30,12 @@ internal static class RunPublisher
     }
 
     /// <summary>Writes the rounds and the current model of an experiment that has stopped early. Its manifest has no final hash.</summary>
-    /// <param name="status">The manifest's status: interrupted or diverged.</param>
-    public static void WriteIncomplete(ExperimentStore store, RunFolder folder, CommittedRun run, string status)
+    public static void WriteIncomplete(ExperimentStore store, RunFolder folder, CommittedRun run, ExperimentStatus status)
     {
-        var (files, soFar) = WriteRounds(store, folder, run);
+        var hasDiverged = status.Phase == ExperimentPhase.Diverged;
+        var (files, soFar) = WriteRounds(store, folder, run, hasDiverged ? [status.Message] : []);
         ModelFiles.Write(folder, soFar.Setup, soFar.Models, Math.Max(1, soFar.Records.Count));
-        files.Stopped(status, soFar.Records, soFar.Totals);
+        files.Stopped(hasDiverged ? "diverged" : "interrupted", soFar.Records, soFar.Totals);
     }
 
     /// <summary>Stores what the page shows of an experiment that goes on.</summary>
@@ -57,14 +57,14 @@ internal static class RunPublisher
     });
 
     // Writes the experiment file, its inputs, and the files that have an entry for each round.
-    private static (RunFiles Files, RunSoFar Run) WriteRounds(ExperimentStore store, RunFolder folder, CommittedRun run)
+    private static (RunFiles Files, RunSoFar Run) WriteRounds(ExperimentStore store, RunFolder folder, CommittedRun run, string[] notes)
     {
         var (soFar, timings) = Replay(store, run);
         var setup = soFar.Setup;
         var submission = store.Submission(run.Experiment.Id);
         var files = new RunFiles(folder, setup)
         {
-            Notes = [.. store.DescribeOtherCode(run.Experiment.Id), .. SiteSummary.ListNotes(run)],
+            Notes = [.. notes, .. store.DescribeOtherCode(run.Experiment.Id), .. SiteSummary.ListNotes(run)],
             ClientColumns = [.. SiteSummary.ListColumns(run)],
             Sites = setup.HasExternalClients ? SiteSummary.ListSites(run) : null,
             Silos = SiloComparison.ReadInputs(store, run.Experiment.Id, submission),

@@ -95,15 +95,13 @@ internal sealed class DiskCleaner(SiloResources silo, string inputs, ILogger<Dis
             if (!Records.HasSubmission(id))
             {
                 _clean.Remove(id);
+                silo.Instruments.Last.Remove(id);
                 DeleteLocalFiles(id);
             }
             else if (silo.Store.Status(id) is { Phase: ExperimentPhase.Complete } status)
             {
                 DeleteLocalFiles(id);
-
-                // If anything was removed, the next sweep looks again, because abandoned clients may still store their states.
-                if (!CompletedRecords.Clean(Records, id, status))
-                    _clean.Add(id);
+                CleanCompleted(id, status);
             }
         }
         catch (OperationCanceledException) when (silo.WriteGate.IsClosed)
@@ -113,6 +111,20 @@ internal sealed class DiskCleaner(SiloResources silo, string inputs, ILogger<Dis
         catch (Exception e)
         {
             log.CleanUpFailed(e);
+        }
+    }
+
+    private void CleanCompleted(string id, ExperimentStatus status)
+    {
+        try
+        {
+            // If anything was removed, the next sweep looks again, because abandoned clients may still store their states.
+            if (!CompletedRecords.Clean(Records, id, status))
+                _clean.Add(id);
+        }
+        catch (IOException) when (!Records.HasSubmission(id))
+        {
+            // It was deleted meanwhile, which schedules another clean-up.
         }
     }
 

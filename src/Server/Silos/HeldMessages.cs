@@ -2,7 +2,7 @@ namespace Starling.Server.Silos;
 
 /// <summary>
 /// The large gossip messages of an experiment on one device of this silo. A message waits in its sender's cache, where it counts against
-/// the memory budget, and each receiver fetches it only when it mixes. Thread-safe.
+/// the memory budget, and another silo fetches it when the first of its receivers mixes. Thread-safe.
 /// </summary>
 internal sealed class HeldMessages(StateCache cache)
 {
@@ -11,6 +11,10 @@ internal sealed class HeldMessages(StateCache cache)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(int Phase, int From), Held> _messages = [];
+    private readonly ConcurrentDictionary<(int Phase, int From), Lock> _fetching = [];
+
+    // Messages from other silos that further nodes of this silo will read.
+    private HeldMessages Copies => LazyInitializer.EnsureInitialized(ref field, () => new(cache));
 
     /// <summary>Takes ownership of a message's content. It replaces the sender's message from an earlier round or attempt.</summary>
     /// <param name="readers">The number of nodes that mix it, including the sender.</param>
@@ -34,12 +38,33 @@ internal sealed class HeldMessages(StateCache cache)
 
     /// <summary>Returns the content of a message for one of its readers.</summary>
     /// <exception cref="OrleansException">It is lost.</exception>
-    public Lease Take(NeighbourMessage message, Holders holders) => Take(message, cache.Borrow) ?? new(holders.FetchMessage(message));
+    public Lease Take(NeighbourMessage message, Holders holders) => Take(message, cache.Borrow) ?? FetchOnce(message, holders);
+
+    /// <inheritdoc cref="IRelayGrain.SkipReader"/>
+    public void SkipReader(NeighbourMessage message) => Take(message, entry => entry);
 
     /// <summary>Returns a copy of the content for a reader on another silo or device, or null if it is not here.</summary>
     public WireBuffer? TakeCopy(NeighbourMessage message) => Take(message, cache.CopyEncoded);
 
     private static (int Phase, int From) KeyOf(NeighbourMessage message) => (message.Phase, message.From);
+
+    // Every reader counts exactly once at the holder, so a reader that finds no copy can still fetch the message.
+    private Lease FetchOnce(NeighbourMessage message, Holders holders)
+    {
+        if (message.LocalReaders <= 1)
+            return new(holders.FetchMessage(message));
+        lock (_fetching.GetOrAdd(KeyOf(message), _ => new()))
+        {
+            if (Copies.Take(message, cache.Borrow) is { } copy)
+            {
+                holders.SkipReader(message);
+                return copy;
+            }
+
+            Copies.Add(message, holders.FetchMessage(message), message.LocalReaders);
+            return Copies.Take(message, cache.Borrow) ?? throw new OperationCanceledException("The round was abandoned.");
+        }
+    }
 
     private T? Take<T>(NeighbourMessage message, Func<CacheEntry, T?> read)
         where T : class

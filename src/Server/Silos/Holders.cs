@@ -18,6 +18,9 @@ internal sealed class Holders(IGrainFactory grains, Transfers transfers, Cluster
     /// <exception cref="OrleansException">The silo is gone, or no longer has the message.</exception>
     public WireBuffer FetchMessage(NeighbourMessage message) => Fetch(grains.GetGrain<IHolderGrain>(message.Holder!).ReadMessage(message));
 
+    /// <inheritdoc cref="IRelayGrain.SkipReader"/>
+    public void SkipReader(NeighbourMessage message) => grains.GetGrain<IRelayGrain>(message.Holder!).SkipReader(message).Ignore();
+
     private WireBuffer Fetch(Task<Payload> call)
     {
         var content = call.GetAwaiter().GetResult();

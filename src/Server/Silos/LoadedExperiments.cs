@@ -44,8 +44,10 @@ internal sealed class LoadedExperiments(
     /// <summary>Those that are loaded, or being loaded.</summary>
     public string[] Ids => [.. _loaded.Select(entry => entry.Key.Id).Distinct()];
 
-    /// <summary>Whether this silo has the program that the experiment was submitted to.</summary>
-    public bool CanRun(Submission submission) => _code.HasCode(submission);
+    public ServedCode Code => _code.Code;
+
+    /// <summary>This silo's name for messages.</summary>
+    public string SiloName => silo;
 
     public void Forget(string id)
     {

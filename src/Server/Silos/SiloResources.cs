@@ -17,6 +17,23 @@ internal sealed record SiloResources(
     /// <summary>Loads an experiment on this silo's first device.</summary>
     public ValueTask<LoadedExperiment> LoadAsync(string id) => Experiments.Get(id, Trainers.First.Target);
 
+    /// <summary>Like <see cref="LoadAsync(string)"/>, but in a cluster a failure names this silo, so that another can take over.</summary>
+    public async ValueTask<LoadedExperiment> LoadForTraining(string id)
+    {
+        try
+        {
+            return await LoadAsync(id);
+        }
+        catch (Exception e) when (Cluster.HasSeveralSilos && WorkFailure.From(e) is { Kind: FailureKind.Failed } failure)
+        {
+            var reason = $"Silo {Experiments.SiloName} cannot load the experiment: {failure.Reason}";
+            throw new WorkFailedException(failure with { Reason = reason, Silo = Cluster.Here });
+        }
+    }
+
+    public SiloCapacity DescribeCapacity() =>
+        new(Cluster.Here, Experiments.SiloName, Trainers.Threads, MemoryBudget.Limit, Experiments.Code, Experiments.Ids);
+
     /// <summary>Loads an experiment for the device of some threads. A model that stays on the CPU is loaded only once.</summary>
     public async ValueTask<LoadedExperiment> LoadAsync(LoadedExperiment first, Trainers trainers) =>
         trainers == Trainers.First || (!trainers.Target.UsesTensors && !first.Setup.UsesTensors)
@@ -26,7 +43,7 @@ internal sealed record SiloResources(
     /// <summary>Returns the threads that train a client, and the experiment on their device.</summary>
     public async ValueTask<(Trainers Trainers, LoadedExperiment Experiment)> PlaceAsync(string id, int client)
     {
-        var first = await LoadAsync(id);
+        var first = await LoadForTraining(id);
         var trainers = Trainers.For(first.Setup, client);
         return (trainers, await LoadAsync(first, trainers));
     }

@@ -4,8 +4,7 @@ namespace Starling.Server.Silos;
 /// <param name="served">The server's catalogue.</param>
 internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
 {
-    /// <summary>Whether this silo is known to have an experiment's code. Only <see cref="Open"/> can tell for an earlier version.</summary>
-    public bool HasCode(Submission submission) => submission.Program is null || IsServed(submission) || MayImport(submission);
+    public ServedCode Code => ServedCode.From(served);
 
     /// <summary>Returns the catalogue of an experiment.</summary>
     /// <param name="home">The directory that contains its <c>inputs</c>.</param>
@@ -18,12 +17,12 @@ internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
         // An application may extend the catalogue without a plug-in file.
         if (submission.Program is null)
             return AddGraphWorkers(served.Program is null ? served : Catalogue.BuiltIn, submission, unload, unloaded);
-        if (!HasCode(submission))
+        if (!Code.CanRun(submission))
             return IsBuiltIn(submission, home) ? Catalogue.BuiltIn : throw OtherProgramException.ForMissingCode(submission, served.Program);
-        if (IsServed(submission) && served.Program!.Workers is null)
+        if (Code.IsServed(submission) && served.Program!.Workers is null)
             return AddGraphWorkers(served, submission, unload, unloaded);
 
-        var code = IsServed(submission)
+        var code = Code.IsServed(submission)
             ? null
             : PlugInArchive.Read(Path.Combine(home, "inputs", InputName.Require(submission.ProgramArchive!)), submission.Program);
         var lease = cache.Acquire(code, isSubmission: false);
@@ -51,11 +50,6 @@ internal sealed class StoredPlugIns(Catalogue served, PlugInCache cache)
         if (usesGpus && !cache.TryClaimGpus(lease))
             throw new OtherProgramException("An experiment with another plug-in is using the GPU.");
     }
-
-    private bool IsServed(Submission submission) =>
-        submission.Program == (submission.ProgramName is null ? served.Program?.Sha256 : served.Program?.CodeHash);
-
-    private bool MayImport(Submission submission) => submission.ProgramArchive is not null && served.CodeLoader is not null;
 
     // Earlier versions recorded the server's plug-in even if the experiment used nothing from it.
     private static bool IsBuiltIn(Submission submission, string home)

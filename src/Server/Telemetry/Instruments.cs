@@ -83,6 +83,13 @@ internal sealed class LastRounds
             return [.. _rounds.Where(entry => !entry.HasSiteResults).Select(entry => entry.Experiment)];
     }
 
+    /// <summary>Forgets an experiment that was deleted.</summary>
+    public void Remove(string experiment)
+    {
+        lock (_gate)
+            _rounds.Remove(_rounds.FirstOrDefault(entry => entry.Experiment == experiment));
+    }
+
     /// <summary>Records a round. Values that were not evaluated are kept.</summary>
     /// <param name="hasSiteResults">Whether its test metrics come from external clients.</param>
     public void Add(string experiment, RoundRecord round, bool hasSiteResults = false)

@@ -101,6 +101,9 @@ internal static partial class Log
     [LoggerMessage(38, LogLevel.Warning, "The memory and files of finished experiments could not be released; retrying")]
     public static partial void CleanUpFailed(this ILogger log, Exception e);
 
+    [LoggerMessage(70, LogLevel.Warning, "Experiment {Experiment} continues on other silos. {Reason}")]
+    public static partial void SiloAvoided(this ILogger log, string experiment, string reason);
+
     [LoggerMessage(61, LogLevel.Information, "Experiment {Experiment} was cancelled (token id: {Token})")]
     public static partial void CancelledBy(this ILogger log, string experiment, string token);
 

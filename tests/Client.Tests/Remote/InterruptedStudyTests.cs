@@ -36,7 +36,7 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         var (code, _, error) = await served.RunAsync("run", file, "--seeds", "1", "--out", folder);
 
         Assert.True(code == ExitCode.Done, error);
-        Assert.Equal(submissions, await server.List(CancellationToken.None).CountAsync(experiment => experiment.Name == name));
+        Assert.Equal(submissions, await server.List(newest: 0, CancellationToken.None).CountAsync(experiment => experiment.Name == name));
         Assert.False(File.Exists(record));
     }
 

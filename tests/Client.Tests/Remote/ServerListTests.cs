@@ -39,6 +39,6 @@ public sealed class ServerListTests(ServedFolder served) : IClassFixture<ServedF
         await CountExperiments();
         Assert.Equal(new Uri(served.Url), server.Address);
 
-        async Task<int> CountExperiments() => await server.List(CancellationToken.None).CountAsync();
+        async Task<int> CountExperiments() => await server.List(newest: 0, CancellationToken.None).CountAsync();
     }
 }

@@ -45,9 +45,9 @@ public sealed class SubmittedRunsTests(ServedFolder served) : IClassFixture<Serv
         var setup = ExperimentSetup.Load(ExperimentFile.Load(served.In("sites.yaml"), ["data.external_clients=1"], Catalogue.BuiltIn));
         var warnings = new ReceivedRunWarnings();
 
-        warnings.Add(run, setup, submitted: null, isKept: false);
+        warnings.Add(run, setup.Experiment, setup.File, submitted: null, isKept: false);
         Assert.Empty(warnings.List());
-        warnings.Add(run, setup, submitted: null, isKept: true);
+        warnings.Add(run, setup.Experiment, setup.File, submitted: null, isKept: true);
 
         Assert.StartsWith("Runs with external clients from 2026-01-02 were kept.", Assert.Single(warnings.List()));
     }

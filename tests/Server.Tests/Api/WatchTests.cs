@@ -20,7 +20,7 @@ public sealed class WatchTests : IDisposable
         store.SetStatus("e", new(ExperimentPhase.Complete, "", "hash"));
         var control = new ExperimentControl(
             store, new(new FileRecordStore(_folder.Path)), null!, TimeProvider.System, new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance),
-            new(Orleans.Runtime.SiloAddress.Zero), NullLogger<ExperimentControl>.Instance);
+            new(Orleans.Runtime.SiloAddress.Zero), null!, NullLogger<ExperimentControl>.Instance);
 
         var rounds = new List<int>();
         await foreach (var item in control.Watch("e", 1, CancellationToken.None))

@@ -37,10 +37,10 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
             Digits.Of("fednova", rounds: 30).Replace("clients: 6", "clients: 45").Replace("count: 4", "count: 17"),
         ];
 
-        var ids = Array.ConvertAll(files, _one.Submit);
-
-        foreach (var (id, yaml) in ids.Zip(files))
+        // Only an experiment that runs alone has both silos.
+        foreach (var yaml in files)
         {
+            var id = await _one.Begin(yaml);
             var (status, expected) = (await _one.End(id), Digits.InProcess(yaml));
             Assert.Equal((ExperimentPhase.Complete, expected.FinalHash), (status.Phase, status.FinalHash));
             Assert.Equal(expected.Records.Select(Facts), expected.Records.Select(record => Facts(_one.Store.Commit(id, record.Round)!.Record)));
@@ -112,7 +112,7 @@ public sealed class AssignedRoundsTests : IAsyncLifetime
     public async Task AllSilos_LoadAnExperimentBeforeItsFirstOrder_AndLetGoOfItAfterItsEnd()
     {
         var held = new TaskCompletionSource();
-        _log.Before = call => call.Grain is IAggregatorGrain ? held.Task : Task.CompletedTask;
+        _log.Before = call => call.Grain is IAssignmentGrain ? held.Task : Task.CompletedTask;
 
         var id = _one.Submit(Digits.Of("fedavg"));
 

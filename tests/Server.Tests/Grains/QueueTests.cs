@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Starling.Server.Tests.Grains;
@@ -58,6 +59,33 @@ public sealed class QueueTests : IDisposable
 
         await silo.Reach(id, 1);
         Assert.Equal(ExperimentPhase.Running, silo.Store.Status(id).Phase);
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task BesideAnEarlierSilo_ExperimentsAreAdmitted_ButGetNoSilosOfTheirOwn()
+    {
+        await using var silo = await TestSilo.Start(_folder.Path, builder => EarlierSilo.AddTo(builder, nameof(IPlacementGrain)));
+        var id = await silo.Begin(Digits.Of("fedavg", rounds: 100_000));
+
+        await silo.Reach(id, 1);
+
+        Assert.Null(await silo.Grains.GetGrain<IPlacementGrain>(0).Place(id, []));
+        Assert.Equal(_places, await silo.Grains.GetGrain<IPlacementGrain>(0).CountPlaces());
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task AnInterruption_IsAPause_UnlessTheExperimentWasCancelled()
+    {
+        await using var silo = await TestSilo.Start(_folder.Path);
+        using var log = new Hostile.RejectionLog();
+        var id = await silo.Begin(Digits.Of("fedavg", rounds: 100_000));
+        var context = new AggregatorContext(id, silo.Resources with { Time = new FakeTimeProvider() }, silo.Grains, log);
+
+        await context.PauseIfActive("first");
+        await context.Experiment.Cancel();
+        await context.PauseIfActive("second");
+
+        Assert.Contains("first", Assert.Single(log.Lines));
     }
 
     private static string Submit(TestSilo silo, int number, Func<Submission, Submission>? change = null)

@@ -18,6 +18,7 @@ public sealed class TransferTests : IAsyncLifetime
     {
         _one = await TestSilo.Start(Path.Combine(_folder.Path, "one"), WithSmallMessages);
         _other = await _one.StartAnother(Path.Combine(_folder.Path, "other"), WithSmallMessages);
+        await _one.Meet(_other);
     }
 
     public async Task DisposeAsync()

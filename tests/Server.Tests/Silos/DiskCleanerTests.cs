@@ -54,6 +54,25 @@ public sealed class DiskCleanerTests : IDisposable
         Assert.Equal("The query was cancelled.", Assert.Single(log.Exceptions).Message);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task AFailedFlush_StopsTheCleanUp_AndIsLoggedUnlessADeletionCausedIt(bool deletes, int warnings)
+    {
+        await using var silo = await TestSilo.Start(_folder.Path);
+        var id = await silo.Begin(Digits.Of("fedspeed"));
+        await silo.End(id);
+        using var log = new Hostile.RejectionLog();
+        using var logs = new LoggerFactory([log]);
+        var resources = silo.Resources with { Store = new(new FailingFlush(silo.Store.Records, deletes)) };
+        using var cleaner = new DiskCleaner(resources, _folder["inputs"], logs.CreateLogger<DiskCleaner>());
+
+        await Wait.Until(() => cleaner.Sweep(CancellationToken.None), "a sweep ends");
+
+        Assert.Equal(warnings, log.Exceptions.Count);
+        Assert.Contains(Table.Client, silo.Store.Records.Tables(id));
+    }
+
     [Fact]
     public async Task RemovedStates_AreNotTakenForDamage()
     {
@@ -111,6 +130,16 @@ public sealed class DiskCleanerTests : IDisposable
             Assert.NotEqual(results[0], results[1]);
             Assert.Equal(results[1], silo.Store.Records.HasSubmission(id));
             Assert.Equal(results[1], await grain.Cancel());
+        }
+    }
+
+    private sealed class FailingFlush(IRecordStore rows, bool deletes) : ForwardingRows(rows)
+    {
+        public override void Flush(IEnumerable<RecordKey> keys)
+        {
+            if (deletes)
+                DeletedRecords.MarkDeleted(this, keys.First().Experiment);
+            throw new IOException("The folder cannot be flushed.");
         }
     }
 

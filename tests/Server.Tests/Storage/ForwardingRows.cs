@@ -36,7 +36,7 @@ internal abstract class ForwardingRows(IRecordStore rows) : IRecordStore
 
     public virtual IReadOnlyList<int> Rounds(string experiment, Table table, int owner = 0) => rows.Rounds(experiment, table, owner);
 
-    public void Flush(IEnumerable<RecordKey> keys) => rows.Flush(keys);
+    public virtual void Flush(IEnumerable<RecordKey> keys) => rows.Flush(keys);
 
     public void Delete(RecordKey key) => rows.Delete(key);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
@@ -38,6 +39,9 @@ public sealed class MetricsTests(ServerFixture server) : IClassFixture<ServerFix
         Assert.InRange(Value(text, "starling_memory_bytes{kind=\"resident\"}"), 10e6, 100e9);
         Assert.InRange(Value(text, "starling_memory_bytes{kind=\"managed\"}"), 1e6, 100e9);
         Assert.Contains("kestrel_active_connections{", text);
+
+        (await http.PostAsJsonAsync($"/v1/experiments/{id}/delete", new { })).EnsureSuccessStatusCode();
+        await Wait.Until(() => http.GetStringAsync("/metrics"), now => !now.Contains(id, StringComparison.Ordinal), "its gauges are gone");
     }
 
     [Fact]

@@ -31,7 +31,8 @@ internal static class ListCommand
             using var connection = server.Connect(parsed);
 
             // Filtering here also works with servers of earlier versions.
-            var matching = connection.List(cancellation).Where(experiment => wanted.Length == 0 || wanted.Contains(Word(experiment)));
+            var listed = connection.List(newest: wanted.Length == 0 ? count : 0, cancellation);
+            var matching = listed.Where(experiment => wanted.Length == 0 || wanted.Contains(Word(experiment)));
             var experiments = await matching.TakeLast(count).ToArrayAsync(cancellation);
             if (parsed.GetValue(json))
                 JsonLines.Write(terminal, experiments.Select(Json));
@@ -62,12 +63,15 @@ internal static class ListCommand
         if (experiments.Any(experiment => experiment.Submitter != ""))
             columns.Add(("submitter", experiment => experiment.Submitter));
         columns.Add(("message", experiment => experiment.Message));
+        if (experiments.Any(experiment => experiment.Silos.Count > 0))
+            columns.Add(("silo", SiloNames.Format));
         var rows = experiments.Select(experiment => columns.Select(column => column.Cell(experiment)));
         Tables.Write(terminal, columns.Select(column => column.Heading), rows, overflow: new()
         {
             ["submitted"] = Overflow.Drop,
             ["submitter"] = Overflow.Below,
             ["message"] = Overflow.Below,
+            ["silo"] = Overflow.Below,
         });
     }
 
@@ -82,6 +86,7 @@ internal static class ListCommand
         FinalHash = experiment.FinalHash == "" ? null : experiment.FinalHash,
         SubmittedAt = Time(experiment),
         Submitter = experiment.Submitter == "" ? null : experiment.Submitter,
+        experiment.Silos,
     };
 
     private static string Word(Experiment experiment) => $"{experiment.State}".ToLowerInvariant();

@@ -142,7 +142,15 @@ class RunTable {
 function listRemarks({ runs, remark }) {
   const submitters = [...new Set(runs.map(run => run.submitter).filter(Boolean))];
   const isReplaced = runs.every(run => run.is_replaced);
-  return [isReplaced && "replaced", remark, submitters.length > 0 && `by ${submitters.join(", ")}`, runs[0].message].filter(Boolean);
+  const silos = [...new Set(runs.flatMap(run => run.silos ?? []))];
+  const place = silos.length === 1 ? `on ${silos[0]}` : `on ${silos.length} silos: ${silos.join(", ")}`;
+  return [
+    isReplaced && "replaced",
+    remark,
+    submitters.length > 0 && `by ${submitters.join(", ")}`,
+    runs[0].message,
+    silos.length > 0 && place,
+  ].filter(Boolean);
 }
 
 function fillCell(target, column, summary) {

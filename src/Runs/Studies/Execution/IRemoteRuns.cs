@@ -3,13 +3,26 @@ namespace Starling.Runs.Studies.Execution;
 /// <summary>Executes the runs of a study on a server.</summary>
 internal interface IRemoteRuns
 {
+    /// <summary>How many runs the server trains at a time, or null if it does not say.</summary>
+    int? Places { get; }
+
     /// <summary>Finds out what <see cref="Run"/> would do, without submitting anything.</summary>
     RunNeed Assess(Experiment experiment, KnownRuns known, CancellationToken cancellation);
 
     /// <summary>Runs an experiment to its end, unless the study's directory has it already.</summary>
-    /// <returns>The run directory, or null if it must run in this process. A server sends no directory for a diverged run.</returns>
-    string? Run(Experiment experiment, KnownRuns known, IRunObserver observer, CancellationToken cancellation);
+    /// <returns>The run directory, or null if it must run in this process.</returns>
+    string? Run(Experiment experiment, KnownRuns known, IRemoteRunObserver observer, CancellationToken cancellation);
 
     /// <summary>Says what limits the runs that were kept or received so far, one sentence each.</summary>
     IReadOnlyList<string> ListWarnings();
+}
+
+/// <summary>Follows a run of a study that a server trains.</summary>
+internal interface IRemoteRunObserver : IRunObserver
+{
+    /// <summary>Receives a few words on where the run is, such as "queued" or "on gpu-2", or none.</summary>
+    void ReportLocation(string location);
+
+    /// <summary>Receives the server's explanation for a run whose directory will say that it has diverged.</summary>
+    void ReportDivergence(string message);
 }

@@ -5,7 +5,11 @@ namespace Starling.Runs.Studies.Execution;
 /// <param name="Done">The number of runs that have ended.</param>
 /// <param name="IsTrial">Whether it is a tuning run.</param>
 /// <param name="IsReused">Whether it had ended before this invocation, or another process trained it.</param>
-internal sealed record StudyStep(PlannedRun Run, int Done, bool IsTrial, bool IsReused);
+internal sealed record StudyStep(PlannedRun Run, int Done, bool IsTrial, bool IsReused)
+{
+    /// <summary>Where a cluster has trained it, such as "on gpu-2". Empty if that is not known.</summary>
+    public string Location { get; init; } = "";
+}
 
 /// <summary>
 /// Runs several experiments (arms) with the same seeds and compares them. The study directory holds the runs, study.json, the table in four
@@ -98,7 +102,7 @@ internal sealed class Study
     private ProgramSource? Program => _arms[0].Experiment.Catalogue.Program;
 
     /// <inheritdoc cref="StudyRunner.ListRunning"/>
-    public IReadOnlyList<(PlannedRun Run, int Round)> ListRunning() => _runner.ListRunning();
+    public IReadOnlyList<(PlannedRun Run, int Round, string Location)> ListRunning() => _runner.ListRunning();
 
     /// <summary>Extrapolates the time that this invocation has taken. Returns null before its first round and after its last.</summary>
     public double? EstimateSecondsLeft(TimeSpan elapsed) =>
@@ -138,7 +142,7 @@ internal sealed class Study
             Warn?.Invoke($"{Folder}: this file system does not lock files; run only one process on this study at a time.");
         var found = await ChooseAsync(ended, cancellation);
         _runner = RunnerOf([.. found.Select(arm => arm.Best.Experiment)]);
-        var folders = await _runner.RunAsync((run, isReused) => ended(new(run, ++_done, IsTrial: false, isReused)), cancellation);
+        var folders = await _runner.RunAsync((run, isReused) => ended(CountStep(run, isTrial: false, isReused)), cancellation);
         TuningResult?[] tunings = [.. found.Select(arm => arm.Tuning)];
         var (file, table) = await directory.WriteResultsAsync(stored => AddRuns(PlanAgain(stored), tunings, folders), cancellation);
         TableWarnings =
@@ -149,6 +153,11 @@ internal sealed class Study
         ];
         return table;
     }
+
+    private StudyStep CountStep(PlannedRun run, bool isTrial, bool isReused) => new(run, ++_done, isTrial, isReused)
+    {
+        Location = ListRunning().FirstOrDefault(running => ReferenceEquals(running.Run, run)).Location ?? "",
+    };
 
     private StudyFile AddRuns(StudyFile file, TuningResult?[] tunings, IReadOnlyList<string> folders)
     {
@@ -235,7 +244,7 @@ internal sealed class Study
         if (_trials.Length == 0)
             return [.. _executed.Select(arm => (arm.Candidates[0], (TuningResult?)null))];
         _runner = CreateTrialRunner();
-        var folders = await _runner.RunAsync((run, isReused) => ended(new(run, ++_done, IsTrial: true, isReused)), cancellation);
+        var folders = await _runner.RunAsync((run, isReused) => ended(CountStep(run, isTrial: true, isReused)), cancellation);
         _before = (_runner.Rounds, _runner.RoundsRun);
         var runs = new Queue<StudyRun>(folders.Select(StudyRun.Read));
         return

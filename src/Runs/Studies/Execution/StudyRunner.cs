@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 
 namespace Starling.Runs.Studies.Execution;
@@ -19,6 +20,7 @@ internal sealed record PlannedRun(string Arm, Experiment Experiment)
 /// Runs experiments side by side in one process: one per core while they fit in memory (<see cref="RunBudget"/>). Runs
 /// that the folder already has are resumed or kept. On a GPU, there is one run at a time. Other processes may share the runs.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds no resource.")]
 internal sealed class StudyRunner
 {
     private readonly string _folder;
@@ -27,6 +29,9 @@ internal sealed class StudyRunner
     private readonly string[] _folders;
     private readonly Lazy<KnownRuns> _known;
     private readonly RunBudget _budget;
+
+    // A server's places may far exceed this machine's, and any of its runs may have to be trained here.
+    private readonly SemaphoreSlim _localTurns;
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<int, Counter> _running = new();
     private long _roundsDone;
@@ -42,11 +47,14 @@ internal sealed class StudyRunner
         _elsewhere = elsewhere;
         (_folder, _runs, _folders, _known) = (folder, runs, new string[runs.Count], new(() => known ?? new(folder)));
         _budget = CreateBudget([.. runs.Select(run => run.Experiment)], runs.Count, isLocal: elsewhere is null);
+        _localTurns = new(_budget.Places);
         Rounds = runs.Sum(run => (long)run.Experiment.Rounds);
     }
 
     /// <summary>How many runs train at once if they fit in memory.</summary>
-    public int Places => _budget.Places;
+    public int Places => !HaveExternalClients(_runs.Select(run => run.Experiment)) && _elsewhere?.Places is { } places
+        ? Math.Min(places, _runs.Count)
+        : _budget.Places;
 
     /// <summary>Receives warnings about runs in progress, from one thread at a time.</summary>
     public Action<string>? Warn { get; init; }
@@ -77,24 +85,21 @@ internal sealed class StudyRunner
     {
         // Each run and each thread would hold its own activations and states in the GPU's memory.
         var usesGpu = isLocal && experiments.Any(experiment => DeviceSetup.UsesGpu(experiment));
-
-        // An external client serves one experiment at a time, and would miss the deadlines of the others.
-        var hasExternalClients = experiments.Any(experiment => experiment.Data.ExternalClients > 0);
         var limit = isLocal ? experiments.Min(experiment => experiment.Parallelism) : null;
         var cores = limit ?? Environment.ProcessorCount;
-        var places = Math.Min(usesGpu || hasExternalClients ? 1 : cores, runs);
+        var places = Math.Min(usesGpu || HaveExternalClients(experiments) ? 1 : cores, runs);
         return new(cores, places, MemoryEstimate.MaxWorkingBytes);
     }
 
     /// <summary>Returns the runs in progress with their finished rounds, oldest first. Any thread may call it.</summary>
-    public IReadOnlyList<(PlannedRun Run, int Round)> ListRunning() =>
-        [.. _running.ToArray().OrderBy(run => run.Key).Select(run => (_runs[run.Key], run.Value.Rounds))];
+    public IReadOnlyList<(PlannedRun Run, int Round, string Location)> ListRunning() =>
+        [.. _running.ToArray().OrderBy(run => run.Key).Select(run => (_runs[run.Key], run.Value.Rounds, run.Value.Location))];
 
     /// <summary>Finds out what each run needs. Writes nothing.</summary>
     public RunNeed[] Assess(CancellationToken cancellation)
     {
         var needs = new RunNeed[_runs.Count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Places, CancellationToken = cancellation };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = _budget.Places, CancellationToken = cancellation };
         try
         {
             Parallel.For(0, needs.Length, options, i => needs[i] = NameRunInErrors(_runs[i], () => AssessRun(_runs[i], cancellation)));
@@ -135,6 +140,10 @@ internal sealed class StudyRunner
         cancellation.ThrowIfCancellationRequested();
         return _folders;
     }
+
+    // An external client serves one experiment at a time, and would miss the deadlines of the others.
+    private static bool HaveExternalClients(IEnumerable<Experiment> experiments) =>
+        experiments.Any(experiment => experiment.Data.ExternalClients > 0);
 
     private Experiment DirectOutput(PlannedRun run) =>
         run.Experiment with { Output = run.Experiment.Output with { Directory = _folder } };
@@ -219,8 +228,7 @@ internal sealed class StudyRunner
         {
             // It counts: an arm that may diverge is never better.
             folder = counter.Folder!;
-            lock (_lock)
-                Warn?.Invoke($"{run.Label}: {failure.Message}");
+            counter.ReportDivergence(failure.Message);
         }
 
         Interlocked.Add(ref _roundsDone, experiment.Rounds - counter.Rounds);
@@ -231,8 +239,17 @@ internal sealed class StudyRunner
 
     private string RunHere(PlannedRun run, Counter counter, CancellationToken cancellation)
     {
-        using var share = _budget.Open((run.Arm, run.Setting), cancellation);
-        return new Simulator(TimeProvider.System).RunMissing(DirectOutput(run), _known.Value, counter, cancellation, share);
+        counter.ReportLocation("");
+        _localTurns.Wait(cancellation);
+        try
+        {
+            using var share = _budget.Open((run.Arm, run.Setting), cancellation);
+            return new Simulator(TimeProvider.System).RunMissing(DirectOutput(run), _known.Value, counter, cancellation, share);
+        }
+        finally
+        {
+            _localTurns.Release();
+        }
     }
 
     // Twenty runs would leave more in checkpoints than in everything else.
@@ -242,13 +259,19 @@ internal sealed class StudyRunner
             Directory.Delete(checkpoint, recursive: true);
     }
 
-    private sealed class Counter(StudyRunner runner, PlannedRun run) : IRunObserver
+    private sealed class Counter(StudyRunner runner, PlannedRun run) : IRemoteRunObserver
     {
         private ChanceLevel? _chance;
 
         public int Rounds { get; private set; }
 
         public string? Folder { get; private set; }
+
+        public string Location { get; private set; } = "";
+
+        public void ReportLocation(string location) => Location = location;
+
+        public void ReportDivergence(string message) => Warn(message);
 
         public void Started(RunSetup setup, string directory, int roundsDone)
         {
@@ -268,14 +291,18 @@ internal sealed class StudyRunner
                     report(run, record);
             }
 
-            if (_chance?.CheckRound(record) is not { } warning)
-                return;
-            lock (runner._lock)
-                runner.Warn?.Invoke($"{run.Label}: {warning}");
+            if (_chance?.CheckRound(record) is { } warning)
+                Warn(warning);
         }
 
         public void Observed(IReadOnlyList<string> observations)
         {
+        }
+
+        private void Warn(string warning)
+        {
+            lock (runner._lock)
+                runner.Warn?.Invoke($"{run.Label}: {warning}");
         }
     }
 }

@@ -1,0 +1,40 @@
+namespace Starling.Server.Grains;
+
+/// <summary>Asks each active silo once for its capacity. Not thread-safe.</summary>
+internal sealed class SiloCapacities(SiloResources silo, IGrainFactory grains)
+{
+    private static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<string, Task<SiloCapacity>> _answers = [];
+
+    /// <summary>The silos that had answered at the last update.</summary>
+    public SiloCapacity[] Known { get; private set; } = [];
+
+    /// <summary>Whether a silo of an earlier version makes every experiment use all silos. They then count as a single one.</summary>
+    public bool AreMerged { get; private set; }
+
+    public async Task Update()
+    {
+        var addresses = silo.Cluster.Silos;
+        var own = silo.DescribeCapacity();
+        AreMerged = !silo.Cluster.AllKnow(typeof(IPlacementGrain));
+        if (AreMerged)
+        {
+            _answers.Clear();
+            Known = [own with { Address = "all", Threads = addresses.Length * own.Places }];
+            return;
+        }
+
+        foreach (var gone in _answers.Keys.Except(addresses).ToArray())
+            _answers.Remove(gone);
+        Task asking = Task.WhenAll(addresses.Where(MustAsk).Select(address => AskSilo(address, own)));
+        asking.Ignore();
+        await Task.WhenAny(asking.WaitAsync(_timeout, silo.Time));
+        Known = await Task.WhenAll(_answers.Values.Where(answer => answer.IsCompletedSuccessfully));
+    }
+
+    private bool MustAsk(string address) => !_answers.TryGetValue(address, out var answer) || answer.IsFaulted;
+
+    private Task<SiloCapacity> AskSilo(string address, SiloCapacity own) =>
+        _answers[address] = address == own.Address ? Task.FromResult(own) : grains.GetGrain<ICapacityGrain>(address).DescribeCapacity();
+}

@@ -1,0 +1,21 @@
+namespace Starling.Server.Messaging;
+
+/// <summary>The plug-ins that a silo can run.</summary>
+/// <param name="CodeHash">The hash of the plug-in that it was started with, or null.</param>
+/// <param name="EarlierHash">The hash by which earlier versions identified that plug-in.</param>
+/// <param name="AcceptsCode">Whether it imports submitted code.</param>
+[GenerateSerializer]
+[Immutable]
+[Alias("starling.ServedCode")]
+internal sealed record ServedCode(
+    [property: Id(0)] string? CodeHash, [property: Id(1)] string? EarlierHash, [property: Id(2)] bool AcceptsCode)
+{
+    public static ServedCode From(Catalogue served) => new(served.Program?.CodeHash, served.Program?.Sha256, served.CodeLoader is not null);
+
+    /// <summary>Whether the silo is known to have an experiment's code. For an earlier version's, only loading it can tell.</summary>
+    public bool CanRun(Submission submission) =>
+        submission.Program is null || IsServed(submission) || (submission.ProgramArchive is not null && AcceptsCode);
+
+    /// <summary>Whether an experiment uses the plug-in that the silo was started with.</summary>
+    public bool IsServed(Submission submission) => submission.Program == (submission.ProgramName is null ? EarlierHash : CodeHash);
+}
