@@ -214,6 +214,17 @@ watch_secrets() {
   done
 }
 
+# Other services mount these paths as other users, who cannot read a clone that was made with umask 027 or 077.
+# In such a clone, deploy itself is closed to the host's other users, so they gain nothing.
+open_mounted_files() {
+  local name
+  [[ -z $(find "$root/deploy" -maxdepth 0 -perm -o=x) ]] || return 0
+  for name in client grafana prometheus.yml alerts.yml; do
+    [[ -e $root/deploy/$name && ! -L $root/deploy/$name ]] || continue
+    chmod -R o+rX "$root/deploy/$name" || echo "warning: other containers may be unable to read deploy/$name." >&2
+  done
+}
+
 begin_change() {
   mkdir -p "$store"
   exec 9<"$store"
@@ -236,6 +247,7 @@ case ${1-} in
     publish_secrets
     ;;
   prepare)
+    open_mounted_files
     create_missing_secrets
     publish_secrets
     ;;

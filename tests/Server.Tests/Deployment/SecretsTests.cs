@@ -139,6 +139,17 @@ public sealed class SecretsTests : IDisposable
     }
 
     [OpenSslFact]
+    public void MountedFiles_BecomeReadable_OnlyIfTheirFolderStaysClosed()
+    {
+        const string Prepare = "manage prepare >/dev/null; stat -c %a deploy deploy/alerts.yml deploy/mine | xargs";
+        _container.Run("cd secrets; mkdir tokens; echo unused | tee {admin,client,metrics}-token tokens/tokens.json");
+        _container.Run("umask 027; mkdir -p deploy; touch deploy/{alerts.yml,mine}; ln -s mine deploy/prometheus.yml");
+
+        Assert.Contains("755 640 640", _container.Run($"chmod 755 deploy; {Prepare}"));
+        Assert.Contains("750 644 640", _container.Run($"chmod 750 deploy; {Prepare}"));
+    }
+
+    [OpenSslFact]
     public void Renewal_ListsTheNamesThatItRemoves_WithARemedyThatWorks()
     {
         // With tokens in place, the script does not start the tool.
