@@ -9,6 +9,9 @@ internal class CommitPolicy(long largeRoundBytes = 16_000_000)
     private const double SecondsPerRecord = 1e-3;
     private const int WorkPerWrite = 30;
 
+    // A database that many runs share is slower. Commits then take at most about a tenth of the time.
+    private const int WorkPerMeasuredWrite = 10;
+
     // A crash costs at most five minutes, of which one is left for the commit itself.
     private static readonly TimeSpan _longestInterval = TimeSpan.FromMinutes(4);
 
@@ -33,8 +36,12 @@ internal class CommitPolicy(long largeRoundBytes = 16_000_000)
     /// <param name="longestRound">The duration of the longest recent round.</param>
     /// <param name="bytes">The size of the states to write.</param>
     /// <param name="records">Their number.</param>
-    public virtual bool IsDue(TimeSpan uncommitted, TimeSpan longestRound, long bytes, int records) =>
-        uncommitted >= ChooseInterval(bytes, records) || uncommitted + longestRound >= _longestInterval;
+    /// <param name="lastWrite">The duration of the last commit, if it was measured.</param>
+    public virtual bool IsDue(TimeSpan uncommitted, TimeSpan longestRound, long bytes, int records, TimeSpan lastWrite = default)
+    {
+        var isCheap = uncommitted >= ChooseInterval(bytes, records) && uncommitted >= WorkPerMeasuredWrite * lastWrite;
+        return isCheap || uncommitted + longestRound >= _longestInterval;
+    }
 
     /// <summary>Returns how much work justifies writing so many bytes in so many records.</summary>
     public static TimeSpan ChooseInterval(long bytes, int records)

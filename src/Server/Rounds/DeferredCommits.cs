@@ -22,6 +22,7 @@ internal sealed class DeferredCommits(
     private BroadcastMessage[] _broadcasts = [];
     private int[] _storedBroadcasts = Array.ConvertAll(executor.OpenBroadcasts, broadcast => broadcast.Round);
     private CacheEntry? _serverState;
+    private TimeSpan _lastWrite;
 
     /// <summary>Takes a round that the engine has just finished, and shows it to those who watch.</summary>
     /// <param name="serverState">The server's state after it, which is recycled; null without a server.</param>
@@ -42,7 +43,7 @@ internal sealed class DeferredCommits(
 
             _interval.AddRound(round.Record);
             var bytes = entry.Bytes + (_states.Count * _stateBytes) + _broadcasts.Sum(broadcast => (long)broadcast.Dense.Length);
-            return context.Silo.CommitPolicy.IsDue(_interval.Elapsed, _interval.LongestRound, bytes, _states.Count);
+            return context.Silo.CommitPolicy.IsDue(_interval.Elapsed, _interval.LongestRound, bytes, _states.Count, _lastWrite);
         }
     }
 
@@ -73,6 +74,7 @@ internal sealed class DeferredCommits(
                 return true;
             if (_store.RoundsDone(experiment.Id) != _rounds[0].Record.Round - 1)
                 return false;
+            var start = context.Silo.Time.GetTimestamp();
             Participant[] held = [.. _states.Values.Where(state => storesStates && state.Holder is not null)];
             Task.WhenAll(held.GroupBy(state => state.Holder!).Select(StoreStates)).GetAwaiter().GetResult();
             foreach (var broadcast in _broadcasts.Where(broadcast => storesStates && !_storedBroadcasts.Contains(broadcast.Round)))
@@ -84,6 +86,7 @@ internal sealed class DeferredCommits(
                 return false;
             _rounds.ForEach(committed);
             StartNextGroup(held);
+            _lastWrite = context.Silo.Time.GetElapsedTime(start);
             return true;
         }
     }

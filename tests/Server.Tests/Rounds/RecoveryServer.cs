@@ -131,7 +131,7 @@ internal sealed class RecoveryServer : IAsyncDisposable
     {
         private int _rounds;
 
-        public override bool IsDue(TimeSpan uncommitted, TimeSpan longestRound, long bytes, int records) =>
+        public override bool IsDue(TimeSpan uncommitted, TimeSpan longestRound, long bytes, int records, TimeSpan lastWrite = default) =>
             Interlocked.Increment(ref _rounds) % GroupRounds == 0;
     }
 }

@@ -11,6 +11,13 @@ public sealed class CommitPolicyTests
         Assert.Equal(isDue, new CommitPolicy().IsDue(TimeSpan.FromSeconds(uncommitted), TimeSpan.FromSeconds(round), (long)bytes, records: 1));
 
     [Theory]
+    [InlineData(19, 2, false)]
+    [InlineData(21, 2, true)]
+    [InlineData(240, 100, true)]
+    public void ASlowCommit_DelaysTheNextOne(int uncommitted, int lastWrite, bool isDue) =>
+        Assert.Equal(isDue, new CommitPolicy().IsDue(TimeSpan.FromSeconds(uncommitted), TimeSpan.Zero, 1, 1, TimeSpan.FromSeconds(lastWrite)));
+
+    [Theory]
     [InlineData("fedspeed", 0, "Deferred")]
     [InlineData("fedspeed", 1, "Waiting")]
     [InlineData("fedavg", 0, "Trailing")]
