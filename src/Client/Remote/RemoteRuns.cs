@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Api = Starling.Protos.V1;
 
@@ -12,7 +11,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
     // Two equal runs of a study share a record, but each must fetch its own experiment. This set is also the lock of the records.
     private readonly HashSet<string> _followed = [];
     private readonly ReceivedRunWarnings _warnings = new();
-    private readonly ConcurrentDictionary<string, bool> _pauses = new();
+    private readonly RecentNotices _notices = new(TimeProvider.System);
 
     // The server may have many more places than this machine has cores and memory.
     private readonly SemaphoreSlim _loading = new(Environment.ProcessorCount);
@@ -39,7 +38,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         var (kept, run) = UseSetup(experiment, setup => KeepOrSubmit(setup, known, observer, cancellation), cancellation);
         if (run is null)
             return kept;
-        var display = new RemoteRunDisplay(observer, terminal, experiment, _pauses);
+        var display = new RemoteRunDisplay(observer, terminal, experiment, _notices);
         var directory = FollowAsync(run, display, cancellation).GetAwaiter().GetResult();
         if (display.Status.State != Api.State.Diverged)
             return directory;

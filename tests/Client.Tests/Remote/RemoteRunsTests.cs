@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Starling.Client.Remote;
 using Starling.Runs.Studies.Execution;
 using Api = Starling.Protos.V1;
@@ -47,7 +46,8 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
     {
         using var errors = new StringWriter();
         var observer = new Locations();
-        var pauses = new ConcurrentDictionary<string, bool>();
+        var clock = new ManualClock();
+        var pauses = new RecentNotices(clock);
         var experiment = ExperimentFile.Parse(Regression, "e.yaml") with { Seed = 1 };
         var terminal = new Terminal(TextWriter.Null, errors, IsInteractive: false);
         RemoteRunDisplay[] runs = [new(observer, terminal, experiment, pauses), new(observer, terminal, experiment with { Seed = 2 }, pauses)];
@@ -56,10 +56,11 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
         Report(0, new() { State = Api.State.Running, Message = "Disk full.", Silos = { "a", "b", "c" } });
         Report(1, new() { State = Api.State.Running, Message = "Disk full.", Silos = { "d" } });
         Report(0, new() { State = Api.State.Complete });
+        clock.Seconds += 60;
         Report(1, new() { State = Api.State.Running, Message = "Disk full." });
 
         Assert.Equal("e, seed 1: Disk full.\ne, seed 2: Disk full.\n", errors.ToString().ReplaceLineEndings("\n"));
-        Assert.Equal(["queued", "on a and 2 more", "on d", "on a and 2 more", "on d"], observer.Seen);
+        Assert.Equal(["queued", "on a and 2 more", "on d", "on a and 2 more", ""], observer.Seen);
 
         void Report(int run, Api.Experiment status)
         {
@@ -67,6 +68,13 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
             if (status.Message != "")
                 runs[run].Waits(status.Message);
         }
+    }
+
+    private sealed class ManualClock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
     }
 
     private sealed class Locations : IRemoteRunObserver
