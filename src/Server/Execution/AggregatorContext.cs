@@ -15,7 +15,7 @@ internal sealed record AggregatorContext(string Id, SiloResources Silo, IGrainFa
 
     public IExperimentGrain Experiment => Grains.GetGrain<IExperimentGrain>(Id);
 
-    /// <summary>The silos of the experiment, or null for all. They change only while no run is loaded.</summary>
+    /// <summary>The silos of the experiment, or null for all. They change only when all finished rounds are committed.</summary>
     public SiloSet? Silos { get; set; }
 
     /// <summary>Returns the address of a new attempt at a round on the experiment's silos.</summary>

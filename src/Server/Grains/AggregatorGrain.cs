@@ -182,9 +182,9 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
             return false;
         }
 
-        if (Placement.IsOutdated)
+        if (Placement.IsOutdated && !await Placement.TryKeepRun(running.Run, running.Commits))
             Leave(running);
-        else if (await ExecuteRound(running) is { } outcome)
+        if (_state == running && await ExecuteRound(running) is { } outcome)
             await CommitRound(running, outcome);
         return true;
     }

@@ -8,7 +8,7 @@ internal sealed class AggregatorPlacement(AggregatorContext context, IGrainConte
     private readonly ClusterView _cluster = context.Silo.Cluster;
     private Task _checking = Task.CompletedTask;
 
-    /// <summary>Whether the queue has chosen other silos, so that the run must be committed and loaded again.</summary>
+    /// <summary>Whether the queue has chosen other silos, which apply from the next commit on.</summary>
     public bool IsOutdated { get; private set; }
 
     private IPlacementGrain Queue => context.Grains.GetGrain<IPlacementGrain>(0);
@@ -34,6 +34,16 @@ internal sealed class AggregatorPlacement(AggregatorContext context, IGrainConte
 
         PrepareOtherSilos(silos);
         return true;
+    }
+
+    /// <summary>Changes the silos between two rounds. Returns false if the run must be loaded again, which reads every commit.</summary>
+    public async Task<bool> TryKeepRun(CommittedRun run, RunCommits commits)
+    {
+        // Results that wait for a later round have their states only on the silos that computed them.
+        if (run.Executor is AsynchronousExecutor { DefersCommits: true })
+            return false;
+        var flushing = await Task.WhenAny(commits.Flush());
+        return flushing.IsCompletedSuccessfully && await flushing && await TrySettle();
     }
 
     /// <summary>Updates <see cref="IsOutdated"/> in the background, so that rounds never wait for the queue.</summary>

@@ -34,10 +34,10 @@ public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
     [InlineData("fedspeed")]
     [InlineData("dfedsam")]
     [InlineData("asynchronous")]
-    public async Task AnExperiment_LeavesASiloToTheNextOne_AndKeepsItsHashes(string name)
+    public async Task AnExperiment_LendsASiloToTheNextOne_AndKeepsItsHashes(string name)
     {
         // Slow calls keep the number of rounds small.
-        _log.Before = call => call.Method is "Begin" or "Dispatch" or "MayContinue" ? Task.Delay(30) : Task.CompletedTask;
+        _log.Before = call => call.Method is "Begin" or "Dispatch" or "MayContinue" ? Wait.Pause(30) : Task.CompletedTask;
         var first = await One.Begin(Describe(name, Endless));
         await Wait.Until(() => FindSilosOf(first).Length == 2 && One.Store.RoundsFinished(first) > 1, "it runs on both silos");
 
@@ -48,8 +48,11 @@ public sealed class SpreadRunsTests : IAsyncLifetime, IDisposable
 
         Assert.NotSame(Assert.Single(FindSilosOf(first)), Assert.Single(FindSilosOf(second)));
         Assert.Single((await One.Grains.GetGrain<IPlacedAggregator>(first).DescribeActivity()).Silos);
-        await One.Grains.GetGrain<IExperimentGrain>(first).Cancel();
         await One.Grains.GetGrain<IExperimentGrain>(second).Cancel();
+        await Wait.Until(() => FindSilosOf(first).Length == 2, "it has the silo back");
+        rounds = One.Store.RoundsFinished(first) + 2;
+        await Wait.Until(() => One.Store.RoundsFinished(first) >= rounds, "it continues on both");
+        await One.Grains.GetGrain<IExperimentGrain>(first).Cancel();
         var hashes = Enumerable.Range(1, rounds).Select(round => One.Store.RequireCommit(first, round).Record.StateHash);
         Assert.Equal(Digits.InProcess(Describe(name, rounds)).StateHashes, hashes);
     }
