@@ -86,7 +86,10 @@ public sealed record Experiment(
     internal int? WorkerVersion => Catalogue.Program is { Workers: not null } program ? program.WorkerVersion ?? 1 : null;
 
     /// <summary>The rules that it follows.</summary>
-    internal RunRules Rules => RunOrigins.Complete(Origin, Corrections ?? new([]), WorkerVersion, Data.ExternalClients > 0);
+    internal RunRules Rules => RunOrigins.Complete(Origin, Corrections ?? new([]), WorkerVersion, HasExternalClients);
+
+    /// <summary>Whether clients join over the network, with their own samples or with those of a test bed.</summary>
+    internal bool HasExternalClients => Data.ExternalClients > 0 || Federation.TestBed;
 
     /// <summary>The data that the previous experiment loaded, if one process runs several; otherwise null.</summary>
     internal RecentSource? Recent { get; init; }
@@ -145,11 +148,20 @@ public sealed record EvaluationSection(
 /// <param name="MaxUpdateNorm">Updates with a larger L2 norm are rejected. Greater than 0, or null for no limit.</param>
 public sealed record FederationSection(int MinClients, double RoundDeadlineSeconds, double? MaxUpdateNorm)
 {
+    internal const double DefaultDeadlineSeconds = 600;
+
     /// <summary>Whether external clients that have joined receive the final model. The default is false.</summary>
     public bool ShareModel { get; init; }
 
     /// <summary>The name of each external client's token, in order. With the default, null, any token for that client may join.</summary>
     public ValueList<string>? Sites { get; init; }
+
+    /// <summary>
+    /// Whether a server makes all clients external, and sends each its samples. A run in one process ignores it. The default is false.
+    /// </summary>
+    public bool TestBed { get; init; }
+
+    internal static FederationSection CreateDefault(int minClients) => new(minClients, DefaultDeadlineSeconds, MaxUpdateNorm: null);
 }
 
 /// <summary>The <c>output</c> section: output files and checkpoints.</summary>

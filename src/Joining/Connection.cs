@@ -109,7 +109,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 if (work.IsReady)
                     _outbox.Post(new() { Ready = work.Ready });
                 else
-                    await Download(_welcome.Graph is { } graph ? [_welcome.Initial, graph] : [_welcome.Initial]);
+                    await Download(work.ListBlobs(_welcome));
                 break;
             case Content.Order when work.IsReady:
                 await Begin(message.Order);
@@ -246,10 +246,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
     {
         _reply = new BlobSource(step.Message);
         var message = step.Message.Length > 0 || order.Kind == Order.Types.Kind.Local ? _reply.Announcement : null;
-        _outbox.Post(new()
-        {
-            Reply = new() { Order = order.Number, Steps = (uint)step.Steps, Digest = ByteString.CopyFrom(step.Digest), Message = message },
-        });
+        _outbox.Post(new() { Reply = step.ToMessage(order.Number, message) });
     }
 
     private void Fail(Order order, Failure failure)

@@ -34,11 +34,24 @@ internal sealed class Downloads(string folder) : IDisposable
     public WireBuffer Read(Blob blob)
     {
         var buffer = new WireBuffer((int)blob.Length);
-        if (_open[blob.Sha256].TryRead(buffer.Bytes))
-            return buffer;
+        ReadInto(blob, buffer.Bytes);
+        return buffer;
+    }
+
+    /// <summary>Opens a complete blob that is too large to keep in the pool of buffers.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public Stream OpenRead(Blob blob)
+    {
+        var bytes = new byte[blob.Length];
+        ReadInto(blob, bytes);
+        return new MemoryStream(bytes);
+    }
+
+    public void DeleteAll()
+    {
         Dispose();
-        File.Delete(PathOf(blob.Sha256));
-        throw new CodecException("The data from the server does not match its declared SHA-256.");
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
     }
 
     public void Dispose()
@@ -50,6 +63,15 @@ internal sealed class Downloads(string folder) : IDisposable
 
     private static bool IsPossible(Blob blob, long maxBytes) =>
         blob.Sha256.Length == BlobLimits.HashBytes && blob.Length <= (ulong)maxBytes;
+
+    private void ReadInto(Blob blob, Span<byte> bytes)
+    {
+        if (_open[blob.Sha256].TryRead(bytes))
+            return;
+        Dispose();
+        File.Delete(PathOf(blob.Sha256));
+        throw new CodecException("The data from the server does not match its declared SHA-256.");
+    }
 
     private void DeleteAllBut(HashSet<string> kept)
     {

@@ -45,6 +45,7 @@ internal sealed class Follower(JoinRequest request, Joiner joiner)
         }
         catch (InputException e)
         {
+            work.DeleteDownloads();
             var message = $"Skipping {work.Experiment} until this client is restarted: {e.Message}";
             return (new(JoinEndReason.Refused, message), StatusCode.FailedPrecondition);
         }

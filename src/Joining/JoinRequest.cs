@@ -4,7 +4,9 @@ namespace Starling.Joining;
 /// <param name="Server">URL of the server.</param>
 /// <param name="Experiment">The experiment ID. If empty, the client joins the only experiment that is waiting for clients.</param>
 /// <param name="Client">The client ID, 0-based. The experiment determines which IDs belong to external clients.</param>
-/// <param name="Samples">The client's training samples. They are never sent to the server. Empty if a file or task has them.</param>
+/// <param name="Samples">
+/// The client's training samples. They are never sent to the server. Empty if a file, a task or the server of a test bed has them.
+/// </param>
 /// <param name="StateFolder">
 /// The directory for the client state between rounds. It is created if it does not exist. A client that loses its state cannot resume.
 /// </param>
@@ -36,6 +38,9 @@ public sealed record JoinRequest(Uri Server, string Experiment, int Client, Data
     /// reads its samples. With the default, null, it accepts all.
     /// </summary>
     public string? AllowFile { get; init; }
+
+    /// <summary>Whether the user has given training or test samples, which a test bed would ignore.</summary>
+    internal bool HasOwnSamples => Samples.Count > 0 || DataFile is not null || TestDataFile is not null;
 
     /// <summary>If set, it receives the experiment file, and the client leaves after checking its samples.</summary>
     internal Action<string>? DryRun { get; init; }

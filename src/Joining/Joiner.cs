@@ -60,7 +60,11 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
             try
             {
                 if (await connection.Run(server, cancellation) is { } finished)
+                {
+                    work.CleanUp(finished);
                     return (EndOf(finished) with { FinalModelFile = connection.FinalModelFile }, StatusCode.OK);
+                }
+
                 if (request.DryRun is not null && work.Ready is not null)
                     return (new(JoinEndReason.Complete, ""), StatusCode.OK);
                 connection.ThrowIfDeclined();

@@ -81,18 +81,18 @@ internal sealed class ReadyMessage(JoinRequest request, Welcome welcome, StateFo
     // All experiments share the secret, so that their test samples can be compared.
     private byte[] ReadSecret()
     {
-        var path = Path.Combine(request.StateFolder, $".secret-{request.Client}");
-        if (File.Exists(path) && File.ReadAllBytes(path) is { Length: SecretBytes } stored)
-            return stored;
-
-        // Only the experiment's own directory is locked against other processes.
-        var temporary = $"{folder.HashFile}.secret";
+        using var file = SharedFile.OpenLocked(Path.Combine(request.StateFolder, $".secret-{request.Client}"));
         var secret = new byte[SecretBytes];
+        if (file.Length == SecretBytes)
+        {
+            file.ReadExactly(secret);
+            return secret;
+        }
+
         SystemSecrets.Draw(secret);
-        AtomicFile.Write(temporary, secret);
-        if (!OperatingSystem.IsWindows())
-            File.SetUnixFileMode(temporary, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        File.Move(temporary, path, overwrite: true);
+        file.SetLength(0);
+        file.Write(secret);
+        file.Flush(flushToDisk: true);
         return secret;
     }
 }

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Starling.Joining;
 
 /// <summary>Executes a client's orders. Holds what outlives a connection: data, algorithm and state.</summary>
@@ -74,6 +76,10 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
             _folder.BeginFollowing();
     }
 
+    /// <summary>Returns the blobs that <see cref="Prepare"/> needs.</summary>
+    public Blob[] ListBlobs(Welcome welcome) =>
+        [.. new[] { welcome.Initial, welcome.Graph, request.HasOwnSamples ? null : welcome.Samples }.OfType<Blob>()];
+
     /// <summary>Starts to receive the final model. If the experiment ended earlier, there has been no Welcome.</summary>
     public ModelDownload BeginDownload(FinalModel model)
     {
@@ -149,15 +155,29 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
             return new(secure.Answer(order, Downloads.Read), [], 0);
         if (StartsRound(order))
             Folder.Prune(order.StateRound, order.Round);
-        var step = Algorithm.Do(order, StateBefore(order)?.State, Downloads.Read, progress, cancellation);
+        var state = StateBefore(order)?.State;
+        var started = Stopwatch.GetTimestamp();
+        var step = Algorithm.Do(order, state, Downloads.Read, progress, cancellation);
+        var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
         step = step with { Fingerprint = FingerprintOf(order) };
 
         // The final model may arrive in a later process, which cannot decode the state because it gets no configuration.
         if (order.Kind == Algorithm.LastKind && order.Phase == Algorithm.LastPhase)
             _personal?.Write(Folder.LocatePersonal(order.Round), step.State);
         Folder.Keep(order.Round, order.Phase, order.Kind, step);
-        return ReplyOf(order, step);
+        return ReplyOf(order, step) with { ComputeSeconds = seconds };
     }
+
+    /// <summary>Deletes the files that only served to continue an experiment which has now ended.</summary>
+    public void CleanUp(Finished finished)
+    {
+        if (request.DryRun is not null || !StateFolder.Exists(request.StateFolder, Experiment, request.Client))
+            return;
+        Enter(Experiment);
+        Folder.DeleteTemporaryFiles(canResume: finished.State is not ("complete" or "diverged"));
+    }
+
+    public void DeleteDownloads() => _folder?.DeleteTemporaryFiles(canResume: true);
 
     public void Dispose()
     {
@@ -230,4 +250,17 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
 /// <param name="Message">The message of the reply; may be empty.</param>
 /// <param name="Digest">Fingerprint of the state; empty if the reply needs none.</param>
 /// <param name="Steps">Number of gradient steps made.</param>
-internal sealed record RequestReply(byte[] Message, byte[] Digest, int Steps);
+internal sealed record RequestReply(byte[] Message, byte[] Digest, int Steps)
+{
+    /// <summary>How long the computation took, or 0 for a stored reply.</summary>
+    public double ComputeSeconds { get; init; }
+
+    public Reply ToMessage(uint order, Blob? announcement) => new()
+    {
+        Order = order,
+        Steps = (uint)Steps,
+        Digest = ByteString.CopyFrom(Digest),
+        Message = announcement,
+        ComputeSeconds = ComputeSeconds,
+    };
+}

@@ -58,7 +58,7 @@ internal sealed class SiteConsent
 
         if (_request.Secure is not null && Offer.Statistics is { } statistics)
             throw new InputException($"--secure: statistics for {statistics.Keys} are not masked; have explicit values set.");
-        return new(_request.Samples)
+        return new(Offer.Experiment.Federation.TestBed ? ReadServerSamples(folder) : _request.Samples)
         {
             Reader = _reader,
             TrainFile = _request.DataFile,
@@ -72,6 +72,10 @@ internal sealed class SiteConsent
     {
         if (_forbiddenKey is not null)
             return new() { Reason = Reason.Policy, Key = _forbiddenKey };
+        if (Offer.Experiment.Federation.TestBed && _request.HasOwnSamples)
+            return new() { Reason = Reason.OwnSamples };
+        if (!Offer.Experiment.Federation.TestBed && !_request.HasOwnSamples && !TaskSetup.IsTask(Offer.Experiment))
+            return new() { Reason = Reason.NoSamples };
         var evaluates = _request.TestDataFile is not null || _request.EvaluatesTask;
         var concernsMasks = _request.Secure is not null || (evaluates && Offer.Experiment.SecureAggregation is not null);
         var reason = _reader.Checking switch
@@ -82,5 +86,14 @@ internal sealed class SiteConsent
             _ => concernsMasks ? Reason.SecureAggregation : Reason.Unspecified,
         };
         return new() { Reason = reason };
+    }
+
+    private Dataset ReadServerSamples(StateFolder folder)
+    {
+        if (_request.HasOwnSamples)
+            throw new InputException("--data: the server of a test bed sends the samples; join without --data and --test-data.");
+        if (_welcome.Samples is not { } blob)
+            throw new InputException("federation.test_bed: the server has sent no samples; update the server.");
+        return DeviceSamples.Decode(folder.Downloads.OpenRead(blob), ExternalSource.ShapeOf(Offer.Experiment.Data.Options));
     }
 }

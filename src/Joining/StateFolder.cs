@@ -7,7 +7,8 @@ namespace Starling.Joining;
 /// Files of one client in one experiment, in FOLDER/EXPERIMENT-CLIENT: results of orders as ROUND-PHASE-KIND.step, from the last committed
 /// round on, and partial downloads. A step is written atomically and flushed to the disk before its reply is sent. An empty file
 /// ROUND.masked tells the last round of which a masked update was given. ROUND-personal.safetensors has the personal tensors after a
-/// round, and the empty file "following" marks an experiment whose end a follower has not seen yet.
+/// round, and the empty file "following" marks an experiment whose end a follower has not seen yet. The empty file
+/// "temporary" marks a folder whose steps and downloads are deleted at the end; those of earlier versions lack it, and are kept.
 /// </summary>
 internal sealed partial class StateFolder : IDisposable
 {
@@ -15,6 +16,8 @@ internal sealed partial class StateFolder : IDisposable
     private const string Masked = ".masked";
     private const string Personal = "-personal.safetensors";
     private const string Following = "following";
+    private const string Temporary = "temporary";
+
     private readonly string _home;
     private readonly FileStream _lock;
 
@@ -27,6 +30,7 @@ internal sealed partial class StateFolder : IDisposable
         if (!Id().IsMatch(experiment) || experiment.Contains("..", StringComparison.Ordinal))
             throw new StarlingException("The experiment ID sent by the server is not a valid directory name.");
         _home = LocateHome(folder, experiment, client);
+        var isNew = !Directory.Exists(_home);
         Directory.CreateDirectory(_home);
         try
         {
@@ -39,6 +43,8 @@ internal sealed partial class StateFolder : IDisposable
                 + "state directory.", e);
         }
 
+        if (isNew)
+            File.WriteAllBytes(Path.Combine(_home, Temporary), []);
         Downloads = new Downloads(Path.Combine(_home, "parts"));
     }
 
@@ -62,6 +68,8 @@ internal sealed partial class StateFolder : IDisposable
         return homes.Where(home => File.Exists(Path.Combine(home, Following))).Order(StringComparer.Ordinal)
             .Select(home => Path.GetFileName(home)[..^suffix.Length]);
     }
+
+    public static bool Exists(string folder, string experiment, int client) => Directory.Exists(LocateHome(folder, experiment, client));
 
     public static void EndFollowing(string folder, string experiment, int client) =>
         File.Delete(Path.Combine(LocateHome(folder, experiment, client), Following));
@@ -115,6 +123,19 @@ internal sealed partial class StateFolder : IDisposable
             if (number != state && number != round)
                 File.Delete(path);
         }
+    }
+
+    /// <summary>Deletes the downloads and, unless the experiment can be resumed, the steps.</summary>
+    public void DeleteTemporaryFiles(bool canResume)
+    {
+        var marker = Path.Combine(_home, Temporary);
+        if (!File.Exists(marker))
+            return;
+        Downloads.DeleteAll();
+        if (canResume)
+            return;
+        Array.ForEach(Directory.GetFiles(_home, "*" + Ending), File.Delete);
+        File.Delete(marker);
     }
 
     /// <summary>Notes on the disk that the masked update of a round is given.</summary>

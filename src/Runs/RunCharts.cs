@@ -8,7 +8,7 @@ internal static class RunCharts
     /// <param name="isDecentralised">Whether there is no server.</param>
     /// <param name="requested">Columns that the experiment asked for.</param>
     public static IReadOnlyList<Chart> Create(
-        IReadOnlyList<RoundRecord> records, bool isDecentralised, IReadOnlyList<RoundColumn> requested)
+        IReadOnlyList<RoundRecord> records, bool isDecentralised, IReadOnlyList<RoundColumn> requested, bool isRealTime)
     {
         var (work, evaluation) = (Running(records, r => r.WallSeconds), Running(records, r => r.EvaluationSeconds));
         Chart[] charts =
@@ -26,7 +26,7 @@ internal static class RunCharts
                 Curve("clipped", records, ExtraOf(NetworkColumns.Cut)),
             ]),
             new("Client dropouts", Quantity.Rounds, new("", Unit.Count), [Curve("dropped out", records, ExtraOf(NetworkColumns.Silent))]),
-            new("Test accuracy over simulated time", new("", Unit.Seconds), Quantity.Accuracy, [
+            new($"Test accuracy over {Quantity.NameTime(isRealTime)}", new("", Unit.Seconds), Quantity.Accuracy, [
                 Series.Finite("model", records.Select(r => ((double?)r.SimulatedSeconds ?? double.NaN, r.TestAccuracy))),
             ]),
             new("Staleness of updates", Quantity.Rounds, new("", Unit.Number), records.Any(r => r.ExtraOf("staleness_max") > 0)

@@ -31,7 +31,8 @@ internal sealed class RunReport(
         var requested = new RequestedMetrics(experiment).Columns;
         if (records.Any(record => RequestedMetrics.Balanced.Of(record) is not null))
             requested = [.. requested.UnionBy([RequestedMetrics.Balanced], column => column.Name)];
-        Chart[] charts = [.. RunCharts.Create(records, views.IsDecentralised, requested), .. RunCharts.OfClients(views.Accuracies)];
+        Chart[] charts =
+            [.. RunCharts.Create(records, views.IsDecentralised, requested, views.IsRealTime), .. RunCharts.OfClients(views.Accuracies)];
         ChartFigure.WriteSvg(folder.In("curves.svg"), charts);
         var curves = RunCurves.From(records, views.IsDecentralised);
         var run = ListedRun.From("run", Path.GetFileName(folder.Path), manifest.Status, text, curves);
@@ -39,15 +40,23 @@ internal sealed class RunReport(
         {
             Above = Html.Tiles(Tiles()) + (views.Remark is { } remark ? Html.Paragraph(remark) : "")
                 + (manifest.Observations.Count > 0 ? Html.Section("Observations", Html.List(manifest.Observations)) : ""),
-            Static = Html.Charts(charts) + (views.Timeline.Count == 0
-                ? ""
-                : Html.Section("Simulated time", Html.Figure(TimelineFigure.Draw(views.Timeline)) + Html.Paragraph(TimelineNote))),
+            Static = Html.Charts(charts) + RenderTimeline(),
             Below = string.Concat(
                 Html.Section("Metrics", MetricsTable.Render(records, requested)),
                 Html.Section("Participation", ParticipationTables.Render(records, views)),
                 Html.Section("Reproduction", Html.Facts(Reproduction())),
                 Html.Section("Configuration", ConfigurationOf(text))),
         }.Write(folder.In("report.html"));
+    }
+
+    private string RenderTimeline()
+    {
+        if (!views.Timeline.Any(round => round.Updates.Count > 0 || !views.IsRealTime))
+            return "";
+        var figure = Html.Figure(TimelineFigure.Draw(views.Timeline, views.IsRealTime));
+        return views.IsRealTime
+            ? Html.Section("Real time", figure + Html.Paragraph($"{TimelineNote} The parts of a bar show their lengths, not their order."))
+            : Html.Section("Simulated time", figure + Html.Paragraph(TimelineNote));
     }
 
     private static string ConfigurationOf(string text)
@@ -74,7 +83,7 @@ internal sealed class RunReport(
             yield return (NumberFormat.Number(epsilon, 5), $"epsilon, with delta {NumberFormat.Number(delta, 5)}");
         var isStale = records.Any(r => r.ExtraOf("staleness_max") > 0);
         (string, string)? time = records is [.., { SimulatedSeconds: { } simulated }]
-            ? (NumberFormat.Duration((double)simulated, 3), "simulated time")
+            ? (NumberFormat.Duration((double)simulated, 3), Quantity.NameTime(views.IsRealTime))
             : null;
         if (isStale && time is { } first)
             yield return first;
@@ -84,18 +93,8 @@ internal sealed class RunReport(
             yield return (NumberFormat.Count(sum / records.Sum(r => r.Participants)), "mean staleness of updates");
         }
 
-        var last = records.LastOrDefault(r => (r.TrainLoss ?? r.TestAccuracy) is not null);
-        foreach (var (measure, value) in last is null ? [] : ClientAccuracy.ReadAll(last))
-            yield return (NumberFormat.Percent(value, 2), $"final {measure.Title}");
-        if (last?.TestAccuracy is { } accuracy)
-        {
-            yield return (NumberFormat.Percent(accuracy, 2), "final test accuracy");
-            yield return (NumberFormat.Percent(records.Max(r => r.TestAccuracy), 2), "best test accuracy");
-        }
-
-        foreach (var measure in Studies.Records.Measure.SelectRequested(last?.Extra?.Keys ?? []).Take(RequestedTiles))
-            yield return (measure.FormatValue(last!.Extra![measure.Column]), $"final {measure.Title}");
-        yield return (NumberFormat.Number(last?.TrainLoss, 5), "final training loss");
+        foreach (var tile in ListMetricTiles())
+            yield return tile;
         if (!isStale && time is { } later)
             yield return later;
         var cost = records.Aggregate(RoundCost.Zero, (sum, record) => sum + record.Cost);
@@ -105,6 +104,26 @@ internal sealed class RunReport(
         if (views.Traffic.Cloud is { } cloud)
             yield return (NumberFormat.Bytes(cloud, 2), "between edge servers and cloud");
         yield return (NumberFormat.Duration(manifest.WallSeconds, 3), "wall time");
+    }
+
+    private IEnumerable<(string Value, string Name)> ListMetricTiles()
+    {
+        var last = records.LastOrDefault(r => (r.TrainLoss ?? r.TestAccuracy) is not null);
+        var ofSites = SiteColumns.ListPersonalMetrics(records.LastOrDefault(r => r.TestLoss is not null)).Take(RequestedTiles).ToArray();
+        foreach (var (title, value) in ofSites)
+            yield return (value, $"final {title} of the sites' own models");
+        var whose = ofSites.Length > 0 ? " without personal parts" : "";
+        foreach (var (measure, value) in last is null ? [] : ClientAccuracy.ReadAll(last))
+            yield return (NumberFormat.Percent(value, 2), $"final {measure.Title}");
+        if (last?.TestAccuracy is { } accuracy)
+        {
+            yield return (NumberFormat.Percent(accuracy, 2), $"final test accuracy{whose}");
+            yield return (NumberFormat.Percent(records.Max(r => r.TestAccuracy), 2), $"best test accuracy{whose}");
+        }
+
+        foreach (var measure in Studies.Records.Measure.SelectRequested(last?.Extra?.Keys ?? []).Take(RequestedTiles))
+            yield return (measure.FormatValue(last!.Extra![measure.Column]), $"final {measure.Title}{whose}");
+        yield return (NumberFormat.Number(last?.TrainLoss, 5), "final training loss");
     }
 
     private IEnumerable<(string Name, string Value)> Reproduction() =>

@@ -1,3 +1,5 @@
+using Starling.Experiments.Setup.Data;
+
 namespace Starling.Reports;
 
 /// <summary>Runs, resumes and verifies experiments in this process. <see cref="Runner"/> offers a simpler interface.</summary>
@@ -120,7 +122,7 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
     /// <param name="target">The compute device; null uses the experiment's <c>device</c> key.</param>
     /// <exception cref="InputException">The experiment is invalid, or needs a server.</exception>
     public static RunSetup Load(Experiment experiment, ComputeTarget? target = null) => experiment.Data.ExternalClients == 0
-        ? ExperimentSetup.Load(experiment, target)
+        ? ExperimentSetup.Load(TestBedSetup.ToSimulation(experiment), target)
         : throw new InputException(
             $"data.external_clients: {experiment.Data.ExternalClients} external clients need a server; "
             + "start `starling serve` and submit the file with `starling submit FILE`.");

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import time
 
 import grpc
 
@@ -150,9 +151,10 @@ class Session:
             if order.kind == wire.Order.KIND_EVALUATE:
                 self._send(reply=wire.Reply(order=order.number, evaluation=await asyncio.to_thread(self._member.evaluate, message)))
                 return
+            started = time.monotonic()
             kept = await asyncio.to_thread(self._member.do, order, message, work)
             if not work.is_stopped:
-                self._reply(kept)
+                self._reply(kept, time.monotonic() - started)
         except Stopped:
             pass
         except Refused as refusal:
@@ -173,9 +175,9 @@ class Session:
             await self._working
             self._work = None
 
-    def _reply(self, kept):
+    def _reply(self, kept, seconds: float = 0) -> None:
         self._upload = Upload(kept.message)
-        self._send(reply=wire.Reply(order=self._order.number, message=self._upload.blob, steps=kept.steps))
+        self._send(reply=wire.Reply(order=self._order.number, message=self._upload.blob, steps=kept.steps, compute_seconds=seconds))
 
     def _fail(self, reason, **details):
         self._report(f"round {self._order.round}: {reason}")

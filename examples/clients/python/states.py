@@ -78,9 +78,14 @@ class StateFolder:
 
     def hash_with_secret(self, content: bytes) -> bytes:
         """Returns a value for Ready.train_hash. All experiments share the secret, so that their test samples can be compared."""
-        if not self._secret.exists():
-            self._write(self._secret, os.urandom(32)).chmod(0o600)
-        secret = self._secret.read_bytes()
+        with open(os.open(self._secret, os.O_RDWR | os.O_CREAT, 0o600), "r+b", buffering=0) as file:
+            fcntl.flock(file, fcntl.LOCK_EX)  # another process may join another experiment at the same time
+            secret = file.read()
+            if len(secret) != 32:
+                secret = os.urandom(32)
+                file.truncate(0)
+                os.pwrite(file.fileno(), secret, 0)
+                os.fsync(file.fileno())
         return hashlib.sha256(secret).digest()[:8] + hmac.digest(secret, content, "sha256")
 
     def _write(self, path: Path, content: bytes) -> Path:

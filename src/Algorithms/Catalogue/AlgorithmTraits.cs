@@ -135,7 +135,7 @@ internal static class AlgorithmTraits
         foreach (var (option, key) in entry.Options.Select(option => (option, $"algorithm.{option.Name}")))
         {
             var value = v.Get<WordOrFile>(key);
-            if (value?.Path is not null && v.ExternalClients > 0)
+            if (value?.Path is not null && v.HasExternalClients)
                 v.Reject(key, $"files are not sent to external clients; use {option.Default}");
             if (value?.Word is not { } word || word != option.Surveying)
                 continue;

@@ -94,7 +94,7 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
     public static FileFormat Durations { get; } = new("durations", "seconds", "nanoseconds")
     {
         Example = "seconds=...",
-        Remedy = "put the durations in an array named seconds or nanoseconds; " + Others,
+        Remedy = "put the durations in an array named seconds or nanoseconds, or use a run's events.npz; " + Others,
     };
 
     /// <summary>How fast each client computes, for <c>devices.kind: trace</c>.</summary>
@@ -116,7 +116,7 @@ public sealed record FileFormat(string Section, params IReadOnlyList<string> Arr
     /// <summary>Which updates were aggregated when, for <c>schedule.kind: trace</c>.</summary>
     public static FileFormat Events { get; } = new(
         "events", "aggregation", "client", "version", "time_ns", "staleness", "dispatched_ns", "trained_ns", "arrived_ns", "bytes_up",
-        "aggregation_ns")
+        "aggregation_ns", "compute_ns")
     {
         Example = "aggregation=..., client=..., version=...",
         Remedy = "use the events.npz file of a run; " + Others,

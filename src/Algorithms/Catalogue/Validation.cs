@@ -27,6 +27,14 @@ internal sealed class Validation(IReadOnlyDictionary<string, KeyState> settings,
 
     public long ExternalClients => Get<long>("data.external_clients");
 
+    /// <summary>Whether <c>federation.test_bed</c> takes effect. It does not while a file is read, because a local run ignores it.</summary>
+    public bool IsTestBed { get; init; }
+
+    public bool HasExternalClients => ExternalClients > 0 || IsTestBed;
+
+    /// <summary>The key that makes clients external, if it is set.</summary>
+    public string ExternalKey => IsTestBed ? "federation.test_bed" : "data.external_clients";
+
     /// <summary>The number of simulated clients, or null if the data determines it.</summary>
     public long? SimulatedClients => Lists(Trait.NoLocalData, ClaimKind.Provides) ? 0 : Get<long?>("data.clients");
 

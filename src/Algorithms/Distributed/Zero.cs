@@ -117,7 +117,7 @@ internal sealed class Zero(ZeroLayout layout, Optimizer optimizer, int microBatc
             v.Reject("algorithm.gradient_bits", $"{gradient} is not allowed; use 32, 16, 8 or 4");
         v.Forbid(NeedsSteps, "local.epochs");
         v.Forbid("the workers of zero communicate without a server; remove this key", "network.server.up", "network.server.down");
-        v.Forbid("zero supports only simulated clients; remove this key", "data.external_clients");
+        v.Forbid("zero supports only simulated clients; remove this key", v.ExternalKey);
     }
 
     // Adds a node's share of G. Its rounded gradients are ordered by worker, and then by micro-batch.

@@ -23,6 +23,6 @@ internal static class SeveralModels
         v.Forbid(
             $"needs one model that all clients train, but the clients of {name} train different models; remove it",
             "local.curriculum", "model.parts", "bilevel");
-        v.Forbid($"{name} supports only simulated clients; remove this key", "data.external_clients");
+        v.Forbid($"{name} supports only simulated clients; remove this key", v.ExternalKey);
     }
 }

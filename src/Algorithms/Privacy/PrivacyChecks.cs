@@ -43,7 +43,7 @@ internal static class PrivacyChecks
     private static bool CheckShared(Validation v, string section)
     {
         v.Declare(Trait.PublicPreprocessing.Imposed);
-        if (v.ExternalClients > 0)
+        if (v.HasExternalClients)
             v.Forbid("files are not sent to external clients; remove this key", $"{section}.noise");
         if (v.Get<string>($"{section}.accounting") == "none")
         {

@@ -1,3 +1,5 @@
+using Starling.Experiments.Setup.Data;
+
 namespace Starling.Client.Commands;
 
 /// <summary>An experiment file that was read and checked.</summary>
@@ -44,6 +46,9 @@ internal sealed record CheckedFile(string Path, string[] Sets, Experiment Experi
 
         return faults.Count == 0 ? files : throw new InputException(faults);
     }
+
+    /// <summary>Returns the file as one process runs it, which ignores <c>federation.test_bed</c>.</summary>
+    public CheckedFile ToSimulation() => this with { Experiment = Naming(() => TestBedSetup.ToSimulation(Experiment)) };
 
     /// <summary>Does something with the experiment; what is found wrong gets its place in this file.</summary>
     public T Naming<T>(Func<T> work)

@@ -58,7 +58,11 @@ internal sealed class PlanCommand(Terminal terminal, Catalogue catalogue)
     private void PlanRun(ParseResult parsed, CheckedFile file, CancellationToken cancellation)
     {
         var isTimed = parsed.GetValue(_duration);
-        if (isTimed && file.Experiment.Data.ExternalClients > 0)
+
+        // Both describe a run on this machine.
+        if (isTimed || file.Experiment.Devices is not null)
+            file = file.ToSimulation();
+        if (isTimed && file.Experiment.HasExternalClients)
             throw new InputException($"--duration: {file.Path} has external clients, which cannot be timed here; remove the option.");
         var clock = Stopwatch.StartNew();
         var setup = file.Naming(() => ExperimentSetup.Load(file.Experiment));

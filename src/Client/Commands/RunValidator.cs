@@ -47,7 +47,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
     /// <exception cref="InputException">It is invalid.</exception>
     public void ValidateTrial(CheckedFile file, string label)
     {
-        if (file.Experiment.Data.ExternalClients > 0)
+        if (file.Experiment.HasExternalClients)
             throw new InputException($"{label}: tuning needs a validation split, which external clients do not make; use --vary instead.");
         var trial = Search.Trial(file.Experiment, _firstSeed ??= file.Experiment.Seed);
         if (FindErrors(file, trial, label) is [_, ..] errors)

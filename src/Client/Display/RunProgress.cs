@@ -38,6 +38,9 @@ internal sealed class RunProgress(PlanView plan)
         ? Measure.SelectRequested(values.Keys).Select(measure => (measure.Title, measure.FormatValue(values[measure.Column])))
         : [];
 
+    /// <summary>The last metrics of the external clients' own models, as text.</summary>
+    public IEnumerable<(string Title, string Value)> SiteModelMetrics => SiteColumns.ListPersonalMetrics(_evaluated);
+
     /// <summary>A warning that arose in the last round, or null.</summary>
     public string? Warning { get; private set; }
 

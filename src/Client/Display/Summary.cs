@@ -10,10 +10,32 @@ internal static class Summary
 
     public static void Write(Terminal terminal, RunEnd end, RunProgress progress)
     {
+        var taskMetrics = progress.TaskMetrics.AsEnumerable();
+        if (progress.SiteModelMetrics.Any())
+        {
+            terminal.Out.WriteLine("The sites' own models:");
+            WriteMetrics(terminal, progress.SiteModelMetrics);
+            terminal.Out.WriteLine("The global model, without the sites' personal parts:");
+            taskMetrics = taskMetrics.Where(metric => !metric.Name.StartsWith("personal_", StringComparison.Ordinal));
+        }
+
+        WriteMainTable(terminal, end, progress, [.. taskMetrics.Take(TaskMetrics)]);
+        WriteMetrics(terminal, progress.RequestedMetrics);
+        var remark = WriteObservations(terminal, end);
+        if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
+            terminal.Out.WriteLine($"privacy:       {guarantee}");
+        if (end.Directory is { } directory)
+            terminal.Out.WritePath("run directory: ", directory);
+        terminal.Out.WriteValue("final hash:    ", end.FinalHash);
+        if (remark != "")
+            terminal.Out.WriteLine($"note:          {remark}");
+    }
+
+    private static void WriteMainTable(Terminal terminal, RunEnd end, RunProgress progress, (string Name, double Value)[] metrics)
+    {
         var links = progress.Cost.ListLinks(progress.Plan.IsDecentralised);
         var ofLinks = links.Select(link => link.Name);
         var ofClients = progress.ClientAccuracies.Select(one => one.Measure.Title);
-        var metrics = progress.TaskMetrics.Take(TaskMetrics).ToArray();
         var ofTask = metrics.Select(metric => metric.Name);
         string[] titles = ["rounds", "accuracy", "best", .. ofClients, .. ofTask, "train loss", "test loss", .. ofLinks, "time"];
         Tables.Write(terminal, titles, [(string[])
@@ -28,19 +50,27 @@ internal static class Summary
             .. links.Select(link => NumberFormat.Bytes((long)link.Bytes.Total)),
             NumberFormat.Duration(end.WallSeconds),
         ]]);
-        foreach (var requested in progress.RequestedMetrics.Chunk(MetricsPerRow))
-            Tables.Write(terminal, [.. requested.Select(metric => metric.Title)], [requested.Select(metric => metric.Value)]);
-        var observations = end.Observations;
-        foreach (var observation in observations.Take(Observations))
+    }
+
+    private static void WriteMetrics(Terminal terminal, IEnumerable<(string Title, string Value)> metrics)
+    {
+        foreach (var row in metrics.Chunk(MetricsPerRow))
+            Tables.Write(terminal, [.. row.Select(metric => metric.Title)], [row.Select(metric => metric.Value)]);
+    }
+
+    // A server's notes are both observations and part of its remark. Returns the rest of the remark.
+    private static string WriteObservations(Terminal terminal, RunEnd end)
+    {
+        var remark = end.Remark ?? "";
+        string[] notes = [.. end.Observations.Where(observation => remark.Contains(observation, StringComparison.Ordinal))];
+        foreach (var observation in notes.Concat(end.Observations.Except(notes).Take(Observations)))
+        {
             terminal.Out.WriteLine($"- {observation}");
-        if (observations.Count > 0)
+            remark = remark.Replace(observation, "", StringComparison.Ordinal).Trim();
+        }
+
+        if (end.Observations.Count > 0)
             terminal.Out.WriteLine();
-        if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
-            terminal.Out.WriteLine($"privacy:       {guarantee}");
-        if (end.Directory is { } directory)
-            terminal.Out.WritePath("run directory: ", directory);
-        terminal.Out.WriteValue("final hash:    ", end.FinalHash);
-        if (end.Remark is { } remark)
-            terminal.Out.WriteLine($"note:          {remark}");
+        return remark;
     }
 }

@@ -28,7 +28,7 @@ internal sealed class RemoteRunDisplay(
 
     public void Waits(string why)
     {
-        if (experiment.Data.ExternalClients > 0)
+        if (experiment.HasExternalClients)
             terminal.Error.WriteLine($"{experiment.Name}: {why}");
         else if (Status.State == Api.State.Running)
             WriteNotice(why);

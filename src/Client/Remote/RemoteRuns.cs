@@ -44,7 +44,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
             return directory;
 
         // Without the clients' data, a run cannot be repeated here. Without a round, there is nothing to repeat.
-        if (directory is null && (experiment.Data.ExternalClients > 0 || display.Records.Count == 0))
+        if (directory is null && (experiment.HasExternalClients || display.Records.Count == 0))
             directory = UseSetup(experiment, setup => WriteDiverged(setup, display), cancellation);
         if (directory is not null)
             observer.ReportDivergence(display.Status.Message);

@@ -8,12 +8,13 @@ internal sealed class Components
     private bool _isComplete = true;
 
     /// <param name="file">The parsed file, for which errors may already have been reported.</param>
-    public static void Validate(SectionValues file, ErrorList faults)
+    public static void Validate(SectionValues file, ErrorList faults, bool isTestBed)
     {
         var components = new Components();
         components.AddKeys(file, "");
         var algorithm = (file.Keys["algorithm"].Value as SectionValues)?.Kind as AlgorithmEntry;
-        new Validation(components._settings, Report) { Algorithm = algorithm }.Run(components._found, components._isComplete);
+        var validation = new Validation(components._settings, Report) { Algorithm = algorithm, IsTestBed = isTestBed };
+        validation.Run(components._found, components._isComplete);
 
         void Report(string key, string problem, bool isLater)
         {

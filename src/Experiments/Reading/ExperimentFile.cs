@@ -6,6 +6,9 @@ public static class ExperimentFile
     /// <summary>Maximum size of an experiment file, in bytes.</summary>
     public const int MaxBytes = 1 << 20;
 
+    /// <summary>What the errors of <see cref="Check"/> name in place of a file.</summary>
+    internal const string PlaceInCode = "experiment";
+
     /// <summary>Reads an experiment file, fills in the defaults and validates it.</summary>
     /// <param name="path">Path of the file. Error messages show it as given.</param>
     /// <param name="overrides">Overrides of the form <c>key=value</c>, with dotted keys and YAML values, applied in order.</param>
@@ -68,14 +71,15 @@ public static class ExperimentFile
 
     /// <summary>Validates an experiment that was built in code, with the same rules as for a file.</summary>
     /// <param name="experiment">The experiment.</param>
+    /// <param name="isTestBed">Whether <c>federation.test_bed</c> takes effect.</param>
     /// <exception cref="InputException">A value is not allowed. All errors are reported together.</exception>
-    internal static void Check(Experiment experiment)
+    internal static void Check(Experiment experiment, bool isTestBed = false)
     {
-        var (faults, place) = (new ErrorList(experiment.Origin), new Place("experiment", 0));
+        var (faults, place) = (new ErrorList(experiment.Origin), new Place(PlaceInCode, 0));
         // A program may allow less memory than a file, whose smallest unit is a megabyte.
         var text = ResolvedExperimentWriter.Write(experiment with { MaxMemory = null }, path => path);
         var file = YamlReader.Read(text, _ => place, faults);
-        Read((MapNode)file!, new(Directory.GetCurrentDirectory(), faults), faults, experiment.Catalogue);
+        Read((MapNode)file!, new(Directory.GetCurrentDirectory(), faults), faults, experiment.Catalogue, isTestBed);
     }
 
     /// <summary>Parses a <c>topology</c> section from command-line arguments.</summary>
@@ -176,10 +180,10 @@ public static class ExperimentFile
             .Aggregate(map, (root, pair) => Overrides.Put(root, ["local", pair.Key], new ScalarNode(map.Place, pair.Value, Plain: true)));
     }
 
-    private static SectionValues Read(MapNode map, ValueReader values, ErrorList faults, Catalogue catalogue)
+    private static SectionValues Read(MapNode map, ValueReader values, ErrorList faults, Catalogue catalogue, bool isTestBed = false)
     {
         var file = new SectionReader(values, faults).Read(ExperimentSchema.Root(catalogue), map, "");
-        Components.Validate(file, faults);
+        Components.Validate(file, faults, isTestBed);
         return faults.IsEmpty ? file : throw new InputException(faults.Messages);
     }
 

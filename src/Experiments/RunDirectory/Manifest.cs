@@ -117,6 +117,11 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<ManifestSiteUpdates>? SiteUpdates { get; init; }
 
+    /// <summary>Whether <c>simulated_seconds</c> was measured with external clients. Earlier versions did not say so.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool HasRealTime { get; init; }
+
     /// <summary>Findings and suggested next steps for the user, one sentence each, the most important first.</summary>
     public IReadOnlyList<string> Observations { get; init; } = [];
 

@@ -26,7 +26,7 @@ internal static class BilevelSchema
             Trait.SingleModel.Imposed, Trait.ReplaceableLoss.Imposed, Trait.LossValues.RuledOut("provides only update directions"),
             Trait.Regularisation.RuledOut("has its own regularisation terms"));
         v.Forbid("needs per-sample gradients, which a bilevel step does not compute; remove it", "local.privacy", "local.adversarial");
-        v.Forbid("bilevel supports only simulated clients; use 0", "data.external_clients");
+        v.Forbid("bilevel supports only simulated clients; remove this key", v.ExternalKey);
         // Some optimisers have weight decay by default.
         foreach (var key in ((string[])["local.weight_decay", "local.optimizer.weight_decay"]).Where(key => v.Get<double>(key) > 0))
             v.Reject(key, "bilevel has its own regularisation terms; remove this key");

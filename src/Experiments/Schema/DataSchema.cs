@@ -16,12 +16,7 @@ internal static class DataSchema
                 Default = 0,
                 Min = 0,
                 Max = 1_000_000,
-                Traits =
-                [
-                    Trait.ClientData.RuledOut("adds clients that keep theirs private"), Trait.ArrivalTimes.Provided,
-                    Trait.SimulatedTime.RuledOut("adds clients that run in real time").Or("remove data.external_clients"),
-                    Trait.Clock.RuledOut("adds clients that run in real time").Or("remove data.external_clients"),
-                ],
+                Traits = ListExternalClaims("data.external_clients", "adds clients that keep theirs private"),
             },
             new("sha256", OptionKind.Text, "Expected SHA-256 of the dataset. Data with a different hash is rejected.")
             {
@@ -43,6 +38,14 @@ internal static class DataSchema
         Option WithPartitions(Option option) =>
             option is { Kind: OptionKind.Section, Section: null } ? option with { Section = partitions } : option;
     }
+
+    /// <summary>Returns the claims of a key that makes clients external.</summary>
+    public static TraitClaim[] ListExternalClaims(string key, string whyNoData) =>
+    [
+        Trait.ClientData.RuledOut(whyNoData), Trait.ArrivalTimes.Provided,
+        Trait.SimulatedTime.RuledOut("adds clients that run in real time").Or($"remove {key}"),
+        Trait.Clock.RuledOut("adds clients that run in real time").Or($"remove {key}"),
+    ];
 
     public static void Validate(Validation v)
     {

@@ -16,7 +16,9 @@ internal static class ExperimentSchema
             "min_clients", 1,
             "Minimum number of replies. A round with fewer is retried. If it sampled its clients, and this many are available, it is "
             + "skipped instead."),
-        Option.Positive("round_deadline_seconds", 600, "Seconds after which a straggler is dropped from the round."),
+        Option.Positive(
+            "round_deadline_seconds", FederationSection.DefaultDeadlineSeconds,
+            "Seconds after which a straggler is dropped from the round."),
         OrNull(Option.Positive("max_update_norm", null, "Updates with a larger L2 norm are rejected; null: no limit.")) with
         {
             Traits = [Trait.IndividualUpdates.Needed.WithRemedy("use secure_aggregation.range to bound their elements")],
@@ -26,11 +28,14 @@ internal static class ExperimentSchema
         {
             IsLater = true,
             DefaultText = "any token for that client",
-            Validate = v =>
-            {
-                if (v.Get<ValueList<string>>("federation.sites")?.Count != v.ExternalClients)
-                    v.Reject("federation.sites", $"data.external_clients is {v.ExternalClients}; list one token name for each");
-            },
+            Validate = CheckSiteNames,
+        },
+        Option.Flag(
+            "test_bed", false, "On a server, make all clients external, and send each its samples. A local run ignores this key.") with
+        {
+            IsLater = true,
+            Traits = [Trait.ArrivalTimes.Provided],
+            Validate = CheckTestBed,
         },
     ]);
 
@@ -165,6 +170,22 @@ internal static class ExperimentSchema
 
     public static Option Optional(string name, string summary, SectionSpec section, Action<Validation> validate) =>
         new(name, OptionKind.Section, summary) { Section = section, Nullable = true, IsLater = true, Validate = validate };
+
+    private static void CheckSiteNames(Validation v)
+    {
+        // A test bed's number of clients may follow from its data.
+        if (!v.IsSet("federation.test_bed") && v.Get<ValueList<string>>("federation.sites")?.Count != v.ExternalClients)
+            v.Reject("federation.sites", $"data.external_clients is {v.ExternalClients}; list one token name for each");
+    }
+
+    private static void CheckTestBed(Validation v)
+    {
+        if (!v.IsTestBed)
+            return;
+        v.Declare(DataSchema.ListExternalClaims("federation.test_bed", "moves them to devices"));
+        v.Forbid("federation.test_bed already makes all of data.clients external; remove one of the two keys", "data.external_clients");
+        v.Forbid("only simulated clients can attack; remove this section, or remove federation.test_bed", "attack");
+    }
 
     private static void CheckAlgorithm(Validation v)
     {

@@ -71,13 +71,13 @@ internal static class SecureAggregationSchema
 
     private static void CheckDropouts(Validation v, AlgorithmEntry algorithm)
     {
-        if (v.ExternalClients > 0)
+        if (v.HasExternalClients)
             v.Forbid("dropouts cannot be simulated with external clients; remove this key", $"{Section}.drop_out");
         if (!algorithm.NeedsFullParticipation && algorithm.NeedsEverybody(name => v.Get<object>($"algorithm.{name}")) is null)
             return;
         var needs = $"{algorithm.Name} needs every client in every round";
         v.Forbid($"{needs}; remove it", $"{Section}.drop_out");
-        if (v.ExternalClients > 0)
+        if (v.HasExternalClients)
             v.Reject("algorithm.name", $"{needs}, but a secure round cannot be retried if a client drops out; use another algorithm");
     }
 }

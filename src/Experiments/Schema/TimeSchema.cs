@@ -77,7 +77,7 @@ internal static class TimeSchema
         v.Declare(
             Trait.ArrivalTimes.Needed.At("schedule.kind").By(kind),
             Trait.SynchronousRounds.RuledOut("has none").At("schedule.kind").By(kind).WithRemedy("use rounds"));
-        if (v.ExternalClients == 0)
+        if (!v.HasExternalClients)
             return;
         v.Forbid($"applies only to schedule.kind: rounds, not to {kind}; remove it", "federation.min_clients");
         if (v.Get<string>("algorithm.weighting") == "inverse_probability")

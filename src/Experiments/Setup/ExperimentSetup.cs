@@ -28,6 +28,7 @@ public static class ExperimentSetup
 
     private static RunSetup Make(Experiment requested, ComputeTarget? target)
     {
+        TestBedSetup.Check(requested);
         var device = DeviceStage.Run(requested, target);
         var data = DataStage.Run(device.Experiment);
         var model = ModelStage.Run(data, device.Target);
@@ -43,6 +44,7 @@ public static class ExperimentSetup
             Experiment = experiment,
             File = new ResolvedFile(resolved, model.Network.Graph),
             Data = initial.Data,
+            TestBed = TestBedSetup.CreateSamples(data),
             Architecture = model.Architecture,
             Description = initial.Description,
             Runtime = algorithm.Runtime,

@@ -110,7 +110,7 @@ public sealed record RunSetup
 
     /// <summary>Whether <c>local.drop_last</c> is set, and a simulated client has less than one batch.</summary>
     internal bool HasClientWithoutFullBatch =>
-        Enumerable.Range(0, SimulatedClients).Any(client => SamplingSetup.LacksFullBatch(Local, Data.Partition.Count(client)));
+        Enumerable.Range(0, ClientsWithData).Any(client => SamplingSetup.LacksFullBatch(Local, Data.Partition.Count(client)));
 
     /// <summary>The <see cref="Notes"/> on input files of other tools that had to be adapted.</summary>
     internal IReadOnlyList<string> Conversions => [.. Data.Conversions, .. GraphConversions];
@@ -176,12 +176,23 @@ public sealed record RunSetup
     public int Clients => Problem.Clients;
 
     /// <summary>Number of simulated clients. They have the lowest IDs.</summary>
-    public int SimulatedClients => Data.Partition.Clients;
+    public int SimulatedClients => TestBed is null ? ClientsWithData : 0;
+
+    /// <summary>Number of clients whose samples are in <see cref="Data"/>: the simulated ones, or the devices of a test bed.</summary>
+    internal int ClientsWithData => Data.Partition.Clients;
+
+    internal int ExternalClients => Clients - SimulatedClients;
+
+    /// <summary>The samples that the server sends to its clients, or null without <c>federation.test_bed</c>.</summary>
+    internal DeviceSamples? TestBed { get; init; }
+
+    /// <summary>Whether the time columns of metrics.csv are measured on a server's clock.</summary>
+    internal bool HasRealTime => HasExternalClients && !IsGossip;
 
     /// <summary>Whether the experiment has external clients.</summary>
     public bool HasExternalClients => SimulatedClients < Clients;
 
-    /// <summary>Whether a client is external, that is, joins over the network with its own data.</summary>
+    /// <summary>Whether a client is external, that is, joins over the network.</summary>
     /// <param name="client">Client, 0-based.</param>
     public bool IsExternal(int client) => client >= SimulatedClients;
 
@@ -236,7 +247,7 @@ public sealed record RunSetup
     internal RunSetup At(int round) =>
         Data.BeforeDrift is { } before && round < Data.Groups!.FromRound ? this with { Data = before } : this;
 
-    /// <summary>Number of training samples n_i of a simulated client, or null for an external client.</summary>
+    /// <summary>Number of training samples n_i of a client, or null if it is external and has its own data.</summary>
     /// <param name="client">Client, 0-based.</param>
-    public int? Samples(int client) => IsExternal(client) ? null : Data.Partition.Count(client);
+    public int? Samples(int client) => client < ClientsWithData ? Data.Partition.Count(client) : null;
 }

@@ -42,12 +42,16 @@ public static partial class ExternalConfiguration
     public static IReadOnlyList<string> LaterKeys(RunSetup setup)
     {
         var told = ForClients(setup);
-        return [.. Later(ExperimentSchema.Root(told.Catalogue), told, ""), .. LaterLoss(setup.Experiment.Model)];
+
+        // A schedule decides when a client gets an order, but not how the client answers it.
+        return [.. Later(ExperimentSchema.Root(told.Catalogue), told with { Schedule = null }, ""), .. LaterLoss(setup.Experiment.Model)];
     }
 
     /// <summary>Returns how clients must read their files.</summary>
     internal static SiteInputs DescribeInputs(RunSetup setup)
     {
+        if (setup.TestBed is not null)
+            return new([], [], "", []);
         var data = setup.Data;
         var section = setup.Experiment.Data;
 
@@ -141,7 +145,7 @@ public static partial class ExternalConfiguration
     private static IEnumerable<(string Name, object? Value)> ListTableKeys(RunSetup setup)
     {
         var data = setup.Data;
-        if (data.TableRules is not { IsPlain: false } rules)
+        if (setup.TestBed is not null || data.TableRules is not { IsPlain: false } rules)
             return [];
         var fitted = data.TableEncoding is { } encoding ? FittedKeys.WriteEncoding(setup.Experiment, encoding) : setup.Experiment;
         var hasColumns = data.Columns is not null && (data.TableEncoding is not null || data.Columns.Count == data.Train.Features);

@@ -67,6 +67,8 @@ internal sealed class OfferedExperiment
     {
         var columns = FindValues("data.columns") is { } names ? $"columns {Names.List(names, "columns")}" : "all features";
         var batch = FindValues("local.batch_size") is [var size] ? $", batch size: {size}" : "";
+        if (Experiment.Federation.TestBed)
+            return $"{Experiment.Algorithm.Name} on the server's samples; rounds: {Experiment.Rounds}{batch}";
         var isLast = Label == TableRules.DefaultLabel && Experiment.Data.Options["header"] is false;
         var label = isLast ? "the last column as the label" : $"the label '{Label}'";
         return $"{Experiment.Algorithm.Name} on {columns} with {label}; rounds: {Experiment.Rounds}{batch}";

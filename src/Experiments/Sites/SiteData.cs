@@ -22,7 +22,7 @@ internal sealed record SiteData(Dataset Samples)
         if (TaskSetup.IsTask(experiment))
             return LoadTask(experiment, client, input.Classes);
         if (client is not null && TrainFile is null && Samples.Count == 0)
-            throw new InputException("--data: missing; give this client's samples, as an .npz or .csv file.");
+            throw new InputException("--data: missing, and the experiment is not a test bed; give this client's .npz or .csv file.");
         if (EvaluatesTask && TestFile is null)
             throw new InputException("--evaluate: the experiment's model is not a Python task; give the test samples with --test-data.");
 

@@ -8,7 +8,7 @@ public sealed class NpzWriter : IDisposable
 {
     // The earliest date that a zip archive can state: no clock enters the file.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
-    private readonly AtomicFile _file;
+    private readonly AtomicFile? _file;
     private readonly ZipArchive _archive;
 
     /// <summary>Begins a file; its directory must exist.</summary>
@@ -19,6 +19,9 @@ public sealed class NpzWriter : IDisposable
         _file = new AtomicFile(path);
         _archive = new ZipArchive(_file.Stream, ZipArchiveMode.Create, leaveOpen: true);
     }
+
+    /// <summary>Writes to a stream, which stays open.</summary>
+    internal NpzWriter(Stream stream) => _archive = new ZipArchive(stream, ZipArchiveMode.Create, leaveOpen: true);
 
     /// <summary>Adds an array.</summary>
     /// <param name="name">Its name, without <c>.npy</c>.</param>
@@ -76,14 +79,14 @@ public sealed class NpzWriter : IDisposable
     public void Complete()
     {
         _archive.Dispose();
-        _file.Commit();
+        _file?.Commit();
     }
 
     /// <summary>Closes the file and, where it was not completed, removes it.</summary>
     public void Dispose()
     {
         _archive.Dispose();
-        _file.Dispose();
+        _file?.Dispose();
     }
 
     private Stream OpenEntry(string name, CompressionLevel compression = CompressionLevel.NoCompression)

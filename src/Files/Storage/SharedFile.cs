@@ -8,6 +8,7 @@ internal static class SharedFile
 {
     private const int PauseMilliseconds = 20;
     private const int ReadAttempts = 10, RenameAttempts = 50, ReplaceAttempts = 500;
+    private const int LockAttempts = 500;
 
     // ERROR_SHARING_VIOLATION and ERROR_UNABLE_TO_REMOVE_REPLACED.
     private const int SharingViolation = unchecked((int)0x80070020), NotRemoved = unchecked((int)0x80070497);
@@ -43,6 +44,26 @@ internal static class SharedFile
     {
         using var text = new StreamReader(OpenRead(path));
         return text.ReadToEnd();
+    }
+
+    /// <summary>Opens or creates a file that only its owner can read, and locks it. It waits ten seconds for another holder.</summary>
+    /// <exception cref="IOException">The file is still locked, or cannot be opened.</exception>
+    public static FileStream OpenLocked(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return new(path, options);
+            }
+            catch (IOException) when (attempt < LockAttempts && File.Exists(path))
+            {
+                Pause();
+            }
+        }
     }
 
     /// <summary>Renames a file over another. On Windows, waits up to ten seconds for programs that have the target open.</summary>

@@ -88,7 +88,6 @@ internal sealed class AsynchronousEngine(RunSetup setup, Workers workers, IAsync
         using var schedule = new BinaryReader(new MemoryStream(state.Bytes[(sizeof(int) + length)..].ToArray()));
         state.Recycle();
         Events.Load(schedule, this);
-        _executor.Clock?.Offset = Events.Now!.Value;
     }
 
     void IScheduledWork.Open(int version, int[] clients)

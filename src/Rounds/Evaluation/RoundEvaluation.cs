@@ -164,7 +164,7 @@ internal sealed class ModelEvaluation
     /// </summary>
     public static int[] ClientsOf(RunSetup setup)
     {
-        int[] honest = [.. Enumerable.Range(0, setup.SimulatedClients).Where(client => setup.Attack?.Clients.Contains(client) != true)];
+        int[] honest = [.. Enumerable.Range(0, setup.ClientsWithData).Where(client => setup.Attack?.Clients.Contains(client) != true)];
         return setup.Experiment.Evaluation.Clients is var limit && honest.Length <= limit
             ? honest
             : Array.ConvertAll(new RandomKey(setup.Seed).Stream(Purpose.EvaluationSample).NextSample(honest.Length, limit), i => honest[i]);

@@ -10,7 +10,8 @@ internal static class ExtraColumns
     public static IReadOnlyList<RoundColumn> OfEveryRound { get; } =
     [
         .. TrainingColumns.All, NetworkColumns.MinPushWeight, NetworkColumns.BytesBetweenNodes, NetworkColumns.Cut, NetworkColumns.Silent,
-        .. NetworkColumns.Cloud, .. RoundTiming.Columns.Select(column => column with { IsIn = run => run.Time is not null }),
+        .. NetworkColumns.Cloud,
+        .. RoundTiming.Columns.Select(column => column with { IsIn = run => run.Time is not null || run.HasRealTime }),
         GradientColumns.Used, GradientColumns.Discarded,
     ];
 

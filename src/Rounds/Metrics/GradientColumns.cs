@@ -19,7 +19,9 @@ internal static class GradientColumns
     public static long CountDeclared(RunSetup setup, RoundOutcome outcome) =>
         outcome.Participants.Select(setup.Data.Partition.Count).Sum(new LocalWork(setup.Experiment).PredictGradients);
 
-    private static bool CanDiscard(RunSetup setup) => setup is { Time.TakesAll: false } or { Secure.DropOut: > 0 } && Used.IsIn(setup);
+    // Nobody knows how far a real device got before it was dropped.
+    private static bool CanDiscard(RunSetup setup) =>
+        setup is { Time.TakesAll: false } or { Secure.DropOut: > 0 } && !setup.HasExternalClients && Used.IsIn(setup);
 
     private static long? CountUsed(RunSetup setup, RoundOutcome outcome) => new LocalWork(setup.Experiment) is { IsPredictable: true } work
         ? outcome.Participants.Select(setup.Data.Partition.Count).Zip(outcome.Gradients, work.CheckGradients).Sum()

@@ -87,6 +87,9 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
     /// <summary>The selected clients that did not reply, in ascending order.</summary>
     internal IReadOnlyList<DroppedClient> Dropped { get; init; } = [];
 
+    /// <summary>The real times of the clients, in ascending order, or null if the run does not measure them.</summary>
+    internal MeasuredTime[]? Measured { get; init; }
+
     /// <summary>Whether a participant's kernel signature differs from the server's.</summary>
     internal bool HasOtherKernels { get; init; }
 

@@ -23,7 +23,7 @@ public record RoundRecord
         new(nameof(BytesDown), Unit.Bytes, "Encoded bytes of all messages from the server (decentralised: from neighbours)"),
         new(nameof(WallSeconds), Unit.Seconds, "Wall time of the round without evaluation"),
         new(nameof(EvaluationSeconds), Unit.Seconds, "Wall time of the evaluation after the round"),
-        new(nameof(SimulatedSeconds), Unit.Seconds, "Simulated time at the end of the round; empty without a devices section"),
+        new(nameof(SimulatedSeconds), Unit.Seconds, "Time at the end of the round: simulated with devices, or real with external clients"),
         new(nameof(ConsensusDistance), Unit.Number, "Decentralised: mean squared distance of the nodes from their mean", IsEvaluated: true),
         new(nameof(MeanNodeAccuracy), Unit.Share, "Decentralised: mean test accuracy of the nodes' own models, 0 to 1", IsEvaluated: true),
         new(nameof(StateHash), Unit.Text, "Hash of the server's and the participants' states after the round"),
@@ -56,7 +56,7 @@ public record RoundRecord
     /// <summary>Wall time of the evaluation after the round, in seconds.</summary>
     public double EvaluationSeconds { get; init; }
 
-    /// <summary>Exact simulated time at the end of the round, or null without a <c>devices</c> section.</summary>
+    /// <summary>Time at the end of the round: simulated with <c>devices</c>, real with external clients, and otherwise null.</summary>
     public decimal? SimulatedSeconds { get; init; }
 
     /// <summary><see cref="SimulatedSeconds"/> in nanoseconds.</summary>

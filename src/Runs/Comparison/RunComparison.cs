@@ -39,7 +39,7 @@ public sealed class RunComparison
             return
             [
                 "run", "rounds", "final accuracy", "best accuracy", "final training loss", "bytes",
-                $"rounds to {target}", $"bytes to {target}", .. HasTimes ? [$"simulated time to {target}"] : (string[])[],
+                $"rounds to {target}", $"bytes to {target}", .. HasTimes ? [$"{TimeName} to {target}"] : (string[])[],
                 .. ClientMeasures.Select(measure => $"final {measure.Title}"),
             ];
         }
@@ -49,6 +49,10 @@ public sealed class RunComparison
         new[] { Measure.PersonalAccuracy, Measure.NodeAccuracy }.Where(measure => _runs.Any(run => run.Has(measure)));
 
     private bool HasTimes => _runs.Any(run => run.Total(Budget.Seconds) is not null);
+
+    private string TimeName => string.Join(
+        " or ",
+        _runs.Where(run => run.Total(Budget.Seconds) is not null).Select(run => Quantity.NameTime(run.Manifest.HasRealTime)).Distinct());
 
     /// <summary>The formatted rows, with one cell for each of <see cref="Columns"/>.</summary>
     public IEnumerable<IReadOnlyList<string>> Table => Rows.Zip(_runs, FormatRow);
@@ -185,15 +189,15 @@ public sealed class RunComparison
     {
         Chart[] charts =
         [
-            .. Pair("rounds", Budget.Rounds), .. Pair("bytes", Budget.Bytes), .. Pair("simulated time", Budget.Seconds),
+            .. Pair("rounds", Budget.Rounds), .. Pair("bytes", Budget.Bytes), .. Pair(TimeName, Budget.Seconds),
             new("Consensus distance", Quantity.Rounds, Quantity.Loss, Curves(Budget.Rounds, r => r.ConsensusDistance)),
         ];
         return charts.Where(chart => !chart.IsEmpty);
 
         Chart[] Pair(string name, Budget budget) =>
         [
-            new($"Training loss over {name}", budget.ToQuantity(), Quantity.Loss, Curves(budget, r => r.TrainLoss)),
-            new($"Test accuracy over {name}", budget.ToQuantity(), Quantity.Accuracy, Curves(budget, r => r.TestAccuracy)),
+            new($"Training loss over {name}", budget.ToQuantity(TimeName), Quantity.Loss, Curves(budget, r => r.TrainLoss)),
+            new($"Test accuracy over {name}", budget.ToQuantity(TimeName), Quantity.Accuracy, Curves(budget, r => r.TestAccuracy)),
         ];
 
         // A run without values keeps its place, so that it has the same colour in every chart.

@@ -11,6 +11,9 @@ internal sealed record Quantity(string Label, Unit Unit, bool MayBeLog = false)
     public static Quantity Loss { get; } = new("", Unit.Number, MayBeLog: true);
 
     public static Quantity Accuracy { get; } = new("", Unit.Share);
+
+    /// <summary>Returns what the column <c>simulated_seconds</c> holds.</summary>
+    public static string NameTime(bool isReal) => isReal ? "real time" : "simulated time";
 }
 
 /// <summary>A labelled value on an axis.</summary>

@@ -89,7 +89,7 @@ internal static class ClientObservations
     private static string ToReachAll(Experiment experiment) => experiment switch
     {
         { Devices: not null, Schedule: not null } => " See the columns late and lost in clients.csv.",
-        { Schedule: not null } or { Data.ExternalClients: > 0 } => "",
+        { Schedule: not null } or { HasExternalClients: true } => "",
         { Participation.Kind: "trace" } => " This is determined by the trace in the participation section.",
         _ => " Use more rounds, or more participants per round, to reach every client.",
     };

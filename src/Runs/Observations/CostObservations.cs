@@ -27,7 +27,7 @@ internal static class CostObservations
         int[] last = [.. run.Records.Select(r => (int?)r.ExtraOf("critical_client")).OfType<int>()];
         var idle = IdleShare(run.Records);
         if (last.Length == 0 || idle < Most || run.Experiment.UsesCollectives || run.Mixing is not null
-            || run.Experiment.Schedule is { Kind: not "rounds" })
+            || run.Experiment is { Schedule.Kind: not "rounds" } or { HasExternalClients: true })
             return null;
         if (run.Records.Count(r => r.ExtraOf(NetworkColumns.Silent.Name) > 0) is > 0 and var silent)
         {

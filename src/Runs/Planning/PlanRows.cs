@@ -15,7 +15,7 @@ internal static class PlanRows
         var (experiment, samples, memory) = (setup.Experiment, plan.Samples, plan.Memory);
         var dim = setup.Architecture.Parameters.Dim;
         yield return ("experiment", $"{experiment.Name}: {experiment.Algorithm.Name}, {experiment.Rounds} rounds");
-        var external = setup.HasExternalClients ? $" ({experiment.Data.ExternalClients} external)" : "";
+        var external = setup.HasExternalClients ? $" ({setup.ExternalClients} external)" : "";
         var inRound = $"{Number(plan.Prediction.MeanParticipants)} per round"
             + (setup.NewExchanges is not null ? " on average"
                 : AlgorithmFacts.EntryOf(experiment).HasUnevenWork ? ""
@@ -23,6 +23,8 @@ internal static class PlanRows
         yield return ("clients", $"{setup.Clients}{external}, {inRound}");
         var range = samples.Train == 0 ? "" : $" ({samples.Smallest} to {samples.Largest} per client)";
         yield return ("samples", $"{samples.Train} for training{range}, {samples.Test} for testing");
+        if (setup.TestBed is not null)
+            yield return ("test bed", "the server sends each client its training samples; without --server, the clients are simulated");
         foreach (var note in setup.PlanNotes)
             yield return ("note", note);
         var backend = BackendOf(setup.Architecture.Path);
@@ -125,7 +127,7 @@ internal static class PlanRows
                 + $"{plan.Time.Rounds}";
         }
 
-        return (experiment.Data.ExternalClients > 0, experiment.Evaluation.StopAtAccuracy) switch
+        return (experiment.HasExternalClients, experiment.Evaluation.StopAtAccuracy) switch
         {
             (true, null) =>
                 $"at least {bytes}, if every external client replies in time; missed and retried rounds add to this",

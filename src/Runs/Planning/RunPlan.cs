@@ -83,7 +83,7 @@ public sealed record SamplePlan(int Train, int Test, int Smallest, int Largest)
     internal static SamplePlan FromSetup(RunSetup setup)
     {
         var test = setup.Data.Test?.Count ?? 0;
-        var counts = Enumerable.Range(0, setup.SimulatedClients).Select(setup.Data.Partition.Count).ToArray();
+        var counts = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count).ToArray();
         return counts.Length == 0 ? new(0, test, 0, 0) : new(setup.Data.TrainingSamples, test, counts.Min(), counts.Max());
     }
 }
@@ -99,7 +99,7 @@ public sealed record StepPlan(int Min, int Max, double Mean)
     {
         if (setup.Local.Steps is { } fixedSteps)
             return new(fixedSteps, fixedSteps, fixedSteps);
-        var samples = Enumerable.Range(0, setup.SimulatedClients).Select(setup.Data.Partition.Count);
+        var samples = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count);
         var steps = samples.Select(setup.Local.StepsFor).ToArray();
         return steps.Length == 0 ? null : new(steps.Min(), steps.Max(), steps.Average());
     }

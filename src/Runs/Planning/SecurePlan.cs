@@ -7,7 +7,7 @@ internal static class SecurePlan
     public static string Row(RunSetup setup)
     {
         var (grid, rounds) = (setup.Runtime.SecureSum!.Grid, setup.Secure!);
-        var clients = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
+        var clients = setup.HasExternalClients ? Math.Min(grid.Participants, setup.ExternalClients) : grid.Participants;
         var course = (rounds with { DropOut = 0 }).CourseOf(1, [.. Enumerable.Range(0, clients)]);
         var holders = Math.Min(clients, SecureSimulation.MostNeighbours + 1);
         var stay = $"{SecureSimulation.Threshold(holders)}{(holders < clients ? $" of any {holders} neighbours" : "")} must not drop out";

@@ -7,7 +7,7 @@ namespace Starling.Runs.Results;
 internal static class ClientsCsv
 {
     private const int MaxListed = 100_000;
-
+    private const decimal NanosecondsPerSecond = 1_000_000_000;
     private const string Timed = ",compute_seconds,down_seconds,up_seconds,idle_seconds,late,lost,probability";
 
     public static void Write(string path, RunSoFar run, IReadOnlyList<ClientColumn> added, IReadOnlyList<ManifestSite> sites)
@@ -15,6 +15,8 @@ internal static class ClientsCsv
         var siteSamples = sites.ToDictionary(site => site.Client, site => (int?)site.Data[^1].Samples);
         var (setup, totals, rounds, schedule) = (run.Setup, run.Totals, run.Records.Count, run.Schedule);
         var assigned = setup.ListClientProperties(run.Models.Model).Select(column => new ClientColumn(column.Name, column.ValueOf));
+        if (setup.IsGossip && run.RealTimes is { } real)
+            assigned = assigned.Append(new("compute_seconds", client => real.SumCompute(client) / NanosecondsPerSecond));
         ClientColumn[] more = [.. assigned, .. AddNames(setup, added)];
         using var file = new AtomicFile(path);
         using (var writer = new StreamWriter(file.Stream, leaveOpen: true) { NewLine = "\n" })
@@ -25,7 +27,7 @@ internal static class ClientsCsv
                 + $"bytes_up,bytes_down,simulated_seconds{(schedule is null ? "" : Timed)}{string.Concat(more.Select(c => "," + c.Name))}");
             foreach (var client in setup.Clients <= MaxListed ? Enumerable.Range(0, setup.Clients) : totals.Participants)
             {
-                var times = schedule is null ? "," : Timing(client, schedule, (double)totals.Of(client).Rounds / rounds);
+                var times = schedule is null ? "," : FormatTimes(client, run, schedule);
                 var properties = more.Select(column => "," + FormatCell(column.ValueOf(client)));
                 var samples = setup.Samples(client) ?? siteSamples.GetValueOrDefault(client);
                 writer.WriteLine(Row(client, samples, setup, totals, rounds) + times + string.Concat(properties));
@@ -52,7 +54,7 @@ internal static class ClientsCsv
     private static string FormatCell(object? value) =>
         value is string text ? TableCells.Quote(text) : Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
 
-    private static IEnumerable<string> ClassCounts(int client, RunSetup setup) => setup.IsExternal(client)
+    private static IEnumerable<string> ClassCounts(int client, RunSetup setup) => client >= setup.ClientsWithData
         ? Enumerable.Repeat("", setup.Data.Train.Classes)
         : setup.Data.ClassCounts(client).Select(count => $"{count}");
 
@@ -71,18 +73,25 @@ internal static class ClientsCsv
         ]);
     }
 
-    private static string Timing(int client, ClientSchedule schedule, double measured)
+    private static string FormatTimes(int client, RunSoFar run, ClientSchedule schedule)
     {
-        var share = schedule.Shares?.Invoke(client) ?? measured;
+        var share = schedule.Shares?.Invoke(client) ?? (double)run.Totals.Of(client).Rounds / run.Records.Count;
         var probability = double.IsNaN(share) ? "" : share.ToString("R", CultureInfo.InvariantCulture);
         if (schedule is not { End: { } end, Times: { } times })
             return $",,,,,,,,{probability}";
         var (down, work, up, late, lost) = times[client];
+        if (run.RealTimes is { } real)
+        {
+            // The simulated clients of a synchronous run are not timed.
+            var measured = real.SumBusy(client) ?? (run.Setup.IsExternal(client) ? 0 : (long?)null);
+            return $",{Seconds(measured)},{Seconds(real.SumCompute(client))},,,{Seconds(end - measured)},{late},{lost},{probability}";
+        }
+
         var busy = down + work + up;
         return $",{Seconds(busy)},{Seconds(work)},{Seconds(down)},{Seconds(up)},{Seconds(end - busy)},{late},{lost},{probability}";
     }
 
-    private static string Seconds(long nanoseconds) => (nanoseconds / 1_000_000_000m).ToString(CultureInfo.InvariantCulture);
+    private static string Seconds(long? nanoseconds) => FormatCell(nanoseconds / NanosecondsPerSecond);
 }
 
 /// <summary>A column of clients.csv.</summary>

@@ -77,10 +77,14 @@ internal sealed class EventsFile : IGrowingFile
     /// <param name="folder">The run directory.</param>
     /// <param name="timings">Of all rounds.</param>
     /// <param name="records">All rounds.</param>
-    public static void Write(RunFolder folder, IReadOnlyList<RoundTiming> timings, IReadOnlyList<RoundRecord> records)
+    /// <param name="real">The times of external clients, or null.</param>
+    public static void Write(
+        RunFolder folder, IReadOnlyList<RoundTiming> timings, IReadOnlyList<RoundRecord> records, RealTimes? real = null)
     {
-        if (timings.Sum(timing => (long)timing.Updates.Count) <= MaxRows)
-            Write(folder, [.. timings.SelectMany((timing, i) => timing.Updates.Select(update => Row(i + 1, timing, update)))], records);
+        if (timings.Sum(timing => (long)timing.Updates.Count) > MaxRows)
+            return;
+        long[][] rows = [.. timings.SelectMany((timing, i) => timing.Updates.Select(update => Row(i + 1, timing, update)))];
+        Write(folder, rows, records, real);
     }
 
     public void Dispose() => _growing.Dispose();
@@ -102,13 +106,15 @@ internal sealed class EventsFile : IGrowingFile
         values.CopyTo(row);
     }
 
-    private static void Write(RunFolder folder, long[][] rows, IReadOnlyList<RoundRecord> records)
+    private static void Write(RunFolder folder, long[][] rows, IReadOnlyList<RoundRecord> records, RealTimes? real = null)
     {
         using var npz = new NpzWriter(folder.In("events.npz"));
         for (var i = 0; i < _names.Length; i++)
             npz.Add<long>(_names[i], [rows.Length], Array.ConvertAll(rows, row => row[i]));
         if (records.All(record => record.SimulatedSeconds is not null))
             npz.Add<long>("aggregation_ns", [records.Count], [.. records.Select(record => record.SimulatedNanoseconds!.Value)]);
+        if (real is not null)
+            npz.Add<long>("compute_ns", [rows.Length], [.. real.ListUpdates().Select(one => one.Compute ?? MeasuredTime.Unknown)]);
         npz.Complete();
     }
 }

@@ -77,7 +77,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             ClientsPerModel = ModelObservations.CountChoices(run),
         };
         var manifest = ManifestOf("complete", records, hash) with { Observations = [.. AllNotes, .. Observation.Collect(observed)] };
-        var timeline = Timeline.Create(setup, records.Count, run.ListDispatched);
+        var timeline = run.CreateTimeline(records.Count);
         if (timeline is not null)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
         var views = RunViews.From(folder, run, timeline);
@@ -105,7 +105,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
             pack(arrays);
             var rounds = Math.Min(records.Count, TimedRound.MostRounds);
             if (_begin.Rounds < rounds)
-                _begin = (rounds, Timeline.Create(setup, rounds, run.ListDispatched));
+                _begin = (rounds, run.CreateTimeline(rounds));
             RunViews.From(arrays, run, _begin.Timeline).Write(folder);
         }
         finally
@@ -179,6 +179,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         SpectralGap = status is "complete" or "diverged" ? Heterogeneity.SpectralGap(setup) : null,
         Sites = Sites,
         SiteUpdates = SiteUpdates,
+        HasRealTime = setup.HasRealTime && records is [.., { SimulatedSeconds: not null }],
         Packages = Packages(),
         Classes = setup.Data.ClassNames,
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }
@@ -194,7 +195,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
     private IEnumerable<int?> ListClientSamples()
     {
         var ofSites = (Sites ?? []).Select(site => (int?)site.Data[^1].Samples);
-        return Enumerable.Range(0, setup.SimulatedClients).Select(setup.Samples).Concat(ofSites);
+        return Enumerable.Range(0, setup.ClientsWithData).Select(setup.Samples).Concat(ofSites);
     }
 
     private string[]? ListEarlierCommits()

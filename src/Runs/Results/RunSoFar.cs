@@ -11,6 +11,12 @@ internal sealed record RunSoFar(
     RunSetup Setup, IModels Models, IReadOnlyList<RoundRecord> Records, ClientTotals Totals, Func<int, int[]> Participants,
     ClientSchedule? Schedule)
 {
+    /// <summary>The times of external clients, or null if they were not measured.</summary>
+    internal RealTimes? RealTimes { get; init; }
+
+    /// <summary>Returns the real or simulated timeline of the first rounds, or null if the run has none.</summary>
+    internal Timeline? CreateTimeline(int rounds) => RealTimes?.CreateTimeline() ?? Timeline.Create(Setup, rounds, ListDispatched);
+
     /// <summary>Returns the clients that a selection by loss chose in a round, including those whose updates did not arrive.</summary>
     internal int[] ListDispatched(int round) => Schedule?.Dispatched?[round - 1] ?? Participants(round);
 }

@@ -1,11 +1,34 @@
 namespace Starling.Runs.Timelines;
 
-/// <summary>What clients do in the first rounds of a run, in simulated time.</summary>
+/// <summary>What clients do in the first rounds of a run, in simulated or real time.</summary>
 /// <param name="Aggregations">The rounds, each with its updates.</param>
 internal sealed record Timeline(IReadOnlyList<Aggregation> Aggregations)
 {
     // A browser opens so many without waiting.
     private const int MostUpdates = 10_000;
+
+    /// <summary>Whether the times were measured. Only the start and the end of each dispatch are then known.</summary>
+    public bool IsReal => ComputeTimes is not null;
+
+    private Dictionary<Arrival, long?>? ComputeTimes { get; init; }
+
+    /// <summary>Returns the timeline of a run with external clients, without the updates whose times are unknown.</summary>
+    /// <param name="updates">The updates of all aggregations, in order, each with its computation time in nanoseconds.</param>
+    public static Timeline FromMeasurements(IEnumerable<Aggregation> aggregations, IEnumerable<(Arrival Update, long? Compute)> updates)
+    {
+        List<Aggregation> first = [];
+        var count = 0;
+        foreach (var aggregation in aggregations.TakeWhile(_ => count < MostUpdates))
+        {
+            first.Add(aggregation with { Updates = Array.FindAll(aggregation.Updates, update => update.Arrived != MeasuredTime.Unknown) });
+            count += aggregation.Updates.Length;
+        }
+
+        return new(first) { ComputeTimes = updates.Take(count).ToDictionary() };
+    }
+
+    /// <summary>Returns the nanoseconds that an external client has reported for an update, or null.</summary>
+    public long? FindCompute(Arrival update) => ComputeTimes?.GetValueOrDefault(update);
 
     /// <summary>Runs the schedule of an experiment for its first rounds; null without a server or without simulated time.</summary>
     /// <param name="rounds">Rounds that the run had.</param>
@@ -26,8 +49,10 @@ internal sealed record Timeline(IReadOnlyList<Aggregation> Aggregations)
     }
 
     /// <summary>What a client did between two instants for an update.</summary>
-    public static IEnumerable<Activity> Create(Arrival update)
+    public IEnumerable<Activity> ListActivities(Arrival update)
     {
+        if (IsReal)
+            return [new("dispatch", update.Dispatched, update.Arrived)];
         var received = Math.Max(update.Dispatched, update.Received);
         Activity[] activities =
         [
@@ -40,7 +65,7 @@ internal sealed record Timeline(IReadOnlyList<Aggregation> Aggregations)
 }
 
 /// <summary>Something that takes time.</summary>
-/// <param name="Name">download, work or upload.</param>
+/// <param name="Name">download, work or upload; in real time, dispatch.</param>
 /// <param name="From">Nanoseconds since the start.</param>
 /// <param name="To">Nanoseconds since the start.</param>
 internal readonly record struct Activity(string Name, long From, long To);

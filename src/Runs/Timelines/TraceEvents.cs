@@ -21,8 +21,8 @@ internal static class TraceEvents
             {
                 foreach (var update in aggregation.Updates)
                 {
-                    foreach (var activity in Timeline.Create(update))
-                        Span(json, activity, update);
+                    foreach (var activity in timeline.ListActivities(update))
+                        Span(json, activity, update, timeline.FindCompute(update));
                 }
 
                 Instant(json, $"round {aggregation.Version + 1}", aggregation.Time!.Value);
@@ -44,13 +44,15 @@ internal static class TraceEvents
         json.WriteEndObject();
     }
 
-    private static void Span(Utf8JsonWriter json, Activity activity, Arrival update)
+    private static void Span(Utf8JsonWriter json, Activity activity, Arrival update, long? compute)
     {
         Begin(json, activity.Name, "X", update.Client);
         json.WriteNumber("ts", activity.From / PerMicrosecond);
         json.WriteNumber("dur", (activity.To - activity.From) / PerMicrosecond);
         json.WriteStartObject("args");
         json.WriteNumber("version", update.Version);
+        if (compute is { } nanoseconds)
+            json.WriteNumber("compute_seconds", nanoseconds / 1e9);
         json.WriteEndObject();
         json.WriteEndObject();
     }

@@ -19,7 +19,7 @@ public sealed record ClientsView(
     internal static ClientsView FromRun(RunSoFar run)
     {
         var (setup, totals) = (run.Setup, run.Totals);
-        var samples = Enumerable.Range(0, setup.SimulatedClients).Select(setup.Data.Partition.Count).Order().ToArray();
+        var samples = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count).Order().ToArray();
         return new(
             LabelsOf(setup), samples.Length == 0 ? null : [samples[0], samples[samples.Length / 2], samples[^1]],
             setup.Clients - samples.Length, setup.Clients - totals.Participants.Count(client => totals.Of(client).Rounds > 0),
@@ -32,10 +32,10 @@ public sealed record ClientsView(
     private static HeatMap? LabelsOf(RunSetup setup)
     {
         var classes = setup.Data.Train.Classes;
-        if (classes == 0 || setup.SimulatedClients == 0)
+        if (classes == 0 || setup.ClientsWithData == 0)
             return null;
-        var sums = new HeatMapSums(setup.SimulatedClients, classes);
-        for (var client = 0; client < setup.SimulatedClients; client++)
+        var sums = new HeatMapSums(setup.ClientsWithData, classes);
+        for (var client = 0; client < setup.ClientsWithData; client++)
         {
             double samples = Math.Max(1, setup.Data.Partition.Count(client));
             foreach (var (label, count) in setup.Data.ClassCounts(client).Index())

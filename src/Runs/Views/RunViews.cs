@@ -38,6 +38,7 @@ public sealed record RunViews
         Graph = run.Setup.Mixing is { } mixing ? GraphView.FromMixing(mixing, run.Setup.Gossip.Phases, run.Models) : null,
         Hierarchy = HierarchyView.FromRun(run),
         Timeline = timeline is null ? [] : TimedRound.FromTimeline(timeline),
+        IsRealTime = timeline is { IsReal: true },
         Traffic = TrafficView.FromRecords(run.Setup, run.Records),
     };
 
@@ -72,7 +73,11 @@ public sealed record RunViews
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HierarchyView? Hierarchy { get; init; }
 
-    /// <summary>The first rounds in simulated time.</summary>
+    /// <summary>Whether <see cref="Timeline"/> was measured with external clients. The default is false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRealTime { get; init; }
+
+    /// <summary>The first rounds in simulated or real time.</summary>
     public IReadOnlyList<TimedRound> Timeline { get; init; } = [];
 
     /// <summary>The total traffic of the run.</summary>

@@ -1,6 +1,8 @@
+using System.Text.Json.Serialization;
+
 namespace Starling.Reports.Views;
 
-/// <summary>The timeline of one round in simulated time. Times are in seconds since the start.</summary>
+/// <summary>The timeline of one round in simulated or real time. Times are in seconds since the start.</summary>
 /// <param name="Round">Round, 1-based.</param>
 /// <param name="Start">Time of the previous aggregation.</param>
 /// <param name="End">Time of this round's aggregation.</param>
@@ -22,11 +24,16 @@ public sealed record TimedRound(int Round, double Start, double End, int? Critic
             aggregation.CriticalClient, aggregation.Updates.Length,
             [
                 .. aggregation.Updates.OrderByDescending(update => update.Arrived).Take(MostUpdates).OrderBy(update => update.Client)
-                    .Select(update => new TimedUpdate(
-                        update.Client, Seconds(update.Dispatched), Seconds(Math.Max(update.Dispatched, update.Received)),
-                        Seconds(update.Trained), Seconds(update.Arrived))),
+                    .Select(update => ConvertUpdate(update, timeline.FindCompute(update))),
             ])),
     ];
+
+    private static TimedUpdate ConvertUpdate(Arrival update, long? compute) => new(
+        update.Client, Seconds(update.Dispatched), Seconds(Math.Max(update.Dispatched, update.Received)), Seconds(update.Trained),
+        Seconds(update.Arrived))
+    {
+        Compute = compute / 1e9,
+    };
 
     private static double Seconds(long nanoseconds) => nanoseconds / 1e9;
 }
@@ -37,4 +44,12 @@ public sealed record TimedRound(int Round, double Start, double End, int? Critic
 /// <param name="Received">When the client received the model and started training.</param>
 /// <param name="Trained">When the client finished training.</param>
 /// <param name="Arrived">When the update reached the server.</param>
-public sealed record TimedUpdate(int Client, double Dispatched, double Received, double Trained, double Arrived);
+public sealed record TimedUpdate(int Client, double Dispatched, double Received, double Trained, double Arrived)
+{
+    /// <summary>
+    /// The seconds that an external client has reported for its computation, or null. In real time, <see cref="Received"/> and
+    /// <see cref="Trained"/> are not measured, and repeat the start and the end of the dispatch.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? Compute { get; init; }
+}

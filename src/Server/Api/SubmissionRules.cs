@@ -51,13 +51,14 @@ internal static class SubmissionRules
         }
 
         var algorithm = experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
-        var hasExternalClients = experiment.Data.ExternalClients > 0;
+        var hasExternalClients = experiment.HasExternalClients;
         if (hasExternalClients && experiment.Output.State && algorithm.Kind != AlgorithmKind.Gossip)
             faults.Add("output.state: external clients keep their states private, so the server cannot report them; remove this key.");
         if (hasExternalClients && algorithm.IsAsynchronous)
         {
+            var key = experiment.Federation.TestBed ? "federation.test_bed" : "data.external_clients";
             faults.Add(
-                $"data.external_clients: {algorithm.Name} exchanges models in simulated time, which external nodes cannot "
+                $"{key}: {algorithm.Name} exchanges models in simulated time, which external nodes cannot "
                 + "follow; remove this key, or use a synchronous algorithm.");
         }
 

@@ -118,7 +118,7 @@ internal sealed class Submissions(
             Sites = experiment.Federation.Sites,
             Clients = setup.Clients,
             ResidentBytes = MemoryEstimate.Of(setup).EstimateResident(Environment.ProcessorCount),
-            ExternalClients = experiment.Data.ExternalClients,
+            ExternalClients = setup.ExternalClients,
             Kernels = loaded.Kernels,
             SourceCommit = BuildIdentity.Commit,
             Parameters = setup.Architecture.Parameters.Dim,

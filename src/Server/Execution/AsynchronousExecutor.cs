@@ -25,12 +25,12 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
         : base(experiment, context)
     {
         (_dispatcher, _broadcasts) = (new(Setup, context), new(context.Silo.Store, experiment.Id, roundsDone, DefersCommits));
-        (Versions, Clock) = (new(_broadcasts), Setup.Time!.IsReal ? new() : null);
+        Versions = new(_broadcasts);
     }
 
     public ModelVersions Versions { get; }
 
-    public RealTimeClock? Clock { get; }
+    public RealTimeClock? Clock => Recorder?.Clock;
 
     public override BroadcastMessage[] OpenBroadcasts => _broadcasts.InUse;
 
@@ -42,6 +42,12 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
     {
         _work[client] = (version, null);
         _started.Add(client);
+        if (Recorder is null || Setup.IsExternal(client))
+            return;
+
+        // No gateway reports for a simulated client.
+        Recorder.Observe(new(client, version + 1, DispatchEvent.Delivered));
+        Recorder.Observe(new(client, version + 1, DispatchEvent.Downloading) { Bytes = BytesDown(client, Versions[version]) });
     }
 
     // In simulated time, a failure matters only when the result is due, as in one process.
@@ -50,8 +56,10 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
 
     public void Abandon(int client)
     {
-        if (_work.Remove(client))
-            _abandoned.Add(client);
+        if (!_work.Remove(client, out var work))
+            return;
+        _abandoned.Add(client);
+        Recorder?.Abandon(client, work.Version + 1);
     }
 
     public IReadOnlyList<RealResult> TakeResults()
@@ -112,12 +120,31 @@ internal sealed class AsynchronousExecutor : ClusterExecutor, IAsynchronousExecu
         if (!await _dispatcher.Receive(result))
             return;
 
+        if (await IsBeforeFirstClient(result))
+        {
+            _dispatcher.Forget(result.Client);
+            return;
+        }
+
+        Clock?.Start();
+        if (result.Failure is null && !Setup.IsExternal(result.Client))
+            Recorder?.Observe(new(result.Client, result.At.Round, DispatchEvent.Replied));
+
         // A state that was lost with its silo does not come back, so the aggregator has to reload the last commit.
         if (result.Failure?.Kind == FailureKind.Interrupted && !DefersCommits)
             _dispatcher.Forget(result.Client);
         else
             _arrived.Add(result);
         _wake?.TrySetResult();
+    }
+
+    // The clock is stopped until a client connects, so the schedule could not retry the dispatch. The next check sends it again.
+    private async Task<bool> IsBeforeFirstClient(ClientResult result)
+    {
+        if (Clock is not { IsRunning: false } || result.Failure?.Kind != FailureKind.Dropped)
+            return false;
+        var joined = await Task.Run(Experiment.Sites.ListJoined);
+        return (await Context.Grains.FindConnected(Experiment.Id, joined, areNodes: false)).Count == 0;
     }
 
     private async Task SendRequests()

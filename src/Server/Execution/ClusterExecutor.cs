@@ -31,6 +31,11 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
     /// <summary>For each client that has taken part, the round of the state from which it starts next.</summary>
     public IReadOnlyDictionary<int, int> StateRounds => _stateRounds;
 
+    /// <summary>Measures the clients in real time. Null without external clients.</summary>
+    public DispatchRecorder? Recorder { get; } = experiment.Setup.HasExternalClients
+        ? new(experiment.Setup, () => context.Silo.Cluster.AllKnow(typeof(IDispatchObserver)))
+        : null;
+
     protected LoadedExperiment Experiment => experiment;
 
     protected RunSetup Setup => experiment.Setup;
@@ -47,6 +52,12 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
 
     /// <summary>Receives the result of an individually dispatched client within the grain's turns.</summary>
     public virtual Task Receive(ClientResult result) => Task.CompletedTask;
+
+    public Task Receive(DispatchReport report)
+    {
+        Recorder?.Observe(report);
+        return Task.CompletedTask;
+    }
 
     public virtual void Commit()
     {
@@ -69,6 +80,7 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
     public void Restore(Commit commit)
     {
         UpdateAbsent(commit.Participants, commit.Dropped);
+        Recorder?.Restore(commit);
 
         // An asynchronous client's state belongs to the round in which it was dispatched.
         for (var i = 0; i < commit.Participants.Length; i++)

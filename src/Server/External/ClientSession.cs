@@ -17,6 +17,7 @@ internal sealed class ClientSession : IDisposable
     public ClientSession(StreamAddress address, Slot slot, SessionServices services)
     {
         (Address, Slot, _services) = (address, slot, services);
+        Blobs = new(slot);
         _heard = Spoken = Attached = services.Silo.Time.GetTimestamp();
         Orders = new(this, services);
     }
@@ -24,6 +25,8 @@ internal sealed class ClientSession : IDisposable
     public StreamAddress Address { get; }
 
     public Slot Slot { get; }
+
+    public WelcomeBlobs Blobs { get; }
 
     /// <summary>The client's orders and its replies to them.</summary>
     public SessionRequests Orders { get; }
@@ -174,6 +177,13 @@ internal sealed class ClientSession : IDisposable
                 $"This experiment requires {string.Join(", ", keys)}, which this client does not support; update the client."));
         }
 
+        if (Slot.Setup.Samples(Slot.Client) is { } sent && sent != ready.Samples)
+        {
+            throw new RpcException(new(
+                StatusCode.FailedPrecondition,
+                $"With federation.test_bed, this client must train on the server's {sent} samples, but it reports {ready.Samples}."));
+        }
+
         if (Slot.IsSecure)
             SecureReplies.Admit(Slot, ready);
         if (Slot.HasOtherCode(ready))
@@ -181,6 +191,7 @@ internal sealed class ClientSession : IDisposable
         if (await Task.Run(() => SiteRegistration.Register(Slot, ready, _services.Silo.Store)) is { } note)
             Post(new() { Note = note });
         Ready = ready;
+        Blobs.ReleaseSamples();
         await Attach();
     }
 

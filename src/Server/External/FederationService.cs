@@ -30,20 +30,22 @@ internal sealed class FederationService(
         using var session = gateway.Open(slot);
         using var broken = context.CancellationToken.Register(() => session.End(StatusCode.Cancelled, "The connection was lost."));
         using var unloaded = slot.Experiment.Unloaded.Register(() => EndIfReloaded(session).Ignore());
-        using var writing = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
+        using var streaming = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         Welcome(session, submitter);
-        var sending = Send(session, responseStream, writing.Token);
-        var receiving = Receive(session, requestStream);
+        var sending = Send(session, responseStream, streaming.Token);
+        var receiving = Receive(session, requestStream, streaming.Token);
         var end = await session.Ended;
         gateway.Close(session);
         log.ClientLeft(slot.Experiment.Id, slot.Client, end.Detail == "" ? "the experiment has ended" : end.Detail);
         // Cancelling a write resets the stream, and the client would never see why it ended.
         session.Outbox.Close();
         await Task.WhenAny(sending, Task.Delay(_timeout, _silo.Time, context.CancellationToken));
-        await writing.CancelAsync();
+        await streaming.CancelAsync();
         await sending;
         await session.Detach();
-        _ = receiving;
+
+        // Kestrel reuses the stream's objects, so a pending read would break the next call on the same connection.
+        await Task.WhenAny(receiving, Task.Delay(_timeout, _silo.Time, CancellationToken.None));
         if (end.StatusCode != StatusCode.OK)
             throw new RpcException(end);
         if (session.UnsentEnd is { } finished)
@@ -66,8 +68,7 @@ internal sealed class FederationService(
     {
         try
         {
-            var cancellation = context.CancellationToken;
-            var first = await Incoming.Next(requests, cancellation).WaitAsync(_timeout, _silo.Time, cancellation);
+            var first = await ReadFirst(requests, context.CancellationToken);
             if (first?.Hello is not { } hello)
                 throw Incoming.Violation("The first message must be Hello.");
             var caller = context.GetHttpContext().Features.Get<Caller>();
@@ -91,6 +92,20 @@ internal sealed class FederationService(
                 : new(StatusCode.FailedPrecondition, e.Message);
             services.Rejections.Add(new(ProblemKind.Hello, status.Detail), context.Method);
             throw new RpcException(status);
+        }
+    }
+
+    private async Task<ClientMessage?> ReadFirst(IAsyncStreamReader<ClientMessage> requests, CancellationToken cancellation)
+    {
+        using var deadline = new CancellationTokenSource(_timeout, _silo.Time);
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
+        try
+        {
+            return await Incoming.Next(requests, reading.Token);
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            throw new TimeoutException();
         }
     }
 
@@ -160,7 +175,7 @@ internal sealed class FederationService(
     private static void Welcome(ClientSession session, string? submitter)
     {
         var slot = session.Slot;
-        var (configuration, laterKeys, initial) = slot.Experiment.Invitation.Value;
+        var (configuration, laterKeys, _) = slot.Experiment.Invitation.Value;
         var inputs = ExternalConfiguration.DescribeInputs(slot.Setup);
         session.Post(new()
         {
@@ -170,8 +185,9 @@ internal sealed class FederationService(
                 Client = (uint)slot.Client,
                 Clients = (uint)slot.Setup.Clients,
                 Configuration = configuration,
-                Initial = initial.Announcement,
-                Graph = slot.Experiment.Graph.Value?.Announcement,
+                Initial = session.Blobs.Initial.Announcement,
+                Graph = session.Blobs.Graph?.Announcement,
+                Samples = session.Blobs.Samples?.Announcement,
                 HeartbeatSeconds = Gateway.HeartbeatSeconds,
                 KernelSignature = slot.Kernels,
                 ProgramSha256 = slot.ProgramHash,
@@ -201,11 +217,11 @@ internal sealed class FederationService(
         }
     }
 
-    private static async Task Receive(ClientSession session, IAsyncStreamReader<ClientMessage> from)
+    private static async Task Receive(ClientSession session, IAsyncStreamReader<ClientMessage> from, CancellationToken cancellation)
     {
         try
         {
-            while (!session.Ended.IsCompleted && await Incoming.Next(from, CancellationToken.None) is { } message)
+            while (!session.Ended.IsCompleted && await Incoming.Next(from, cancellation) is { } message)
                 await session.Take(message);
             session.End(StatusCode.Cancelled, "The client closed the stream.");
         }

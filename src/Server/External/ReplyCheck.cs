@@ -3,6 +3,18 @@ namespace Starling.Server.External;
 /// <summary>Checks complete replies one at a time, so that memory does not grow with the number of clients.</summary>
 internal static class ReplyCheck
 {
+    private const int MaxDigest = 256;
+
+    /// <exception cref="RpcException">The reply's digest is too long, or the hash of its message is not a SHA-256.</exception>
+    public static void RequireHashLengths(Protos.V1.Reply reply)
+    {
+        if (reply.Digest.Length > MaxDigest || reply.Message is { Sha256.Length: not BlobLimits.HashBytes })
+        {
+            throw Incoming.Violation(
+                $"A reply's digest may have at most {MaxDigest} bytes, and the SHA-256 of its message must have {BlobLimits.HashBytes}.");
+        }
+    }
+
     /// <summary>Checks the declared length, before any byte is received.</summary>
     public static ApiProblem? CheckLength(Slot slot, RemoteRequest order, long length)
     {

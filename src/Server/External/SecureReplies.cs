@@ -19,7 +19,7 @@ internal sealed class SecureReplies(Slot slot, SessionServices services)
         }
 
         var grid = slot.Setup.Runtime.SecureSum!.Grid;
-        var most = Math.Min(grid.Participants, slot.Setup.Clients - slot.Setup.SimulatedClients);
+        var most = Math.Min(grid.Participants, slot.Setup.ExternalClients);
         var why = ready.Samples > grid.MaxSamples
             ? grid.TooManySamples(slot.Client, (int)ready.Samples).Message
             : ready.LeastSum > most

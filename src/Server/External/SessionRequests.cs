@@ -8,11 +8,8 @@ namespace Starling.Server.External;
 /// </summary>
 internal sealed class SessionRequests(ClientSession session, SessionServices services) : IDisposable
 {
-    private const int MaxDigest = 256;
-
     private readonly Lock _gate = new();
-    private readonly BlobSource _initial = session.Slot.Experiment.Invitation.Value.Initial;
-    private readonly BlobSource? _graph = session.Slot.Experiment.Graph.Value;
+    private readonly DispatchReporter _dispatch = new(session.Slot, services);
     private readonly ReplyUpload _upload = new();
     private readonly SecureReplies _secure = new(session.Slot, services);
     private BlobSource[] _blobs = [];
@@ -62,7 +59,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
         if (answer is not null)
             await Return(answer);
         else if (isNew)
-            Give(order);
+            await Give(order);
     }
 
     /// <summary>Tells the client that an order has expired.</summary>
@@ -87,19 +84,25 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
             await Answer(RemoteReply.Failed(order, why), notice: null);
     }
 
-    /// <summary>Sends a blob that the client asks for: x₀, or one of the newest order.</summary>
-    public Task Send(Want want)
+    /// <summary>Sends a blob that the client asks for: one of the Welcome, or of the newest order.</summary>
+    public async Task Send(Want want)
     {
-        BlobSource? blob;
+        BlobSource? ofOrder;
+        RemoteRequest? order;
         lock (_gate)
-            blob = new[] { _initial, _graph }.Concat(_blobs).FirstOrDefault(offered => offered?.Sha256 == want.Sha256);
-        if (want.Offset > (ulong?)blob?.Length)
-            throw Incoming.Violation($"Byte {want.Offset} of a blob of {blob.Length} bytes was requested.");
+        {
+            ofOrder = Array.Find(_blobs, offered => offered.Sha256 == want.Sha256);
+            order = _order;
+        }
 
         // There is none where the client still asks for a blob of an order that has just been replaced.
-        if (blob is not null)
-            session.Outbox.Send(blob, (int)want.Offset);
-        return Task.CompletedTask;
+        if ((ofOrder ?? session.Blobs.Find(want.Sha256)) is not { } blob)
+            return;
+        if (want.Offset > (ulong)blob.Length)
+            throw Incoming.Violation($"Byte {want.Offset} of a blob of {blob.Length} bytes was requested.");
+        session.Outbox.Send(blob, (int)want.Offset);
+        if (ofOrder is not null && order!.Work == RemoteWork.Local)
+            await _dispatch.Report(order, DispatchEvent.Downloading, blob.Length);
     }
 
     /// <summary>Handles the client's reply to an order; its message follows in chunks.</summary>
@@ -117,14 +120,10 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
             }
 
             order = _order!;
+            _dispatch.ReadTimer();
         }
 
-        if (reply.Digest.Length > MaxDigest || reply.Message is { Sha256.Length: not BlobLimits.HashBytes })
-        {
-            throw Incoming.Violation(
-                $"A reply's digest may have at most {MaxDigest} bytes, and the SHA-256 of its message must have {BlobLimits.HashBytes}.");
-        }
-
+        ReplyCheck.RequireHashLengths(reply);
         if (order.Work == RemoteWork.Evaluate)
             await TakeEvaluation(order, reply);
         else if (ReplyCheck.CheckLength(Slot, order, (long)Math.Min(reply.Message?.Length ?? 0, long.MaxValue)) is { } problem)
@@ -164,7 +163,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
     }
 
     // Hashing a large message takes time, in which the grain may repeat this order or send the next one.
-    private void Give(RemoteRequest order)
+    private async Task Give(RemoteRequest order)
     {
         try
         {
@@ -172,6 +171,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
             BlobSource[] inbox = [.. order.Inbox.Select(inbound => inbound.Message.Blob)];
             if (order.ReplyLength is null)
                 services.Silo.ReplyFiles.Prune(Slot.Experiment.Id, Slot.Client, order.At.Round);
+            await _dispatch.Report(order, DispatchEvent.Delivered);
             lock (_gate)
             {
                 if (!ReferenceEquals(_coming, order))
@@ -179,6 +179,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
                 _upload.Abandon();
                 (_order, _answer) = (order, null);
                 Offer(message is null ? inbox : [message]);
+                _dispatch.StartTimer();
                 session.Post(new() { Order = RequestMessage.ToProto(order, ++_number, message, inbox, Slot.IsSecure) });
             }
         }
@@ -224,6 +225,7 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
             if (_upload.TakeComplete() is not { } complete)
                 return;
             (upload, order) = (complete, _order!);
+            _dispatch.ReadTimer();
         }
 
         using var file = upload.File;
@@ -234,23 +236,25 @@ internal sealed class SessionRequests(ClientSession session, SessionServices ser
     }
 
     // Of a secure sum no digest is kept, and only the last reply is acknowledged.
-    private Task Accept(RemoteRequest order, Reply reply, ReplySink? file)
+    private async Task Accept(RemoteRequest order, Reply reply, ReplySink? file)
     {
         var ready = session.Ready!;
         var message = file is { InMemory: null } ? new StoredReply(session.Address.Silo, KeyOf(order), (int)file.Length) : null;
         var answer = new RemoteReply(
             order.At, order.Work, order.Phase, (int)ready.Samples, message, Slot.IsSecure ? [] : reply.Digest.ToByteArray(),
             Slot.MayDiffer(ready), null, Slot.IsSecure ? new(file!.InMemory ?? [], (int)ready.LeastSum, []) : null);
-        return Answer(answer, Slot.IsSecure && order.Work != RemoteWork.Unmask ? null : new() { Accepted = new() { Order = reply.Order } });
+        await _dispatch.ReportReply(order, reply.ComputeSeconds);
+        await Answer(answer, Slot.IsSecure && order.Work != RemoteWork.Unmask ? null : new() { Accepted = new() { Order = reply.Order } });
     }
 
-    private Task Reject(RemoteRequest order, uint number, ApiProblem problem, SecureReply? secure = null)
+    private async Task Reject(RemoteRequest order, uint number, ApiProblem problem, SecureReply? secure = null)
     {
         Report(problem);
         session.RecordError(new(order.At.Round, problem.Message));
         services.Silo.ReplyFiles.Remove(KeyOf(order));
         var answer = RemoteReply.Failed(order, problem.Message) with { Secure = secure };
-        return Answer(answer, new() { Excluded = new() { Order = number, Reason = problem.Message } });
+        await _dispatch.Report(order, DispatchEvent.Failed);
+        await Answer(answer, new() { Excluded = new() { Order = number, Reason = problem.Message } });
     }
 
     // Does nothing if the order was replaced or answered meanwhile. Notify the client first: the answer may trigger the next order.

@@ -45,6 +45,8 @@ internal static class SiteRefusals
             Reason.Labels => "Its labels do not fit data.label, data.classes or data.class_names",
             Reason.UnreadableFile => "It cannot read a file, which may need data.missing or data.categories",
             Reason.SecureAggregation => "Its options do not fit secure_aggregation, which --secure requires and --test-data rules out",
+            Reason.OwnSamples => "It has samples of its own, but federation.test_bed needs clients without --data",
+            Reason.NoSamples => "It was started without --data, and the experiment does not set federation.test_bed",
             _ => "Its version, plug-in or options do not support the experiment",
         };
         return $"{cause}; see the client's own output, and restart it or submit a changed experiment.";

@@ -8,7 +8,7 @@ namespace Starling.Server.Grains;
 /// </summary>
 [Reentrant]
 internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrain> log)
-    : Grain, IAggregatorGrain, IDeferringAggregator, IPlacedAggregator
+    : Grain, IAggregatorGrain, IDeferringAggregator, IPlacedAggregator, IDispatchObserver
 {
     private static readonly TimeSpan _lastCommitTimeout = TimeSpan.FromSeconds(1);
 
@@ -72,6 +72,8 @@ internal sealed class AggregatorGrain(SiloResources silo, ILogger<AggregatorGrai
     public Task Finished(ClientResult result) => CurrentRun?.Executor.Receive(result) ?? Task.CompletedTask;
 
     public Task Completed(BlockResult result) => CurrentRun?.Executor.Receive(result) ?? Task.CompletedTask;
+
+    public Task Observe(DispatchReport report) => CurrentRun?.Executor.Receive(report) ?? Task.CompletedTask;
 
     private void MoveTo(AggregatorState next)
     {

@@ -102,7 +102,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
 
     private string Lateness(RemoteRequest order) => _stream is null
         ? $"It is not connected; the deadline is {order.DeadlineSeconds} seconds."
-        : $"It did not answer within {order.DeadlineSeconds} seconds.";
+        : $"{RemoteReply.Late} {order.DeadlineSeconds} seconds.";
 
     // A client that was disconnected for a whole deadline gets no further deadline.
     private long Since(Pending pending) =>

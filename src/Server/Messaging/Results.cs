@@ -148,6 +148,9 @@ internal sealed record RemoteReply(
     /// <summary>The failure of a request that was not answered before the next one.</summary>
     public const string Replaced = "A newer request has replaced this one.";
 
+    /// <summary>The start of the failure of a connected client that missed its deadline.</summary>
+    public const string Late = "It did not answer within";
+
     /// <summary>The end of the failure of a client whose training diverged.</summary>
     public const string Diverged = " Its training diverged.";
 
@@ -158,6 +161,8 @@ internal sealed record RemoteReply(
     /// <summary>The validated result of an evaluation, or null.</summary>
     [Id(9)]
     public SiteResult? Evaluation { get; init; }
+
+    public static bool IsLateness(string failure) => failure.StartsWith(Late, StringComparison.Ordinal);
 
     public static bool IsDivergence(string failure) => failure.EndsWith(Diverged, StringComparison.Ordinal);
 

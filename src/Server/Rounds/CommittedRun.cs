@@ -107,7 +107,9 @@ internal sealed class CommittedRun
         // Streams release the previous broadcast at different times. Collect it now, or several large models would accumulate.
         if (Experiment.IsLarge && Setup.HasExternalClients)
             GC.Collect();
+        Executor.Recorder?.BeginRound(NextRound);
         var outcome = await Engine.RunAsync(NextRound, cancellation);
+        outcome = Executor.Recorder?.CompleteRound(outcome) ?? outcome;
         _roundsRun++;
         var trained = Stopwatch.GetTimestamp();
         _siteResults = await _sites.Evaluate(NextRound, Engine, cancellation);
@@ -128,7 +130,8 @@ internal sealed class CommittedRun
 
         Outputs.Store(NextRound, outcome, Engine);
         (var begin, _lap) = (_lap, Stopwatch.GetTimestamp());
-        record = record with { WallSeconds = Stopwatch.GetElapsedTime(begin, _lap).TotalSeconds - record.EvaluationSeconds };
+        var elapsed = Stopwatch.GetElapsedTime(begin, _lap) - (Executor.Recorder?.WaitForClients ?? TimeSpan.Zero);
+        record = record with { WallSeconds = elapsed.TotalSeconds - record.EvaluationSeconds };
         var isMixed = outcome.HasOtherKernels || Commits is [.., { MixedKernels: true } or { IsOfFirstKernels: true }];
 
         // Other silos record a mismatch in the store. Reading it in every round would slow small experiments down.

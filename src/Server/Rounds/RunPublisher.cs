@@ -52,7 +52,7 @@ internal static class RunPublisher
             EventsFile.Write(folder, timings, records);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>().TakeLast(1));
         var observed = ObservedRun.From(folder, setup, records, soFar.Totals) with { Times = soFar.Schedule?.Times, IsRunning = true };
-        var timeline = Timeline.Create(setup, Math.Min(records.Count, TimedRound.MostRounds), soFar.ListDispatched);
+        var timeline = soFar.CreateTimeline(Math.Min(records.Count, TimedRound.MostRounds));
         return new RunDetails(Observation.Collect(observed), RunViews.From(folder, soFar, timeline));
     });
 
@@ -66,14 +66,14 @@ internal static class RunPublisher
         {
             Notes = [.. notes, .. store.DescribeOtherCode(run.Experiment.Id), .. SiteSummary.ListNotes(run)],
             ClientColumns = [.. SiteSummary.ListColumns(run)],
-            Sites = setup.HasExternalClients ? SiteSummary.ListSites(run) : null,
+            Sites = setup is { HasExternalClients: true, TestBed: null } ? SiteSummary.ListSites(run) : null,
             Silos = SiloComparison.ReadInputs(store, run.Experiment.Id, submission),
             SubmittedCommit = submission?.SourceCommit ?? BuildIdentity.UnknownCommit,
             SiteUpdates = setup.HasExternalClients ? SiteSummary.CountUpdates(run) : null,
         };
         files.Begin();
-        if (setup is { Time: not null, IsGossip: false })
-            EventsFile.Write(folder, timings, soFar.Records);
+        if (!setup.IsGossip && (setup.Time is not null || soFar.RealTimes is not null))
+            EventsFile.Write(folder, timings, soFar.Records, soFar.RealTimes);
         EvaluationFile.Write(folder, setup, run.Commits.Select(commit => commit.Details).OfType<double[]>());
         new MetricsCsv(folder.Metrics, soFar.Records, [.. ExtraColumns.For(setup).Select(column => column.Name)]).Dispose();
         run.Outputs.Write(folder, soFar.Records);
@@ -107,12 +107,33 @@ internal static class RunPublisher
             totals.Add(outcome);
             if (pattern.Clock is { } clock)
                 timings.Add(clock.CompleteRound(index + 1, outcome).Timing!);
-            else if (commit.Updates is { } updates)
-                timings.Add(RoundTiming.Of(new Aggregation(index, updates) { Time = commit.Record.SimulatedNanoseconds }));
+            else if (commit.ToAggregation() is { } aggregation)
+                timings.Add(RoundTiming.Of(aggregation));
         }
 
         RoundRecord[] records = [.. run.Commits.Select(commit => commit.Record)];
-        var schedule = run.Engine.Schedule;
-        return (new(setup, run.Engine.Models, records, totals, round => run.Commits[round - 1].Participants, schedule), timings);
+        var soFar = new RunSoFar(
+            setup, run.Engine.Models, records, totals, round => run.Commits[round - 1].Participants, run.Engine.Schedule);
+        return (AddRealTimes(soFar, run.Commits), timings);
+    }
+
+    private static RunSoFar AddRealTimes(RunSoFar run, List<Commit> commits)
+    {
+        if (commits.Count == 0 || commits.Exists(commit => commit.Measured is null))
+            return run;
+        Aggregation[] aggregations = [.. commits.Select(commit => commit.ToAggregation()).OfType<Aggregation>()];
+        run = run with { RealTimes = new([.. commits.Select(commit => commit.Measured!)], aggregations) };
+        if (run.Setup.IsGossip || run.Schedule is not null)
+            return run;
+
+        // Synchronous rounds have no schedule that counts the missed updates.
+        var times = new ClientTime[run.Setup.Clients];
+        foreach (var (client, reason) in commits.SelectMany(commit => commit.Dropped))
+        {
+            var time = times[client];
+            times[client] = RemoteReply.IsLateness(reason) ? time with { Late = time.Late + 1 } : time with { Lost = time.Lost + 1 };
+        }
+
+        return run with { Schedule = new(aggregations[^1].Time, times, run.Setup.Participation.Probability) };
     }
 }

@@ -18,7 +18,7 @@ internal static class SiteSummary
         var changes = records.ListJoined().SelectMany(client => DescribeData(client, records.FindSite(client)));
         return
         [
-            .. DescribeGaps(run.Commits), .. DescribeUncounted(run), .. records.ListStatisticsNotes(),
+            .. DescribeMissed(run), .. DescribeGaps(run.Commits), .. DescribeUncounted(run), .. records.ListStatisticsNotes(),
             .. obstacles.Take(MaxNamedClients), .. changes.Take(MaxNamedClients),
         ];
     }
@@ -88,6 +88,16 @@ internal static class SiteSummary
         yield return new("name", names.GetValueOrDefault);
 
         SiteMean[] FindMetrics(int client) => history.Find(client).Evaluation?.Metrics ?? [];
+    }
+
+    private static IEnumerable<string> DescribeMissed(CommittedRun run)
+    {
+        var sites = CountUpdates(run).Where(site => site.Missed > 0).OrderByDescending(site => site.Missed).ToArray();
+        if (sites.Length == 0)
+            yield break;
+        var counts = sites.Take(MaxNamedClients).Select(site => $"client {site.Client} ({site.Missed} of {site.Missed + site.Aggregated})");
+        var others = sites.Length > MaxNamedClients ? $", and {sites.Length - MaxNamedClients} more" : "";
+        yield return $"External clients missed rounds for which they were selected: {string.Join(", ", counts)}{others}.";
     }
 
     private static IEnumerable<string> DescribeGaps(List<Commit> commits)

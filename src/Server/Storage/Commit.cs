@@ -9,7 +9,7 @@ namespace Starling.Server.Storage;
 /// <param name="MixedKernels">Whether somebody with another kernel signature took part in this round or before.</param>
 /// <param name="Details">Its row of <see cref="EvaluationFile"/>, or null.</param>
 /// <param name="Receivers">Who received <paramref name="BytesDown"/>, where these are not the participants; else null.</param>
-/// <param name="Updates">In rounds that follow from simulated time: what was added up, by participant; else null.</param>
+/// <param name="Updates">With an asynchronous schedule or real times, the update of each participant; otherwise null.</param>
 /// <param name="Lengths">Without a server and with simulated time: <see cref="RoundOutcome.Lengths"/>; else null.</param>
 internal sealed record Commit(
     RoundRecord Record,
@@ -43,17 +43,27 @@ internal sealed record Commit(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteResult[]? Evaluations { get; init; }
 
+    /// <inheritdoc cref="RoundOutcome.Measured"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MeasuredTime[]? Measured { get; init; }
+
     /// <summary>Creates the commit of an evaluated round.</summary>
     public static Commit From(RunSetup setup, RoundRecord record, double[]? details, RoundOutcome outcome, bool mixedKernels) =>
         new(record, outcome.Participants, outcome.BytesUp, outcome.BytesDown, outcome.Dropped, mixedKernels, details)
         {
             Receivers = ReferenceEquals(outcome.Receivers, outcome.Participants) ? null : outcome.Receivers,
-            Updates = RoundEngine.IsAsynchronous(setup) ? [.. outcome.Timing!.Updates] : null,
+            Updates = RoundEngine.IsAsynchronous(setup) || setup.HasRealTime ? outcome.Timing?.Updates.ToArray() : null,
+            Measured = outcome.Measured,
             Lengths = setup.Time is null ? null : outcome.Lengths,
             Unsummed = outcome.Secure?.Unsummed.Select(one => new UnsummedClient(one.Client, one.BytesUp)).ToArray(),
             Scored = outcome.Scored.Length > 0 ? outcome.Scored : null,
             Utilities = outcome.Utilities,
         };
+
+    /// <summary>Returns the round's updates and their times, or null if they are not stored.</summary>
+    public Aggregation? ToAggregation() => Updates is null
+        ? null
+        : new(Record.Round - 1, Updates) { Time = Record.SimulatedNanoseconds, CriticalClient = (int?)Record.ExtraOf("critical_client") };
 
     /// <summary>What the round did, without its timing.</summary>
     public RoundOutcome ToOutcome() => new(Participants, BytesUp, BytesDown, Record.StateHash)

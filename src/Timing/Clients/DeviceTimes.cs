@@ -25,7 +25,7 @@ public sealed class DeviceTimes
             "You give the total time from a client's dispatch to the arrival of its update, including messages.",
             [
                 new("seconds", OptionKind.Numbers, "The duration for each client, in seconds.") { Min = 0 },
-                new("path", OptionKind.File, "A file with the seconds for each client, either constant or per model version.")
+                new("path", OptionKind.File, "A file with each client's seconds, constant or per model version, or a run's events.npz.")
                 {
                     Format = FileFormat.Durations,
                 },

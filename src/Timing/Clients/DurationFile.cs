@@ -15,7 +15,10 @@ internal static class DurationFile
         }
 
         var path = options.Text("path");
-        using var npz = NpzReader.OpenOnly(path, FileFormat.Durations);
+        using var npz = NpzReader.Open(path, FileFormat.Durations);
+        if (npz.Contains("dispatched_ns"))
+            return [ReadMedians(npz, path, clients.Clients)];
+        npz.RequireOnly(FileFormat.Durations, FileFormat.Durations.Arrays.Contains);
         var (shape, values) = npz.Contains("nanoseconds") ? Whole(npz) : Seconds(npz);
         if (shape is not ([_] or [_, _]) || shape[^1] != clients.Clients)
         {
@@ -31,6 +34,32 @@ internal static class DurationFile
             : throw new InputException(
                 $"{path}: there are durations for {shape[0]} rounds, but the experiment has {clients.Rounds}; "
                 + "extend the file or lower rounds.");
+    }
+
+    // A mean would include the first dispatch, in which a real device still compiles its code.
+    private static long[] ReadMedians(NpzReader events, string path, int clients)
+    {
+        events.RequireOnly(FileFormat.Events, FileFormat.Events.Arrays.Contains);
+        var owners = events.ReadAsInt64("client").Data;
+        var dispatched = events.ReadAsInt64("dispatched_ns").Data;
+        var arrived = events.ReadAsInt64("arrived_ns").Data;
+        if (dispatched.Length != owners.Length || arrived.Length != owners.Length)
+            throw new InputException($"{path}: client, dispatched_ns and arrived_ns differ in length; each needs one entry per update.");
+        if (Array.FindIndex(owners, client => client < 0 || client >= clients) is >= 0 and var other)
+            throw new InputException($"{path}: it has client {owners[other]}, but the experiment has {clients}; use the same data.clients.");
+        var durations = Enumerable.Range(0, owners.Length).Where(row => dispatched[row] >= 0 && arrived[row] > dispatched[row])
+            .ToLookup(row => owners[row], row => arrived[row] - dispatched[row]);
+        var medians = new long[clients];
+        for (var client = 0; client < clients; client++)
+        {
+            long[] sorted = [.. durations[client].Order()];
+            if (sorted.Length == 0)
+                throw new InputException($"{path}: client {client} has no timed update; use a run in which all clients took part.");
+            var lower = sorted[(sorted.Length - 1) / 2];
+            medians[client] = lower + ((sorted[sorted.Length / 2] - lower) / 2);
+        }
+
+        return medians;
     }
 
     private static (long[] Shape, long[] Values) Whole(NpzReader npz)

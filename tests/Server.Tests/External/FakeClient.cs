@@ -80,9 +80,9 @@ internal sealed class FakeClient : IDisposable
     public Task<RpcException> Refusal() => Xunit.Assert.ThrowsAsync<RpcException>(() => Next(_ => false));
 
     /// <summary>Announces an answer and gives it in full once it is wanted.</summary>
-    public async Task Answer(Order order, byte[] update)
+    public async Task Answer(Order order, byte[] update, double computeSeconds = 0)
     {
-        await Send(new() { Reply = new() { Order = order.Number, Message = Announce(update), Steps = 1 } });
+        await Send(new() { Reply = new() { Order = order.Number, Message = Announce(update), Steps = 1, ComputeSeconds = computeSeconds } });
         var want = await NextWant();
         if (want.Offset < (ulong)update.Length)
             await SendChunk(update, (int)want.Offset, update.Length);

@@ -20,7 +20,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly Option<string> _data = new("--data")
     {
-        Description = "This client's samples: an .npz file with X and y, or a .csv file. Required unless a Python task has them.",
+        Description = "This client's samples: an .npz file with X and y, or a .csv file. Omit it for a test bed or a Python task.",
         HelpName = "FILE",
     };
     private readonly Option<string> _label = new("--label")
@@ -95,6 +95,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
             "Join an experiment on a server as an external client. The data stays on this machine.",
             "starling join --server https://example.org:5080 --token-file token --client-id 5 --data mine.npz --state state",
             "starling join --client-id 5 --data train.csv --test-data test.csv --state state --follow",
+            "starling join --client-id 2 --state state --follow",
             "starling join net.py --client-id 5 --data mine.npz --state state")
         {
             _experiment, _client, _data, _testData, _evaluate, _label, _model, _device, _state, _follow, _allow, _dryRun, _secure,
@@ -174,8 +175,6 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
         if (device is not (null or "auto" or "cpu") && (ComputeTarget.GpusOf(device).Length != 1 || device.Contains(',')))
             throw new InputException($"--device: '{device}' is not a device; use auto, cpu, cuda or cuda:N.");
         var path = parsed.GetValue(_data);
-        if (path is null && !catalogue.Models.Any(kind => kind.IsTask))
-            throw new InputException("Option '--data' is required. Give this client's samples, as an .npz or .csv file.");
         var samples = Dataset.Empty(new(Features: 1, Classes: 0, Image: null));
         var model = parsed.GetValue(_model);
         if (model is not null && !File.Exists(model))

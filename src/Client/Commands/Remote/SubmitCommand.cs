@@ -51,7 +51,7 @@ internal sealed class SubmitCommand(Terminal terminal, Catalogue catalogue)
     {
         var options = _server.IsImplied(parsed) ? "" : $" {server.Options}";
         var id = ids.Count == 1 ? ids[0] : "ID";
-        if (files.Any(file => file.Experiment.Data.ExternalClients > 0))
+        if (files.Any(file => file.Experiment.HasExternalClients))
             terminal.Error.WriteLine("Next, connect the external clients; see `starling join --help`.");
         if (parsed.GetValue(_watch))
             return;

@@ -13,7 +13,7 @@ namespace Starling.Experiments.Compatibility.Submissions;
 internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, bool hasGpuWorkers = false)
 {
     /// <summary>The newest version that this build reads. Raise it, and add a row, if an earlier silo could misread a feature.</summary>
-    public const int Newest = 20;
+    public const int Newest = 21;
 
     private readonly Experiment _experiment = setup.Experiment;
     private readonly AlgorithmEntry _algorithm = AlgorithmFacts.EntryOf(setup.Experiment);
@@ -70,6 +70,7 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (19, UsesInPython("f.model") && UsesInPython("f.batches") && _experiment.Lists(Rule.CountedGradients)),
         (19, ListsCorrectionFrom(Rule.PersonalData) || setup.Mixing is { PreservesAverage: false }),
         (20, SetsAny("evaluation.node_samples")),
+        (21, setup.TestBed is not null),
     ];
 
     private bool SetsAny(params string[] keys) => ExperimentFacts.Collect(_experiment).Keys.Overlaps(keys);

@@ -27,10 +27,10 @@ internal static class SecureSetup
     {
         if (runtime.SecureSum is not { } secure)
             return null;
-        var external = experiment.Data.ExternalClients;
+        var firstExternal = experiment.Federation.TestBed ? 0 : runtime.Settings.Problem.Clients - experiment.Data.ExternalClients;
         return new(
             drawn, new(experiment.Seed), secure.Integers.Length, experiment.Federation.MinClients, experiment.SecureAggregation!.DropOut,
-            external > 0 ? runtime.Settings.Problem.Clients - external : null);
+            experiment.HasExternalClients ? firstExternal : null);
     }
 
     /// <summary>Whether updates are multiplied by the samples of their clients.</summary>

@@ -30,7 +30,10 @@ internal sealed record DataStage(
             TableEncoding = reader?.Encoding,
         };
         var input = train.Task is null ? ExternalSource.ShapeOf(experiment.Data.Options) : InputShape.Of(train);
-        var data = SamplePreparation.Apply(experiment, Inspect(experiment, original), input);
+
+        // The server of a test bed has inspected the whole dataset.
+        var inspected = experiment.Federation.TestBed ? original : Inspect(experiment, original);
+        var data = SamplePreparation.Apply(experiment, inspected, input);
         return new(SamplingSetup.FollowLoaders(experiment, data.Train), data, input, original, Pretrained: null);
     }
 

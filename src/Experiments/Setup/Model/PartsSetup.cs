@@ -109,7 +109,7 @@ internal static class PartsSetup
             ("compression", experiment.Compression is not { Up.Kind: "none", Down.Kind: "none" }),
             ("aggregation", experiment.Aggregation is { IsMean: false }),
             ("attack", experiment.Attack is not null),
-            ("secure_aggregation", experiment is { SecureAggregation: not null, Data.ExternalClients: > 0 }),
+            ("secure_aggregation", experiment is { SecureAggregation: not null, HasExternalClients: true }),
         ];
         foreach (var (key, _) in ofMessages.Where(key => key.IsSet))
             yield return $"{key}: {alone}; remove it";

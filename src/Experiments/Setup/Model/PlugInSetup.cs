@@ -12,7 +12,7 @@ internal static class PlugInSetup
     /// <param name="experiment">The experiment.</param>
     /// <param name="data">The samples on this machine.</param>
     public static ModuleContext ContextOf(Experiment experiment, FederatedData data) =>
-        new(experiment.Rules, experiment.Model.Init.Path, experiment.Data.ExternalClients > 0)
+        new(experiment.Rules, experiment.Model.Init.Path, experiment.HasExternalClients)
         {
             // A bilevel problem appends its own variables to the parameters.
             Buffers = experiment.Model.Buffers?["kind"] is not "frozen" ? BufferMode.Moving

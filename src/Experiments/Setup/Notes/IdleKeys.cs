@@ -142,7 +142,7 @@ internal static class IdleKeys
         if (setup.Data.Train.Task?.Loaders.FirstOrDefault(loader => loader.BatchSize != local.BatchSize) is { } other)
             yield return $"local.batch_size: this key replaces the batch size {other.BatchSize} of the task's training loader";
         if (local is { Shuffle: false, Steps: { } steps, BatchSize: { } size }
-            && Enumerable.Range(0, setup.SimulatedClients).Any(client => setup.Data.Partition.Count(client) > (long)steps * size))
+            && Enumerable.Range(0, setup.ClientsWithData).Any(client => setup.Data.Partition.Count(client) > (long)steps * size))
         {
             yield return $"local.shuffle: without shuffling, every round uses only a client's first {steps * size} samples; "
                 + "shuffle them, or use local.epochs";

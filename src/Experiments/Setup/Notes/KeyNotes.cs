@@ -19,13 +19,13 @@ internal static class KeyNotes
         if (schedule is { Kind: "rounds", Staleness.Kind: not "none" } && schedule.Options["late"] is not "use")
             yield return "schedule.staleness: has no effect, because no update is stale unless schedule.late is set to use";
         var least = setup.Secure?.Least ?? 1;
-        if (experiment.Data.ExternalClients == 0 && experiment.Federation != new FederationSection(least, 600, null))
+        if (!experiment.HasExternalClients && experiment.Federation != FederationSection.CreateDefault(least))
         {
             yield return $"federation{(setup.Secure is null ? "" : ".round_deadline_seconds")}: has no effect, because there are no "
                 + "external clients";
         }
 
-        if (experiment.Data.ExternalClients > 0 && experiment.Federation.MinClients is var replies
+        if (experiment.HasExternalClients && experiment.Federation.MinClients is var replies
             && RoundSizes.MostUpdates(setup) is var most && replies > most)
         {
             yield return $"federation.min_clients: {most} clients cannot send {replies} replies, so a round needs replies from all of them";
@@ -56,10 +56,8 @@ internal static class KeyNotes
         var personal = setup.Problem.Parts is { HasPersonal: true } ? "model.parts" : "model.buffers";
         if (setup.HasPersonalPart && !experiment.Evaluation.Personalised)
         {
-            var remedy = setup.SimulatedClients == 0
-                ? $"see test_personal_{(experiment.HasAccuracy ? "accuracy" : "loss")} for the sites' own models"
-                : "set evaluation.personalised: true to evaluate the clients' models";
-            yield return $"{personal}: train_loss and the test columns use a model whose personal part is untrained; {remedy}";
+            yield return $"{personal}: train_loss and the test columns use a model whose personal part is untrained; "
+                + SuggestPersonalEvaluation(setup);
         }
 
         if (setup is { HasPersonalPart: true, IsGossip: true, HasExternalClients: true })
@@ -69,6 +67,13 @@ internal static class KeyNotes
         foreach (var note in OfSteps(experiment, AlgorithmFacts.EntryOf(experiment), setup.Clients).Concat(OfSecureSums(setup)))
             yield return note;
     }
+
+    private static string SuggestPersonalEvaluation(RunSetup setup) => setup switch
+    {
+        { TestBed: not null } => "simulate the file with evaluation.personalised: true to evaluate the clients' models",
+        { SimulatedClients: 0 } => $"see test_personal_{(setup.Experiment.HasAccuracy ? "accuracy" : "loss")} for the sites' own models",
+        _ => "set evaluation.personalised: true to evaluate the clients' models",
+    };
 
     private static string? DescribeUnusedModel(Experiment experiment) => DesignNotes.FindUsedModel(experiment) switch
     {
@@ -82,7 +87,7 @@ internal static class KeyNotes
     {
         if (setup.Runtime.SecureSum is not { Grid: var grid })
             yield break;
-        var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.Experiment.Data.ExternalClients) : grid.Participants;
+        var masking = setup.HasExternalClients ? Math.Min(grid.Participants, setup.ExternalClients) : grid.Participants;
         if (SecureSimulation.Threshold(masking) == masking)
             yield return $"secure_aggregation: all {masking} clients must complete the protocol, so a round is discarded if one drops out";
         if (grid.ClientBits < 8)

@@ -9,11 +9,13 @@ internal sealed class LocalWork(Experiment experiment)
 
     /// <summary>Whether the gradients follow from the number of samples and steps, and the simulator knows both.</summary>
     public bool IsPredictable =>
-        experiment is { Data.ExternalClients: 0, Local.Curriculum: null } && _entry is { HasUnevenWork: false, IsAsynchronous: false };
+        experiment is { Data.ExternalClients: 0, Local.Curriculum: null } && _entry is { HasUnevenWork: false, IsAsynchronous: false }
+        && !(experiment.Federation.TestBed && IsPlugIn);
 
     /// <summary>Whether the algorithm is a plug-in whose gradients are counted. DP-SGD is exempt: its batch sizes are random.</summary>
-    public bool IsCounted =>
-        IsPredictable && _entry.Implementation.Assembly != typeof(AlgorithmEntry).Assembly && experiment.Local.Privacy is null;
+    public bool IsCounted => IsPredictable && IsPlugIn && experiment.Local.Privacy is null;
+
+    private bool IsPlugIn => _entry.Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
 
     /// <summary>Returns the declared gradients of a client with this many training samples.</summary>
     public long PredictGradients(int samples)

@@ -162,7 +162,7 @@ public sealed class TimeSetup
     private static bool IsGossip(Experiment experiment) => AlgorithmFacts.EntryOf(experiment).Kind == AlgorithmKind.Gossip;
 
     private static bool IsRealOf(Experiment experiment) =>
-        experiment is { Data.ExternalClients: > 0, Schedule.Kind: not "rounds" };
+        experiment is { HasExternalClients: true, Schedule.Kind: not "rounds" };
 
     private static ScheduleTask TaskOf(
         Experiment experiment, Population clients, IParticipation participation, Func<int, int> samples, SecureRounds? secure,

@@ -35,7 +35,7 @@ class Chart {
 
   // outer: the figure's width, where somebody has asked for it already: each time costs a layout.
   draw(lines, view, outer = this.figure.clientWidth) {
-    const key = JSON.stringify([lines.map(line => [line.id, line.place, line.label, !line.low, !line.smoothed]), view.x, view.isLogX, view.isLogY, dark.matches]);
+    const key = JSON.stringify([lines.map(line => [line.id, line.place, line.label, !line.low, !line.smoothed]), AXES[view.x].label, view.isLogX, view.isLogY, dark.matches]);
     const state = JSON.stringify([key, view, outer, lines.map(line => [line.round.length, line.round.at(-1), line.names])]);
     if (this.state === state)
       return;

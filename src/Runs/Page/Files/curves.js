@@ -81,11 +81,13 @@ class Curves {
     const entries = this.entries(groups);
     const x = this.axis;
     this.mark(entries);
+    this.renameTimeAxis(nameTime(list));
     const timeless = x === "simulated_seconds" ? entries.filter(({ runs }) => runs.every(run => curves.get(run.id)[x].every(value => value === null))) : [];
+    const reason = list.some(hasExternalClients) ? "it needs a devices section, or external clients and a server-based algorithm" : "the experiment has no devices section";
     this.lacking.hidden = list.length > 0 && timeless.length === 0;
     this.lacking.textContent = list.length === 0
       ? this.list.length === 0 ? "No run is selected." : "The selected runs have not completed a round yet."
-      : timeless.length === 0 ? "" : `No simulated time (the experiment has no devices section): ${timeless.map(({ label }) => label).join(", ")}.`;
+      : timeless.length === 0 ? "" : `No ${AXES[x].name} (${reason}): ${timeless.map(({ label }) => label).join(", ")}.`;
     this.place.hidden = this.legend.place.hidden = list.length === 0 || timeless.length === entries.length;
     if (this.place.hidden)
       return;
@@ -102,6 +104,12 @@ class Curves {
 
     this.legend.draw(entries.map(entry => ({ ...entry, isHidden: this.hidden.has(entry.id) })), this.shown);
     this.offer(visible, x, zoom);
+  }
+
+  renameTimeAxis(name) {
+    const text = this.form.querySelector("[value=simulated_seconds]").parentNode.lastChild;
+    text.textContent = text.textContent.replace(AXES.simulated_seconds.name, name);
+    Object.assign(AXES.simulated_seconds, { name, label: name });
   }
 
   // What has a line: experiments, or each run.

@@ -20,6 +20,17 @@ function keyOf(run, key) {
   return experiments.own[run.group]?.[key] ?? experiments.common[key];
 }
 
+function hasExternalClients(run) {
+  return Number(keyOf(run, "data.external_clients")) > 0 || keyOf(run, "federation.test_bed") === "true";
+}
+
+// What the column simulated_seconds holds in some runs.
+function nameTime(runs) {
+  if (!runs.some(hasExternalClients))
+    return "simulated time";
+  return runs.every(hasExternalClients) ? "real time" : "simulated or real time";
+}
+
 // The keys that some of the runs have with different values, or that others lack, in their order; name and algorithm aside.
 function differing(runs) {
   const keys = new Set(runs.flatMap(run => Object.keys(experiments.own[run.group] ?? {})));

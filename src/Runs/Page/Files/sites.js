@@ -23,7 +23,7 @@ class SiteTable {
 
   // Offers those of the selected runs that have external clients. Until the user picks one, the table follows the one that is running.
   setRuns(selected) {
-    this.runs = selected.filter(run => Number(keyOf(run, "data.external_clients")) > 0);
+    this.runs = selected.filter(hasExternalClients);
     this.section.hidden = this.runs.length === 0;
     const key = JSON.stringify(this.runs.map(run => [run.id, run.state]));
     if (key === this.runsKey)

@@ -17,7 +17,7 @@ function tilesOf(run, views, curves) {
   const [, epsilon, delta] = /^epsilon (\S+) with (delta [^\s,]+)/.exec(views?.guarantee ?? "") ?? [];
   const [staleness, simulated] = [last("staleness_mean"), last("simulated_seconds")];
   const measure = resultKind(run);
-  const time = simulated !== undefined ? [[duration(simulated), "simulated time"]] : [];
+  const time = simulated !== undefined ? [[duration(simulated), nameTime([run])]] : [];
   const tiles = [
     ...epsilon ? [[`ε ${epsilon}`, `with ${delta}`]] : [],
     ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],

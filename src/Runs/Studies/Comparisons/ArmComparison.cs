@@ -73,6 +73,9 @@ internal sealed class ArmComparison
             Rows = RoundsRatio.AddRatios([.. Rows.Select(row => (row, row.IsBaseline ? null : Rows[0]))], Level);
     }
 
+    /// <summary>Whether the seconds of an arm were measured with external clients.</summary>
+    public bool HasRealTime => Arms.Any(BudgetChecks.HasRealTime);
+
     /// <summary>How they were compared.</summary>
     public ComparisonOptions Options { get; }
 
@@ -229,17 +232,8 @@ internal sealed class ArmComparison
     private Arm CheapestAt(Budget budget)
     {
         var arms = Arms.Where(arm => RunsOf(arm).Any(run => !run.IsDiverged)).ToArray();
-        if (arms.Any(arm => Spent(arm, budget) is null))
-            throw new InputException(Unknown(budget));
+        BudgetChecks.RequireComparable(arms, budget, Array.Find(arms, arm => Spent(arm, budget) is null));
         return arms.MinBy(arm => HasEarlyStops ? FindLeastSpent(arm, budget) : Spent(arm, budget)) ?? Arms[0];
-    }
-
-    private string Unknown(Budget budget)
-    {
-        var arm = Arms.First(arm => RunsOf(arm).Any(run => !run.IsDiverged) && Spent(arm, budget) is null);
-        return budget == Budget.Seconds
-            ? $"--at seconds: {arm.Name} has no simulated time; add a devices section to every experiment."
-            : $"--at {budget.ToString().ToLowerInvariant()}: the metrics.csv of {arm.Name} does not record this quantity.";
     }
 
     // The baseline's accuracy rounded down to a whole percentage, or its loss rounded up to two digits.

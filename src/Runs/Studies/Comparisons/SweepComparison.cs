@@ -85,6 +85,8 @@ internal sealed class SweepComparison
     public bool ShowsTime => Comparisons[0].Options.Format > StudyFile.FormatWithoutSweepTimes
         && Results.Select(result => result.Row.Seconds).OfType<double>().Distinct().Count() > 1;
 
+    public bool HasRealTime => Comparisons.Any(comparison => comparison.HasRealTime);
+
     /// <summary>Whether all arms stop at the same accuracy in all settings.</summary>
     public bool HasCommonStop { get; }
 

@@ -19,7 +19,7 @@ internal static class StudyRules
 
         // External clients name their metrics only when they report them.
         .. arms.Where(arm => arm.Experiment.Data.ExternalClients == 0)
-            .Select(arm => measure?.ErrorFor(arm.File, [.. Measure.ColumnsOf(Simulator.Load(arm.Experiment))])).OfType<string>(),
+            .Select(arm => measure?.ErrorFor(arm.File, [.. Measure.ColumnsOf(ExperimentSetup.Load(arm.Experiment))])).OfType<string>(),
     ];
 
     /// <summary>What will limit the conclusions of a study that can run.</summary>

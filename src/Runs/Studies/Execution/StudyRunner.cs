@@ -143,7 +143,7 @@ internal sealed class StudyRunner
 
     // An external client serves one experiment at a time, and would miss the deadlines of the others.
     private static bool HaveExternalClients(IEnumerable<Experiment> experiments) =>
-        experiments.Any(experiment => experiment.Data.ExternalClients > 0);
+        experiments.Any(experiment => experiment.HasExternalClients);
 
     private Experiment DirectOutput(PlannedRun run) =>
         run.Experiment with { Output = run.Experiment.Output with { Directory = _folder } };

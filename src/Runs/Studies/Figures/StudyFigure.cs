@@ -31,7 +31,8 @@ internal static class StudyFigure
         var last = curves.SelectMany(curve => curve).Max(point => point.X);
         var late = curves.SelectMany(curve => curve).Where(point => point.X > StudyRun.Late * last);
         var y = FitValues(comparison, late.SelectMany(point => new[] { point.Low, point.High }));
-        var plot = new Plot(frame, Axis.Fit(comparison.Options.At.ToQuantity(), [last], tight: true), y);
+        var budget = comparison.Options.At.ToQuantity(Quantity.NameTime(comparison.HasRealTime));
+        var plot = new Plot(frame, Axis.Fit(budget, [last], tight: true), y);
         var drawn = curves.Index().Where(curve => curve.Item.Length > 1);
         var bands = drawn.Select(curve => new Area(
             [.. Points(curve.Item, point => point.High), .. Points(curve.Item, point => point.Low).Reverse()],

@@ -50,7 +50,10 @@ internal sealed class SweepFigure(SweepComparison sweep)
         }
 
         if (sweep.ShowsTime)
-            yield return new("Mean duration of a run", Axis.Fit(new("Simulated time", Unit.Seconds), EndsOf(Duration)), Duration);
+        {
+            var time = new Quantity(sweep.HasRealTime ? "Real time" : "Simulated time", Unit.Seconds);
+            yield return new("Mean duration of a run", Axis.Fit(time, EndsOf(Duration)), Duration);
+        }
     }
 
     // Returns the lower edge of the row. The frame is that of the first panel, before the headings move it down.

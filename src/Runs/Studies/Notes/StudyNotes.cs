@@ -79,7 +79,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     {
         Budget.Bytes => NumberFormat.Bytes(comparison.Most),
         Budget.Gradients => $"{NumberFormat.Count(Math.Round(comparison.Most))} gradients",
-        Budget.Seconds => $"{NumberFormat.Duration(comparison.Most, 3)} of simulated time",
+        Budget.Seconds => $"{NumberFormat.Duration(comparison.Most, 3)} of {Quantity.NameTime(comparison.HasRealTime)}",
         _ when HasRoundsPerSeed() => $"{NumberFormat.Count(comparison.Most)} rounds on average",
         _ => $"{NumberFormat.Count(comparison.Most)} rounds",
     };
@@ -109,7 +109,8 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     {
         foreach (var budget in new[] { Budget.Bytes, Budget.Gradients, Budget.Seconds }.Where(budget => budget != comparison.Options.At))
         {
-            if (comparison.Spent(Baseline, budget) is not { } most)
+            // Real times vary from run to run, so they are compared only on request.
+            if (comparison.Spent(Baseline, budget) is not { } most || (budget == Budget.Seconds && comparison.HasRealTime))
                 continue;
             foreach (var (arm, i) in comparison.Arms.Skip(1).Select((arm, i) => (arm, i)))
             {

@@ -73,7 +73,7 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
 
     private IEnumerable<string> Costs()
     {
-        Budget[] budgets = [Budget.Bytes, Budget.Gradients, Budget.Seconds];
+        Budget[] budgets = sweep.HasRealTime ? [Budget.Bytes, Budget.Gradients] : [Budget.Bytes, Budget.Gradients, Budget.Seconds];
         foreach (var budget in budgets.Where(_ => sweep.Comparisons[0].Options.At == Budget.Rounds))
         {
             foreach (var arm in sweep.Results.GroupBy(result => result.Arm.Name))

@@ -162,17 +162,17 @@ internal enum Budget
     /// <summary>Gradients of single samples that clients compute.</summary>
     Gradients,
 
-    /// <summary>Simulated seconds.</summary>
+    /// <summary>Simulated or real seconds.</summary>
     Seconds,
 }
 
 internal static class Budgets
 {
     /// <summary>What the horizontal axis of a curve over a budget measures.</summary>
-    public static Quantity ToQuantity(this Budget budget) => budget switch
+    public static Quantity ToQuantity(this Budget budget, string timeName) => budget switch
     {
         Budget.Bytes => new("all messages", Unit.Bytes),
-        Budget.Seconds => new("simulated time", Unit.Seconds),
+        Budget.Seconds => new(timeName, Unit.Seconds),
         Budget.Gradients => new("per-sample gradients", Unit.Count),
         _ => Quantity.Rounds,
     };

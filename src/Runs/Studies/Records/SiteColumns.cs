@@ -14,12 +14,24 @@ internal static class SiteColumns
     {
         string[] columns = [.. values.Keys.Where(column => column.StartsWith(Personal, StringComparison.Ordinal))];
         foreach (var column in columns)
-        {
-            var name = column[Personal.Length..];
-            var isRequested = PooledMetrics.Supported.SelectMany(metric => metric.Columns).Any(one => one.Name == name);
-            values[isRequested ? name : $"test_{name}"] = values[column];
-        }
+            values[FindGlobalColumn(column)] = values[column];
 
         return columns.Length > 0;
+    }
+
+    /// <summary>Returns the formatted metrics of the sites' own models in a round, with accuracy first and the loss last.</summary>
+    public static IEnumerable<(string Title, string Value)> ListPersonalMetrics(RoundRecord? round) =>
+        from column in round?.ExtraOf(CountColumn) is null ? [] : round.Extra!.Keys
+        where column.StartsWith(Personal, StringComparison.Ordinal)
+        let name = FindGlobalColumn(column)
+        let measure = Measure.BuiltIn.FirstOrDefault(one => one.Column == name) ?? new(name, column[Personal.Length..], IsShare: false)
+        orderby measure != Measure.Accuracy, measure.IsLoss
+        select (measure.Title, measure.FormatValue(round!.Extra![column]));
+
+    private static string FindGlobalColumn(string personalColumn)
+    {
+        var name = personalColumn[Personal.Length..];
+        var isRequested = PooledMetrics.Supported.SelectMany(metric => metric.Columns).Any(one => one.Name == name);
+        return isRequested ? name : $"test_{name}";
     }
 }

@@ -99,7 +99,7 @@ internal sealed class SweepTable : IStudyTable
             Sweep.Family == 0 || (name == Sweep.Baseline && Sweep.Names.Count > 1) ? null : Detail($"vs {Sweep.BaselineTitle}", Difference),
             Detail(Sweep.OtherAccuracyTitle, result =>
                 result.Comparison.OtherAccuracies(result.Arm) is { } others ? _numbers.Summary(others) : null),
-            Sweep.ShowsTime ? Detail("simulated time", result => FormatTime(result.Row.Seconds)) : null,
+            Sweep.ShowsTime ? Detail(Quantity.NameTime(Sweep.HasRealTime), result => FormatTime(result.Row.Seconds)) : null,
             hasTarget ? Detail($"rounds to {_numbers.Target}", result => StudyTable.Reached(result.Row)) : null,
             Detail("ratio of rounds", result => result.Row.RoundsRatio?.ToString()),
             hasTarget ? Detail($"time to {_numbers.Target}", result => FormatTime(result.Row.SecondsToTarget)) : null,

@@ -1,0 +1,46 @@
+namespace Starling.Server.Messaging;
+
+/// <summary>The aggregator grain, on silos that measure the times of external clients. The grain key is the experiment ID.</summary>
+[Alias("starling.IDispatchObserver")]
+internal interface IDispatchObserver : IGrainWithStringKey
+{
+    /// <summary>Notes an event on the aggregator's clock, so that the clocks of silos need not agree.</summary>
+    [Alias("Observe")]
+    Task Observe(DispatchReport report);
+}
+
+/// <summary>What has just happened to an order for training.</summary>
+internal enum DispatchEvent
+{
+    /// <summary>The order is about to be written to the client's stream.</summary>
+    Delivered,
+
+    /// <summary>The client has requested the broadcast.</summary>
+    Downloading,
+
+    /// <summary>Its reply has been accepted.</summary>
+    Replied,
+
+    /// <summary>It has reported an error, or its reply was invalid.</summary>
+    Failed,
+}
+
+/// <summary>A gateway's report of a <see cref="DispatchEvent"/>.</summary>
+/// <param name="Round">The round of the order, 1-based.</param>
+[GenerateSerializer]
+[Immutable]
+[Alias("starling.DispatchReport")]
+internal sealed record DispatchReport([property: Id(0)] int Client, [property: Id(1)] int Round, [property: Id(2)] DispatchEvent Event)
+{
+    /// <summary>For a download, the length of the broadcast.</summary>
+    [Id(3)]
+    public long Bytes { get; init; }
+
+    /// <summary>For a reply, the nanoseconds from the delivery of the order to its last byte.</summary>
+    [Id(4)]
+    public long? Duration { get; init; }
+
+    /// <summary>For a reply, the nanoseconds that the client has computed, or null if it sent no plausible value.</summary>
+    [Id(5)]
+    public long? Compute { get; init; }
+}
