@@ -88,6 +88,9 @@ public sealed record Experiment(
     /// <summary>The rules that it follows.</summary>
     internal RunRules Rules => RunOrigins.Complete(Origin, Corrections ?? new([]), WorkerVersion, HasExternalClients);
 
+    /// <summary>Whether its file is that of a test bed, so that its <c>federation</c> section is unused on purpose.</summary>
+    internal bool SimulatesTestBed { get; init; }
+
     /// <summary>Whether clients join over the network, with their own samples or with those of a test bed.</summary>
     internal bool HasExternalClients => Data.ExternalClients > 0 || Federation.TestBed;
 

@@ -27,7 +27,7 @@ internal sealed class Validation(IReadOnlyDictionary<string, KeyState> settings,
 
     public long ExternalClients => Get<long>("data.external_clients");
 
-    /// <summary>Whether <c>federation.test_bed</c> takes effect. It does not while a file is read, because a local run ignores it.</summary>
+    /// <summary>Whether <c>federation.test_bed</c> takes effect. Not while a file is read, because a local run ignores it.</summary>
     public bool IsTestBed { get; init; }
 
     public bool HasExternalClients => ExternalClients > 0 || IsTestBed;

@@ -47,6 +47,8 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
     /// <exception cref="InputException">It is invalid.</exception>
     public void ValidateTrial(CheckedFile file, string label)
     {
+        if (file.Experiment.Federation.TestBed)
+            throw new InputException($"{label}: federation.test_bed: devices cannot tune; tune without --server, and set those values.");
         if (file.Experiment.HasExternalClients)
             throw new InputException($"{label}: tuning needs a validation split, which external clients do not make; use --vary instead.");
         var trial = Search.Trial(file.Experiment, _firstSeed ??= file.Experiment.Seed);

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Starling.Rounds.Timing;
 
 /// <summary>The stopwatch of a run whose clients work in real time. It is stopped at 0 until a client gets an order. Thread-safe.</summary>

@@ -27,13 +27,23 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
     {
         var sameKernels = setup.Kernels == manifest.KernelSignature && !manifest.MixedKernels
             && !StoredChanges.HasOtherPython(manifest, setup);
+        var expected = manifest.HasRealTime ? [.. recorded.Select(RemoveRealTimes)] : recorded;
         var differing = Enumerable.Range(0, Math.Max(_records.Count, recorded.Count))
-            .FirstOrDefault(i => i >= _records.Count || i >= recorded.Count || !Agree(_records[i], recorded[i], sameKernels), -1);
+            .FirstOrDefault(i => i >= _records.Count || i >= recorded.Count || !Agree(_records[i], expected[i], sameKernels), -1);
         var identical = sameKernels && differing < 0 && finalHash == manifest.Hashes.Final;
         var agrees = identical || (!sameKernels && differing < 0);
         var notes = !agrees && StoredChanges.HasUnknownPython(manifest, setup) ? [.. setup.Notes, UnknownPython] : setup.Notes;
+        if (!agrees && manifest.SiteUpdates?.Any(site => site.Missed > 0) == true)
+            notes = [.. notes, "Devices missed some rounds of this run, but no client of a simulation does."];
         return new(sameKernels, agrees, differing < 0 ? null : differing + 1, finalHash, manifest.Hashes.Final!) { Notes = notes };
     }
+
+    // A test bed's run is verified by its simulation.
+    private static RoundRecord RemoveRealTimes(RoundRecord record) => record with
+    {
+        SimulatedSeconds = null,
+        Extra = record.Extra?.ExceptBy(RoundTiming.Columns.Select(column => column.Name), cell => cell.Key).ToDictionary(),
+    };
 
     private static bool IsWallTime(RoundColumn column) =>
         column.Property is nameof(RoundRecord.WallSeconds) or nameof(RoundRecord.EvaluationSeconds);

@@ -11,6 +11,7 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
     private readonly ConcurrentDictionary<int, Participant> _held = [];
     private readonly CommitMode _preferredMode = context.Silo.CommitPolicy.ChooseMode(experiment.Setup);
     private readonly HashSet<int> _absent = [];
+    private readonly TestBedStart? _testBed = experiment.Setup.TestBed is null ? null : new(experiment.Setup, context);
     private ClientResult[] _results = [];
     private DroppedClient[] _dropped = [];
 
@@ -42,6 +43,13 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
 
     protected AggregatorContext Context => context;
 
+    /// <summary>Call this before the engine runs a round.</summary>
+    public Task BeginRound(int round, CancellationToken cancellation)
+    {
+        Recorder?.BeginRound(round);
+        return round == 1 && _testBed is not null ? context.InTurn(() => _testBed.WaitForDevices(cancellation)) : Task.CompletedTask;
+    }
+
     public abstract ValueTask<RoundWork> Execute(RoundTask task, CancellationToken cancellation);
 
     /// <summary>Looks for lost requests, and updates the waiting message. Called about once per second within the grain's turns.</summary>
@@ -55,7 +63,10 @@ internal abstract class ClusterExecutor(LoadedExperiment experiment, AggregatorC
 
     public Task Receive(DispatchReport report)
     {
-        Recorder?.Observe(report);
+        if (report.Event == DispatchEvent.Preparing)
+            _testBed?.NotePreparing(report.Client);
+        else
+            Recorder?.Observe(report);
         return Task.CompletedTask;
     }
 

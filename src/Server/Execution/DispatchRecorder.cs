@@ -108,15 +108,24 @@ internal sealed class DispatchRecorder(RunSetup setup, Func<bool> areAllReportin
             [.. outcome.Receivers.Zip(outcome.BytesDown).Concat(missed.Select(one => (one.Client, one.BytesDown))).Order()];
         Arrival[] updates = [.. outcome.Participants.Zip(outcome.BytesUp, (client, bytes) => CreateArrival(client, _round, bytes))];
         var late = outcome.Dropped.Count(one => RemoteReply.IsLateness(one.Reason));
-        var latest = updates.Where(update => update.Arrived != MeasuredTime.Unknown).OrderBy(update => update.Arrived);
         return AddTimes(outcome.WithDownloads(downloads), new(_round - 1, updates)
         {
             Time = end,
-            CriticalClient = outcome.Dropped.Count > 0 ? null : latest.Select(update => (int?)update.Client).LastOrDefault(),
+            CriticalClient = FindCriticalClient(updates, end, late, outcome.Dropped.Count),
             Late = late,
             Lost = outcome.Dropped.Count - late,
             WastedDown = downloads.ExceptBy(outcome.Participants, one => one.Client).Sum(one => one.Bytes),
         });
+    }
+
+    // A round waits for an absent client only at first. It has done so if it went on for long after its last update.
+    private int? FindCriticalClient(Arrival[] updates, long end, int late, int dropped)
+    {
+        if (late > 0 || Array.TrueForAll(updates, update => update.Arrived == MeasuredTime.Unknown))
+            return null;
+        var last = updates.MaxBy(update => update.Arrived);
+        var hasWaitedForAbsent = dropped > 0 && end - last.Arrived > last.Arrived - _lastEnd;
+        return hasWaitedForAbsent ? null : last.Client;
     }
 
     // The schedule counts a broadcast and its time from the dispatch, even if the client is not connected.

@@ -29,10 +29,14 @@ internal sealed class DispatchReporter(Slot slot, SessionServices services)
         });
     }
 
-    private async Task Send(RemoteRequest order, DispatchReport report)
+    public Task ReportPreparing() => Send(new(slot.Client, Round: 0, DispatchEvent.Preparing));
+
+    private Task Send(RemoteRequest order, DispatchReport report) =>
+        order.Work is RemoteWork.Local or RemoteWork.Send or RemoteWork.Mix ? Send(report) : Task.CompletedTask;
+
+    private async Task Send(DispatchReport report)
     {
-        var isTraining = order.Work is RemoteWork.Local or RemoteWork.Send or RemoteWork.Mix;
-        if (!isTraining || !services.Silo.Cluster.AllKnow(typeof(IDispatchObserver)))
+        if (!services.Silo.Cluster.AllKnow(typeof(IDispatchObserver)))
             return;
         await services.Grains.GetGrain<IDispatchObserver>(slot.Experiment.Id).Observe(report).WaitAsync(_timeout, services.Silo.Time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

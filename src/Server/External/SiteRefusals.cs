@@ -36,10 +36,13 @@ internal static class SiteRefusals
 
     public static string DescribeDeclined(Declined declined)
     {
+        if (declined is { Reason: Reason.Policy, Key: "epsilon" })
+            return "Its remaining privacy budget is too small; submit the experiment with more noise or fewer rounds.";
         var isKey = declined.Key.Length is > 0 and <= MaxKey
             && declined.Key.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '.' or '_');
         var cause = declined.Reason switch
         {
+            Reason.Policy when declined.Key == "ledger" => "It cannot use its privacy ledger",
             Reason.Policy => $"Its policy does not allow this experiment's {(isKey ? declined.Key : "settings")}",
             Reason.Columns => "Its columns do not fit data.columns or data.features",
             Reason.Labels => "Its labels do not fit data.label, data.classes or data.class_names",

@@ -23,6 +23,9 @@ internal enum DispatchEvent
 
     /// <summary>It has reported an error, or its reply was invalid.</summary>
     Failed,
+
+    /// <summary>A device of a test bed is still loading its samples, and cannot take an order yet.</summary>
+    Preparing,
 }
 
 /// <summary>A gateway's report of a <see cref="DispatchEvent"/>.</summary>

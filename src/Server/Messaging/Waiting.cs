@@ -54,6 +54,15 @@ internal sealed class Waiting
         _isPause = false;
     }
 
+    /// <summary>A test bed waits for its devices before the first round.</summary>
+    public void ForDevices(int[] absent, int[] preparing, double deadlineSeconds)
+    {
+        Text = preparing.Length > 0
+            ? $"Sending the samples to {Names(preparing)}."
+            : $"Round 1 is waiting for {Names(absent)} to join, for at most {deadlineSeconds} seconds.";
+        _isPause = false;
+    }
+
     /// <summary>A finished round waits for an external client's metrics.</summary>
     public void ForEvaluation(int round, AwaitedClient client)
     {

@@ -107,7 +107,7 @@ internal sealed class CommittedRun
         // Streams release the previous broadcast at different times. Collect it now, or several large models would accumulate.
         if (Experiment.IsLarge && Setup.HasExternalClients)
             GC.Collect();
-        Executor.Recorder?.BeginRound(NextRound);
+        await Executor.BeginRound(NextRound, cancellation);
         var outcome = await Engine.RunAsync(NextRound, cancellation);
         outcome = Executor.Recorder?.CompleteRound(outcome) ?? outcome;
         _roundsRun++;

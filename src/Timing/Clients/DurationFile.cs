@@ -46,7 +46,7 @@ internal static class DurationFile
         if (dispatched.Length != owners.Length || arrived.Length != owners.Length)
             throw new InputException($"{path}: client, dispatched_ns and arrived_ns differ in length; each needs one entry per update.");
         if (Array.FindIndex(owners, client => client < 0 || client >= clients) is >= 0 and var other)
-            throw new InputException($"{path}: it has client {owners[other]}, but the experiment has {clients}; use the same data.clients.");
+            throw new InputException($"{path}: it has client {owners[other]}, but the experiment has {clients}; change data.clients.");
         var durations = Enumerable.Range(0, owners.Length).Where(row => dispatched[row] >= 0 && arrived[row] > dispatched[row])
             .ToLookup(row => owners[row], row => arrived[row] - dispatched[row]);
         var medians = new long[clients];

@@ -57,7 +57,8 @@ internal sealed class DeviceSamples(Dataset train, ClientPartition partition)
         return Array.TrueForAll(values, float.IsFinite) ? values : throw Reject($"{array} contains an infinite or NaN value");
     }
 
-    private static InputException Reject(string problem) => new($"{Name}: {problem}; update the server and the client to the same version.");
+    private static InputException Reject(string problem) =>
+        new($"{Name}: {problem}; update the server and the client to the same version.");
 
     private void WriteFeatures(NpzWriter npz, int[] rows)
     {

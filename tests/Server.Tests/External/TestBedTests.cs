@@ -1,4 +1,6 @@
 using Starling.Protos.V1;
+using Starling.Runs.Studies.Comparisons;
+using Starling.Runs.Studies.Records;
 using Starling.Training.Partitioning;
 using Xunit;
 
@@ -32,9 +34,25 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
             Assert.Equal((21, 3), (Sites.Silo.Store.Submission(id)!.Version, ReadManifest(id).SiteUpdates!.Count));
             Assert.All(Sites.Silo.Store.Commit(id, 3)!.Measured!, time => Assert.True(time.Compute > 0));
             Assert.Contains("compute_seconds", ReadText(id, "clients.csv"));
+            Assert.True(Simulator.Verify(Fetch(id), default).Agrees);
             var kept = Directory.GetFileSystemEntries(Sites[$"state/{id}-0"]).Select(Path.GetFileName).Where(name => name != "3.masked");
             Assert.Equal(["experiment.yaml", "lock", "samples.sha256"], kept.Order());
         }));
+    }
+
+    [Fact(Timeout = 120_000)]
+    public async Task Seconds_AreComparedOnlyAmongRealRuns()
+    {
+        var id = await Sites.Submit(WriteTestBed(FedAvg));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(client => SiteFixture.Join(CreateDevice(id, client))));
+        var real = StudyRun.Read(Fetch(id));
+        string[] settings = [$"devices={{kind: durations, path: '{Sites[$"{id}/events.npz"]}'}}", $"output.directory='{Sites["runs"]}'"];
+        var simulated = StudyRun.Read(Runner.Run(ExperimentFile.Parse(WriteTestBed(FedAvg), "bed.yaml", settings)).Folder);
+        var options = new ComparisonOptions { At = Budget.Seconds };
+
+        Assert.True(new ArmComparison([new("a", [real]), new("b", [real])], options).HasRealTime);
+        var mixed = Assert.Throws<InputException>(() => new ArmComparison([new("a", [real]), new("b", [simulated])], options));
+        Assert.Contains("a has real times, but b has not", mixed.Message);
     }
 
     [Fact(Timeout = 120_000)]
@@ -47,6 +65,7 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
 
         Assert.Contains("join without --data", withData.Message);
         Assert.Contains("not a test bed", withoutData.Message);
+        Sites.Clock.Advance(seconds: 7);
         await WaitForStatus(testBed, "samples of its own");
         await WaitForStatus(other, "started without --data");
         await Task.WhenAll(Control.Cancel(testBed), Control.Cancel(other));
@@ -63,6 +82,11 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
         await first.Send(new() { Want = new() { Sha256 = foreign.Samples.Sha256 } });
         await first.Send(new() { Want = new() { Sha256 = own.Samples.Sha256 } });
         Assert.Equal(own.Samples.Sha256, (await first.Next(message => message.Chunk is not null)).Chunk.Sha256);
+
+        // Devices that are still loading hold the first round.
+        var aggregator = host.Service<IGrainFactory>().GetGrain<IAggregatorGrain>(id);
+        host.Clock.Advance(seconds: 7);
+        await Wait.Until(aggregator.Waiting, text => text == "Sending the samples to clients 0, 1.", "the run waits for the downloads");
 
         await first.Send(new() { Ready = new() { Samples = 1000, LaterKeys = { own.LaterKeys } } });
         await second.Send(new() { Ready = new() { Samples = 1000, LaterKeys = { "data.normalise" } } });
@@ -138,6 +162,14 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
 
     private static string WriteTestBed(string more, string data = Data) =>
         SiteFixture.WriteExperiment(data, $"{more}\nfederation: {{ test_bed: true }}");
+
+    private string Fetch(string id)
+    {
+        Directory.CreateDirectory(Sites[id]);
+        foreach (var file in Sites.Silo.Store.RunFiles(id)!)
+            File.WriteAllBytes(Sites[$"{id}/{file.Name}"], Sites.ReadRunFile(id, file.Name));
+        return Sites[id];
+    }
 
     private JoinRequest CreateDevice(string id, int client) => CreateRequest(id, client) with { DataFile = null, TestDataFile = null };
 }

@@ -11,8 +11,8 @@ internal static class TestBedSetup
     {
         if (!experiment.Federation.TestBed)
             return experiment;
-        var minClients = experiment.SecureAggregation is null ? 1 : experiment.Federation.MinClients;
-        var simulation = experiment with { Federation = FederationSection.CreateDefault(minClients) };
+        var federation = experiment.Federation with { TestBed = false, Sites = null };
+        var simulation = experiment with { Federation = federation, SimulatesTestBed = true };
         CheckKeys(simulation);
         return simulation;
     }

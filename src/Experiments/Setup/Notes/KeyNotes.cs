@@ -19,7 +19,8 @@ internal static class KeyNotes
         if (schedule is { Kind: "rounds", Staleness.Kind: not "none" } && schedule.Options["late"] is not "use")
             yield return "schedule.staleness: has no effect, because no update is stale unless schedule.late is set to use";
         var least = setup.Secure?.Least ?? 1;
-        if (!experiment.HasExternalClients && experiment.Federation != FederationSection.CreateDefault(least))
+        if (experiment is { HasExternalClients: false, SimulatesTestBed: false }
+            && experiment.Federation != FederationSection.CreateDefault(least))
         {
             yield return $"federation{(setup.Secure is null ? "" : ".round_deadline_seconds")}: has no effect, because there are no "
                 + "external clients";

@@ -21,11 +21,11 @@ internal static class BudgetChecks
         {
             throw new InputException(
                 $"--at seconds: {lacking.Name} has no real times, because it is decentralised or an earlier version ran it; "
-                + "use another budget, or leave it out.");
+                + "use another budget, or name the runs of the other arms, as in STUDY/ARM/*.");
         }
 
         if (Array.Find(arms, HasRealTime) is { } real && Array.Find(arms, arm => !HasRealTime(arm)) is { } other)
-            throw new InputException($"--at seconds: {real.Name} has real times, but {other.Name} has not; run both with external clients.");
+            throw new InputException($"--at seconds: {real.Name} has real times, but {other.Name} has not; run both on real clients.");
         if (lacking is not null)
             throw new InputException($"--at seconds: {lacking.Name} has no simulated time; add a devices section to every experiment.");
     }
