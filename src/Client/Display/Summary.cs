@@ -1,3 +1,5 @@
+using Starling.Experiments.Setup.Algorithm;
+
 namespace Starling.Client.Display;
 
 /// <summary>What is written when a run is finished.</summary>
@@ -22,7 +24,7 @@ internal static class Summary
         WriteMainTable(terminal, end, progress, [.. taskMetrics.Take(TaskMetrics)]);
         WriteMetrics(terminal, progress.RequestedMetrics);
         var remark = WriteObservations(terminal, end);
-        if (PrivacyRows.Guarantee(end.Privacy) is { } guarantee)
+        if ((PrivacyRows.Guarantee(end.Privacy) ?? SeededNoise.Find(progress.Plan.Notes)) is { } guarantee)
             terminal.Out.WriteLine($"privacy:       {guarantee}");
         if (end.Directory is { } directory)
             terminal.Out.WritePath("run directory: ", directory);

@@ -1,3 +1,5 @@
+using Starling.Experiments.Setup.Algorithm;
+
 namespace Starling.Runs.Planning;
 
 /// <summary>A guarantee of differential privacy as rows of name and text.</summary>
@@ -17,9 +19,7 @@ internal static class PrivacyRows
             yield return ("accountant", $"{end.Steps:N0} compositions, {sampling}; Rényi order {end.Order}");
         }
 
-        var (sum, size) = account.IsOfClients
-            ? ("mean update", (setup.Problem.SamplingRate ?? 1) * setup.Clients)
-            : ("mean gradient", Math.Min(setup.Local.BatchSize ?? samples, samples));
+        var (sum, size) = DescribeSum(setup, account, samples);
         var deviation = Number(account.NoiseMultiplier * account.Clip / size);
         yield return (
             "noise",
@@ -28,10 +28,25 @@ internal static class PrivacyRows
         PrivacyLoss After(double share) => account.After((int)Math.Ceiling(share * rounds))!;
     }
 
-    /// <summary>What is promised, for people; null where nothing is.</summary>
-    /// <param name="privacy">What manifest.json says of it, or null.</param>
-    public static string? Guarantee(ManifestPrivacy? privacy) => privacy is not { Epsilon: { } epsilon, Delta: { } delta } ? null
-        : $"epsilon {Number(epsilon)} with delta {Number(delta)}, for adding or removing one {privacy.Hides}";
+    /// <summary>Returns the guarantee, with the warning for external clients. Null if there is neither.</summary>
+    public static string? Guarantee(ManifestPrivacy? privacy)
+    {
+        var warning = SeededNoise.Find(privacy?.Notes);
+        if (privacy is not { Epsilon: { } epsilon, Delta: { } delta })
+            return warning;
+        var guarantee = $"epsilon {Number(epsilon)} with delta {Number(delta)}, for adding or removing one {privacy.Hides}";
+        return warning is null ? guarantee : $"{guarantee}; but {warning}";
+    }
+
+    // The sizes of external clients are unknown, so there may be no samples.
+    private static (string Name, double Divisor) DescribeSum(RunSetup setup, PrivacyAccount account, int samples)
+    {
+        if (account.IsOfClients)
+            return ("mean update", (setup.Problem.SamplingRate ?? 1) * setup.Clients);
+        if (samples > 0)
+            return ("mean gradient", Math.Min(setup.Local.BatchSize ?? samples, samples));
+        return setup.Local.BatchSize is { } size ? ("mean gradient", size) : ("sum of gradients", 1);
+    }
 
     private static string Number(double value) => double.IsInfinity(value) ? "inf" : NumberFormat.Number(value);
 }

@@ -90,6 +90,13 @@ public sealed class PrivacyAccount
 
         if (experiment.Local.Privacy is not { } privacy || privacy["target_epsilon"] is null)
             return experiment;
+        if (data.Partition.Clients == 0)
+        {
+            throw new InputException(
+                "local.privacy.target_epsilon: the noise cannot be calibrated, because the sizes of the sites are unknown; "
+                + "set noise_multiplier instead.");
+        }
+
         var each = Enumerable.Range(0, data.Partition.Clients).Select(data.Partition.Count)
             .Select(samples => SampleSteps.Of(experiment.Local, samples, rounds));
         return experiment with { Local = experiment.Local with { Privacy = WithNoise(privacy, each.Distinct()) } };
@@ -120,11 +127,13 @@ public sealed class PrivacyAccount
 
     private static IEnumerable<string> NotesOf(Experiment experiment, OptionValues options, int population)
     {
+        if (SeededNoise.Describe(experiment) is { } warning)
+            yield return warning;
         if (options["error_clip"] is not null)
             yield return "no privacy guarantee is claimed for dicesgd, because its error feedback is not private";
         else if (options.Text("accounting") == "none")
             yield return "no privacy guarantee is computed (accounting: none)";
-        else
+        else if (!experiment.HasExternalClients)
             yield return "the privacy guarantee covers the server's models, not metrics of the training data such as losses";
         if (options["noise"] is not null)
             yield return "the noise is read from a file and gives no privacy; the reported epsilon is what random noise would give";
@@ -139,7 +148,7 @@ public sealed class PrivacyAccount
         }
 
         if (experiment.Data.ExternalClients > 0 && experiment.Local.Privacy is not null)
-            yield return "external clients add their own noise, and no privacy guarantee is computed for them";
+            yield return "no privacy guarantee is computed for external clients, and a target_epsilon does not apply to them";
     }
 
     private PrivacyLoss LossOf(NoisySums sums, double delta)

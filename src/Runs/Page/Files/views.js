@@ -19,7 +19,7 @@ function tilesOf(run, views, curves) {
   const measure = resultKind(run);
   const time = simulated !== undefined ? [[duration(simulated), nameTime([run])]] : [];
   const tiles = [
-    ...epsilon ? [[`ε ${epsilon}`, `with ${delta}`]] : [],
+    ...epsilon ? [[`ε ${epsilon}`, `with ${delta}${hasExternalClients(run) ? "; simulated, no protection" : ""}`]] : [],
     ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],
     ...run.result !== null && measure ? [[measure.show(run.result), `${measure.title.toLowerCase()}, last quarter`], [measure.show(run.best), "best"]] : [],
     ...Object.entries(run.other_results ?? {}).map(([key, value]) => [exactShare(value), `${key.replaceAll("_", " ")}, last quarter`]),
