@@ -1,3 +1,4 @@
+using Starling.Joining.Privacy;
 using Content = Starling.Protos.V1.ServerMessage.ContentOneofCase;
 
 namespace Starling.Joining;
@@ -95,6 +96,8 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
 
     private async Task Take(ServerMessage message)
     {
+        if (work.IsReady)
+            ThrowIfDeclined();
         switch (message.ContentCase)
         {
             // An earlier server offers an experiment again although it was skipped.
@@ -190,7 +193,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         {
             // Leaving now could lose the message, so the server ends the stream.
             _refusal = e;
-            _outbox.Post(new() { Declined = work.Declined });
+            _outbox.Post(new() { Declined = work.ExplainRefusal(e) });
             return;
         }
 
@@ -216,6 +219,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
+            _refusal = e as PrivacyRefusal;
             Fail(order, FailureMessage.From(e, request, work.IsSecure));
         }
         finally
@@ -269,7 +273,7 @@ internal sealed class Connection(JoinRequest request, RequestWork work, TimeProv
                 return;
             }
 
-            _outbox.Post(_running.IsCompleted
+            _outbox.Post(_running.IsCompleted || work.IsPrivate
                 ? new() { Heartbeat = new() }
                 : new() { Progress = new() { Order = _order!.Number, Steps = (uint)Volatile.Read(ref _steps) } });
         }

@@ -1,3 +1,5 @@
+using Starling.Joining.Privacy;
+
 namespace Starling.Joining;
 
 /// <summary>Decides what the server learns when a client cannot carry out an order.</summary>
@@ -11,6 +13,8 @@ internal static class FailureMessage
     {
         if (failure is RequestRejectedException rejected)
             return new() { Reason = rejected.Message, Unopened = { rejected.Unopened.Select(client => (uint)client) } };
+        if (failure is PrivacyRefusal)
+            return new() { Reason = "The client leaves, because its privacy budget is spent or it cannot record an update." };
         request.Report(failure.Message);
 
         // The text names a path of this machine.

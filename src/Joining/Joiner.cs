@@ -61,12 +61,16 @@ public sealed class Joiner(JoinRequest request, TimeProvider? time = null)
             {
                 if (await connection.Run(server, cancellation) is { } finished)
                 {
-                    work.CleanUp(finished);
+                    work.EndExperiment(finished);
                     return (EndOf(finished) with { FinalModelFile = connection.FinalModelFile }, StatusCode.OK);
                 }
 
                 if (request.DryRun is not null && work.Ready is not null)
+                {
+                    work.DeleteDownloads();
                     return (new(JoinEndReason.Complete, ""), StatusCode.OK);
+                }
+
                 connection.ThrowIfDeclined();
             }
             catch (RpcException e)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Starling.Joining.Privacy;
 
 namespace Starling.Joining;
 
@@ -24,8 +25,8 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     /// <summary>The answer to Welcome; null before <see cref="Prepare"/>.</summary>
     public Ready? Ready { get; private set; }
 
-    /// <summary>The answer to Welcome if <see cref="Prepare"/> has failed.</summary>
-    public Declined Declined => _consent?.ExplainRefusal() ?? new();
+    /// <summary>Whether the site enforces a privacy rule, and so reports neither its progress nor its time.</summary>
+    public bool IsPrivate => Policy?.Privacy is not null;
 
     /// <summary>Id of the experiment; may be empty until the server has told it.</summary>
     public string Experiment { get; private set; } = request.Experiment;
@@ -107,9 +108,10 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
             return;
         }
 
+        var device = IsPrivate ? "cpu" : request.Device;
         _setup = ExternalSetup.ForClient(
-            _consent.Offer.Experiment, x0, data, request.Client, target: null, request.Device, welcome.KernelSignature);
-        foreach (var note in _setup.Notes.Concat(_setup.Architecture.Module?.Warnings ?? []))
+            _consent.Offer.Experiment, x0, data, request.Client, target: null, device, welcome.KernelSignature);
+        foreach (var note in IsPrivate ? [] : _setup.Notes.Concat(_setup.Architecture.Module?.Warnings ?? []))
             request.Report($"note: {note}");
         Folder.KeepGraph(_setup.Architecture.Graph);
         _secure = SecureWork.Create(_setup, request, Experiment, Folder);
@@ -122,8 +124,12 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         }
 
         Ready = message.CreateForTraining(_setup);
+        _consent.Private?.AmendReady(Ready);
         _algorithm = new ClientAlgorithm(_setup, request.Client);
     }
+
+    /// <summary>Returns the answer to Welcome after <see cref="Prepare"/> has failed.</summary>
+    public Declined ExplainRefusal(InputException failure) => (failure as PrivacyRefusal)?.Answer ?? _consent?.ExplainRefusal() ?? new();
 
     /// <summary>Evaluates the model of an order, once it has been downloaded. No state changes.</summary>
     /// <exception cref="StarlingException">The client has no test samples, or the evaluation fails.</exception>
@@ -157,20 +163,24 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
             Folder.Prune(order.StateRound, order.Round);
         var state = StateBefore(order)?.State;
         var started = Stopwatch.GetTimestamp();
-        var step = Algorithm.Do(order, state, Downloads.Read, progress, cancellation);
-        var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
+        var step = _consent!.Private is { } site
+            ? new KeptStep(Fingerprint: [], State: [], site.Train(_setup!, order, Downloads.Read, cancellation), Digest: [], site.Steps)
+            : Algorithm.Do(order, state, Downloads.Read, progress, cancellation);
+        var seconds = IsPrivate ? 0 : Stopwatch.GetElapsedTime(started).TotalSeconds;
         step = step with { Fingerprint = FingerprintOf(order) };
 
         // The final model may arrive in a later process, which cannot decode the state because it gets no configuration.
         if (order.Kind == Algorithm.LastKind && order.Phase == Algorithm.LastPhase)
             _personal?.Write(Folder.LocatePersonal(order.Round), step.State);
-        Folder.Keep(order.Round, order.Phase, order.Kind, step);
+        KeepStep(order, step);
         return ReplyOf(order, step) with { ComputeSeconds = seconds };
     }
 
-    /// <summary>Deletes the files that only served to continue an experiment which has now ended.</summary>
-    public void CleanUp(Finished finished)
+    /// <summary>Reports the spent budget, and deletes the files that only served to continue the experiment.</summary>
+    public void EndExperiment(Finished finished)
     {
+        if (_consent?.Private is { } site)
+            request.Report(site.DescribeSpent());
         if (request.DryRun is not null || !StateFolder.Exists(request.StateFolder, Experiment, request.Client))
             return;
         Enter(Experiment);
@@ -183,6 +193,19 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
     {
         _secure?.Dispose();
         _folder?.Dispose();
+    }
+
+    private void KeepStep(Order order, KeptStep step)
+    {
+        try
+        {
+            Folder.Keep(order.Round, order.Phase, order.Kind, step);
+        }
+        catch (Exception e) when (IsPrivate && e is IOException or UnauthorizedAccessException)
+        {
+            // The server would repeat the order, and every repetition is charged.
+            throw PrivacyRefusal.ForLedger($"--state: an update cannot be stored ({e.Message}); free some space, and join again.");
+        }
     }
 
     private void PrepareEvaluation(ExternalSetup setup, Welcome welcome)
@@ -226,9 +249,15 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         ? Folder.Find(order.Round, order.Phase, Order.Types.Kind.Send)
         : Folder.Find(order.Round, order.Phase - 1, Order.Types.Kind.Mix);
 
-    // A step of a secure sum is never taken for a plain one, whatever a server says later.
-    private byte[] FingerprintOf(Order order) =>
-        RequestFingerprint.Compute(order, IsSecure ? [.. "secure"u8] : StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
+    // A step of a secure sum is never taken for a plain one, nor a plain one for a private one, whatever a server says later.
+    private byte[] FingerprintOf(Order order)
+    {
+        if (IsPrivate)
+            return RequestFingerprint.Compute(order, [.. "private"u8]);
+        if (IsSecure)
+            return RequestFingerprint.Compute(order, [.. "secure"u8]);
+        return RequestFingerprint.Compute(order, StartsRound(order) ? [] : StepBefore(order)?.Fingerprint ?? []);
+    }
 
     // A difference is not an error, because sites may load their data differently.
     private string CompareCode(string serverHash)

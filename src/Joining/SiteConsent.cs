@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using Starling.Experiments.Setup.Algorithm;
+using Starling.Joining.Privacy;
 using Starling.Training.Data.Sources;
 using Reason = Starling.Protos.V1.Declined.Types.Reason;
 
@@ -34,12 +37,17 @@ internal sealed class SiteConsent
 
     public OfferedExperiment Offer { get; }
 
+    /// <summary>After <see cref="Approve"/>, the holder of the training rows if the site has a privacy rule; otherwise null.</summary>
+    public PrivateSite? Private { get; private set; }
+
     /// <exception cref="InputException">The request's file of rules is invalid.</exception>
     public static SitePolicy? ReadPolicy(JoinRequest request)
     {
         var policy = request.AllowFile is { } path ? SitePolicy.Read(path, request.Catalogue) : null;
         if (policy is { LimitsColumns: true } && request.DataFile is null)
             throw new InputException("--allow: a rule on columns needs a table; give one with --data, or remove the rule.");
+        if (policy is { Privacy: not null })
+            CheckPrivateOptions(request, policy);
         return policy;
     }
 
@@ -58,6 +66,10 @@ internal sealed class SiteConsent
 
         if (_request.Secure is not null && Offer.Statistics is { } statistics)
             throw new InputException($"--secure: statistics for {statistics.Keys} are not masked; have explicit values set.");
+        if (_policy?.Privacy is { } rule)
+            return ApprovePrivately(rule, folder);
+        if (SeededNoise.Describe(Offer.Experiment) is not null)
+            _request.Report($"warning: {SeededNoise.Warning}. Only FedAvg with a privacy rule in --allow protects this site's rows.");
         return new(Offer.Experiment.Federation.TestBed ? ReadServerSamples(folder) : _request.Samples)
         {
             Reader = _reader,
@@ -86,6 +98,31 @@ internal sealed class SiteConsent
             _ => concernsMasks ? Reason.SecureAggregation : Reason.Unspecified,
         };
         return new() { Reason = reason };
+    }
+
+    private static void CheckPrivateOptions(JoinRequest request, SitePolicy policy)
+    {
+        if (request.DataFile is not { } path || !PrivateFile.IsSupported(path))
+            throw new InputException("--data: the privacy rule needs one .csv or .npz file; save the training rows as one.");
+        if (policy.LimitsColumns && PrivateFile.IsNpz(path))
+            throw new InputException("--allow: a rule on columns needs a table; give one with --data, or remove the rule.");
+        if (request.SharesErrors)
+            throw new InputException("--share-errors: error messages may quote rows, which the privacy rule forbids; remove this option.");
+        if (request is not { Catalogue.Program: null, ModelFile: null, Secure: null, Device: null or "auto" or "cpu" })
+            throw new InputException("--allow: the privacy rule supports no plug-in, --model, --secure or GPU; join without them.");
+        if (request.TestDataFile is { } tests && (Directory.Exists(tests) || HashFile(tests).SequenceEqual(HashFile(path))))
+            throw new InputException("--test-data: the privacy rule does not protect test rows; give one file without training rows.");
+    }
+
+    private static byte[] HashFile(string path) => InputFile.Read(path, SHA256.HashData);
+
+    private SiteData ApprovePrivately(PrivacyRule rule, StateFolder folder)
+    {
+        var options = new PrivateOptions(_request.Client, _request.DataFile!, _request.StateFolder, _request.Report);
+        Private = new(rule, options, _welcome, Offer, folder.FindLastRound());
+        if (_request.TestDataFile is { } tests)
+            _request.Report($"warning: the privacy rule does not protect the rows of {tests}, whose metrics are sent without noise.");
+        return new(Private.CreatePlaceholder()) { Reader = _reader, TestFile = _request.TestDataFile };
     }
 
     private Dataset ReadServerSamples(StateFolder folder)

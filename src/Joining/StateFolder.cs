@@ -109,6 +109,9 @@ internal sealed partial class StateFolder : IDisposable
             : KeptStep.Decode(bytes);
     }
 
+    /// <summary>Returns the last round with a stored step, or 0.</summary>
+    public uint FindLastRound() => Directory.EnumerateFiles(_home, "*" + Ending).Select(ParseRound).DefaultIfEmpty().Max();
+
     public void Keep(uint round, uint phase, Order.Types.Kind kind, KeptStep step) =>
         AtomicFile.Write(PathOf(round, phase, kind), step.Encode());
 
@@ -119,7 +122,7 @@ internal sealed partial class StateFolder : IDisposable
     {
         foreach (var path in Directory.EnumerateFiles(_home, "*" + Ending).Concat(Directory.EnumerateFiles(_home, "*" + Personal)))
         {
-            var number = uint.Parse(Path.GetFileName(path).Split('-')[0], CultureInfo.InvariantCulture);
+            var number = ParseRound(path);
             if (number != state && number != round)
                 File.Delete(path);
         }
@@ -156,6 +159,8 @@ internal sealed partial class StateFolder : IDisposable
         Downloads.Dispose();
         _lock.Dispose();
     }
+
+    private static uint ParseRound(string path) => uint.Parse(Path.GetFileName(path).Split('-')[0], CultureInfo.InvariantCulture);
 
     private static string LocateHome(string folder, string experiment, int client) =>
         Path.Combine(folder, string.Create(CultureInfo.InvariantCulture, $"{experiment}-{client}"));

@@ -10,7 +10,7 @@ namespace Starling.Algorithms.Privacy;
 /// <param name="period">The period of private SpiderBoost, whose sums of differences have the noise multiplier σ√period.</param>
 internal sealed class RdpAccountant(double q, double sigma, int period = 1)
 {
-    private const int Highest = 256;
+    public const int Highest = 256;
 
     // Standard deviations are found to this step.
     private const double Grain = 1e-4;
@@ -67,11 +67,13 @@ internal sealed class RdpAccountant(double q, double sigma, int period = 1)
         return high / 10_000.0;
     }
 
-    private static double Convert(int a, double rdp, double delta) => Math.Max(
+    /// <summary>Returns the ε that a Rényi divergence of order a implies.</summary>
+    public static double Convert(int a, double rdp, double delta) => Math.Max(
         0, rdp + PortableMath.Log((a - 1.0) / a) - ((PortableMath.Log(delta) + PortableMath.Log(a)) / (a - 1)));
 
+    /// <summary>Returns the Rényi divergence of order a of one step.</summary>
     // ln Σ_k C(a,k) (1 − q)^(a−k) q^k exp((k² − k)/(2σ²)) / (a − 1): no term is negative.
-    private static double Rdp(double q, double sigma, int a)
+    public static double Rdp(double q, double sigma, int a)
     {
         if (sigma == 0 || q == 1)
             return a / (2 * sigma * sigma);

@@ -13,6 +13,9 @@ internal sealed class SitePolicy
 
     private SitePolicy(Catalogue catalogue) => _keys = [.. ListKeys(ExperimentSchema.Root(catalogue), 1), OfferedExperiment.StatisticsKey];
 
+    /// <summary>The budget that the site enforces, or null.</summary>
+    public PrivacyRule? Privacy { get; private set; }
+
     /// <summary>Whether a rule names columns, so that files must be read by name.</summary>
     public bool LimitsColumns => _rules.ContainsKey(Columns) || _rules.ContainsKey(Label);
 
@@ -27,7 +30,7 @@ internal sealed class SitePolicy
             policy.AddRules("", rules);
         if (!policy._errors.IsEmpty)
             throw new InputException(policy._errors.Messages);
-        if (policy._rules.Count == 0)
+        if (policy._rules.Count == 0 && policy.Privacy is null)
             throw new InputException($"--allow: {path} has no rules; write one per line, as in `rounds: {{ max: 200 }}`.");
         return policy;
     }
@@ -69,6 +72,9 @@ internal sealed class SitePolicy
     private static double ParseNumber(string? text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : double.NaN;
 
+    private static Dictionary<string, double> ParseNumbers(Node node) => ((node as MapNode)?.Entries ?? []).DistinctBy(one => one.Key)
+        .ToDictionary(one => one.Key, one => ParseNumber((one.Value as ScalarNode)?.Text));
+
     private static Predicate<string>? ParseRule(string key, Node node)
     {
         if (node is MapNode range)
@@ -87,8 +93,7 @@ internal sealed class SitePolicy
 
     private static Predicate<string>? ParseRange(MapNode range)
     {
-        var limits = range.Entries.DistinctBy(one => one.Key)
-            .ToDictionary(one => one.Key, one => ParseNumber((one.Value as ScalarNode)?.Text));
+        var limits = ParseNumbers(range);
         var min = limits.GetValueOrDefault("min", double.NegativeInfinity);
         var max = limits.GetValueOrDefault("max", double.PositiveInfinity);
         var isValid = limits.Count > 0 && limits.Keys.All(name => name is "min" or "max") && min <= max;
@@ -106,10 +111,12 @@ internal sealed class SitePolicy
         foreach (var (name, place, value) in rules.Entries)
         {
             var key = prefix + name;
-            if (_keys.Contains(key))
+            if (key == PrivacyRule.Key)
+                Privacy = PrivacyRule.Parse(ParseNumbers(value), place, _errors);
+            else if (_keys.Contains(key))
                 AddRule(key, place, value);
             else if (_keys.FirstOrDefault(known => known.StartsWith($"{key}.", StringComparison.Ordinal)) is not { } inner)
-                _errors.Add(place, key, $"not a key of experiment files{Spelling.Suggest(key, _keys)}");
+                _errors.Add(place, key, $"not a key of experiment files{Spelling.Suggest(key, [.. _keys, PrivacyRule.Key])}");
             else if (value is MapNode section)
                 AddRules($"{key}.", section);
             else

@@ -67,6 +67,17 @@ internal static class TextFile
         }
     }
 
+    /// <summary>Reads each line as UTF-8, or else as Windows-1252. No line affects how another is read.</summary>
+    public static IEnumerable<string> ReadLinesSeparately(Stream file)
+    {
+        using var text = new StreamReader(WithoutMark(file), Encoding.Latin1, detectEncodingFromByteOrderMarks: false, leaveOpen: true);
+        while (text.ReadLine() is { } line)
+        {
+            var bytes = Encoding.Latin1.GetBytes(line);
+            yield return System.Text.Unicode.Utf8.IsValid(bytes) ? Strict.GetString(bytes) : Windows.GetString(bytes);
+        }
+    }
+
     /// <summary>The first line that is not UTF-8, 1-based, and how it reads in Windows-1252.</summary>
     /// <param name="content">The text, of which there is such a line.</param>
     public static (int Line, string Text) FindForeign(Stream content)

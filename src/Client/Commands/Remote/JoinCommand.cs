@@ -46,7 +46,7 @@ internal sealed class JoinCommand(Terminal terminal, Catalogue catalogue)
 
     private readonly Option<string?> _allow = new("--allow")
     {
-        Description = "Decline experiments that break the rules in this YAML file, such as `rounds: { max: 200 }`.",
+        Description = "Decline experiments that break the rules in this YAML file, such as `rounds: { max: 200 }` or a privacy budget.",
         HelpName = "FILE",
     };
 
