@@ -1,3 +1,4 @@
+# time: about 2 s
 # One file for a simulation and for four real devices. See docs/test-beds.md.
 rounds: 10
 data:

@@ -156,7 +156,8 @@ public sealed class SiteStatisticsTests(SiteFixture sites) : SiteProject(sites)
         await Sites.JoinAll(id, 1);
 
         Assert.Equal(0, (await python.End()).Code);
-        Assert.All(ReadRound(expected).Extra!, column => Assert.Equal(column.Value, ReadRound(id).Extra![column.Key], 1e-3));
+        var untimed = ReadRound(expected).Extra!.Where(column => column.Key is not ("idle_share" or "critical_client"));
+        Assert.All(untimed, column => Assert.Equal(column.Value, ReadRound(id).Extra![column.Key], 1e-3));
         Assert.All(ReadManifest(expected).Sites![1].Metrics, own => Assert.Equal(own.Value, ReadManifest(id).Sites![1].Metrics[own.Key], 1e-5));
     }
 

@@ -111,6 +111,25 @@ public sealed class TestBedTests(SiteFixture sites) : SiteProject(sites)
         Assert.NotEmpty(home.GetFiles("*.step"));
     }
 
+    [Fact(Timeout = 120_000)]
+    public async Task AClient_WaitsForTheSecretThatAnotherProcessIsCreating()
+    {
+        var id = await Submit(1);
+        var folder = Directory.CreateDirectory(Sites["shared-state"]).FullName;
+        var secret = new byte[32];
+        Task joined;
+        using (var file = new FileStream(Path.Combine(folder, ".secret-0"), FileMode.CreateNew, FileAccess.Write, FileShare.None))
+        {
+            joined = SiteFixture.Join(CreateRequest(id, 0) with { StateFolder = folder });
+            await Wait.Until(() => File.Exists(Path.Combine(folder, $"{id}-0", "samples.sha256")), "the client needs the secret");
+            file.Write(secret);
+        }
+
+        await joined;
+
+        Assert.StartsWith(Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(secret))[..16], ReadManifest(id).Sites![0].Data[0].TrainHash);
+    }
+
     [Theory]
     [InlineData("data.external_clients=1", "data.external_clients: federation.test_bed already")]
     [InlineData("attack={kind: label_flip, count: 1}", "attack: only simulated clients")]

@@ -38,6 +38,9 @@ public sealed class AuditTests
             return true;
         };
 
+        // A client keeps its steps and downloads in a directory that it did not create, so they can still be searched at the end.
+        for (var client = 0; client < Clients; client++)
+            Directory.CreateDirectory(run.Folder[$"states/secure-{client}"]);
         await run.Run();
 
         // An idle server soon collects its garbage, which the search of its memory must still see.

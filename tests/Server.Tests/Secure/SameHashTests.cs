@@ -80,8 +80,9 @@ public sealed class SameHashTests : IDisposable
         Assert.Equal((id, "", expected.FinalHash), (id, host.Store.Status(id).Message, host.Store.Status(id).FinalHash));
         Assert.Equal(expected.Records.Select(Counts), Records(host, id).Select(Counts));
 
-        static object Counts(RoundRecord record) => (
-            record.Participants, record.BytesUp, record.BytesDown, record.SimulatedSeconds,
+        // External clients record real times, which a simulation without devices lacks.
+        object Counts(RoundRecord record) => (
+            record.Participants, record.BytesUp, record.BytesDown, host.Store.Commit(id, 1)!.Measured is null ? record.SimulatedSeconds : null,
             record.Extra?.GetValueOrDefault("cut"), record.Extra?.GetValueOrDefault("silent"));
     }
 

@@ -79,7 +79,9 @@ internal sealed class SecureRun : IAsyncDisposable
         var trace = Commits.Select(commit => string.Join(',', _data.Select((_, client) => commit.Participants.Contains(client) ? 1 : 0)));
         var path = _folder.Write("trace.csv", string.Join('\n', trace));
         var expected = Digits.InProcess($"{_yaml}participation: {{ kind: trace, path: {path} }}\n").FinalHash;
-        Assert.Equal((ExperimentPhase.Complete, "", expected), (Store.Status(Id).Phase, Store.Status(Id).Message, Store.Status(Id).FinalHash));
+        var status = Store.Status(Id);
+        Assert.Equal((ExperimentPhase.Complete, expected), (status.Phase, status.FinalHash));
+        Assert.Matches(Commits.Any(commit => commit.Dropped.Count > 0) ? @"^External clients missed rounds[^.]*\.$" : "^$", status.Message);
         Assert.All(await Task.WhenAll(_clients.Values.Select(client => client.End)), end => Assert.Contains(expected, end));
         AssertRules();
     }

@@ -66,7 +66,8 @@ public sealed class PythonProtocolTests : IDisposable
         Assert.Equal((1u, 0u, 20u, 3u), (hello.Protocol, hello.Client, ready.Samples, first.Steps));
         Assert.Equal(("", "scripted-1"), (hello.Experiment, again.Experiment));
         Assert.Equal(ScriptedStream.BlobOf(update), first.Message);
-        Assert.Equal(first, second);
+        Assert.True(first.ComputeSeconds > 0);
+        Assert.Equal(new Reply(first) { ComputeSeconds = 0 }, second);
         var (code, output, errors) = await client.End();
         Assert.True(code == 0, errors);
         Assert.Contains("f1", output);

@@ -14,7 +14,7 @@ public sealed class BilevelRulesTests
     [InlineData("local.optimizer={ kind: adamw, weight_decay: 0.1 }", "local.optimizer.weight_decay: bilevel has its own regularisation terms; remove this key")]
     [InlineData("local.privacy={ kind: dp_sgd, clip: 1, noise_multiplier: 1, accounting: none }", "local.privacy: needs per-sample gradients, which a bilevel step does not compute; remove it")]
     [InlineData("model={ kind: game }", "model.kind: bilevel needs a loss that it can change, but game has a built-in loss; use another kind")]
-    [InlineData("data.external_clients=1", "data.external_clients: bilevel supports only simulated clients; use 0")]
+    [InlineData("data.external_clients=1", "data.external_clients: bilevel supports only simulated clients; remove this key")]
     [InlineData("bilevel={ upper: { kind: body, ridge: 0.01 } }", "bilevel.upper.kind: body needs a model with more than one layer, but model.kind: linear has only one; use ridge, or use another model")]
     [InlineData("bilevel={ upper: { kind: weights } }", "bilevel.upper.ridge: missing; allowed: a number > 0")]
     [InlineData("bilevel={ upper: { kind: ridge }, samples: 1 }", "bilevel.samples: 1 is out of range; allowed: a number > 0 and < 1")]

@@ -1,0 +1,33 @@
+namespace Starling.Client.Tests.Display;
+
+public sealed class SummaryTests
+{
+    [Fact]
+    public void AServersNotes_ComeFirst_AndOnce()
+    {
+        var text = Write(new(null, "hash", 1, "Missed. Merged.") { Observations = ["A.", "Missed.", "Merged.", "B.", "C.", "D."] }, new() { Round = 1 });
+
+        Assert.Contains("- Missed.\n- Merged.\n- A.\n- B.\n- C.\n\n", text);
+        Assert.DoesNotContain("note:", text);
+    }
+
+    [Fact]
+    public void TheSitesOwnModels_ComeBeforeTheGlobalOne()
+    {
+        var columns = new Dictionary<string, double> { ["evaluated_clients"] = 4, ["test_personal_auc"] = 0.873, ["test_personal_accuracy"] = 0.815 };
+
+        var text = Write(new(null, "hash", 1), new() { Round = 1, TestAccuracy = 0.661, Extra = columns });
+
+        Assert.Matches("(?s)^The sites' own models:.*81.5 %.*0.873.*The global model.*66.1 %", text);
+        Assert.DoesNotContain("personal_", text);
+    }
+
+    private static string Write(RunEnd end, RoundRecord round)
+    {
+        using var output = new StringWriter { NewLine = "\n" };
+        var progress = new RunProgress(new("run", "fedavg", Clients: 4, Parameters: 2, Rounds: 1, DoneRounds: 0, Notes: []));
+        progress.Add(round);
+        Summary.Write(new Terminal(output, TextWriter.Null, IsInteractive: false), end, progress);
+        return output.ToString();
+    }
+}
