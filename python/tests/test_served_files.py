@@ -80,7 +80,7 @@ def test_a_server_warns_of_files_that_differ_from_the_submitters_or_change_in_a_
         unused = server.submit("steps.py", "built-in.yaml")
     warning = manifest["observations"][0]
     assert "did not read the submitter's version of scale.txt on silo " in warning
-    assert f"note:          {warning}" in output and not manifest.get("mixed_kernels")
+    assert output.count(warning) == 1 and f"- {warning}" in output and not manifest.get("mixed_kernels")
     assert manifest["program"]["opened_files"] == {"scale.txt": hash_text("1"), "step.txt": hash_text("1")}
     assert server.finish(unused)["message"] == ""
 
