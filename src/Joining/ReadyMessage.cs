@@ -92,7 +92,7 @@ internal sealed class ReadyMessage(JoinRequest request, Welcome welcome, StateFo
         SystemSecrets.Draw(secret);
         file.SetLength(0);
         file.Write(secret);
-        file.Flush(flushToDisk: true);
+        DiskFlush.FlushStream(file);
         return secret;
     }
 }

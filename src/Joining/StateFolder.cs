@@ -149,7 +149,7 @@ internal sealed partial class StateFolder : IDisposable
         if (!Array.TrueForAll(notes, note => uint.TryParse(Path.GetFileNameWithoutExtension(note), out var noted) && noted < round))
             return false;
         using (var note = File.Create(Path.Combine(_home, string.Create(CultureInfo.InvariantCulture, $"{round}{Masked}"))))
-            note.Flush(flushToDisk: true);
+            DiskFlush.FlushStream(note);
         Array.ForEach(notes, File.Delete);
         return true;
     }

@@ -77,7 +77,7 @@ internal sealed class NpyAppender<T> : IDisposable
         _isAtEnd = false;
         _stream.Seek(0, SeekOrigin.Begin);
         _stream.Write(header);
-        _stream.Flush(flushToDisk: true);
+        DiskFlush.FlushStream(_stream);
     }
 
     /// <summary>Closes the file as it is; see <see cref="Flush"/>.</summary>

@@ -62,9 +62,8 @@ internal sealed class AtomicFile : IDisposable
     public void Commit(bool toDisk = true)
     {
         var isScratch = _scratchFolder.Value is { } folder && _path.StartsWith(folder, StringComparison.Ordinal);
-        Stream.Flush();
         if (toDisk && !isScratch)
-            DiskFlush.FlushHandle(Stream.SafeFileHandle, _path);
+            DiskFlush.FlushStream(Stream);
         Stream.Dispose();
         SharedFile.Replace(_temporary, _path);
         _committed = true;

@@ -29,9 +29,16 @@ internal static partial class DiskFlush
             FlushFolder(folder);
     }
 
-    /// <summary>Flushes an open file. On Linux, .NET's own flush ignores the errors of fsync.</summary>
+    /// <summary>Flushes an open file and its buffer.</summary>
     /// <exception cref="IOException">The data may not be on the disk.</exception>
-    public static void FlushHandle(SafeFileHandle file, string path)
+    public static void FlushStream(FileStream file)
+    {
+        file.Flush();
+        FlushHandle(file.SafeFileHandle, file.Name);
+    }
+
+    // On Linux, .NET's own flush ignores the errors of fsync.
+    private static void FlushHandle(SafeFileHandle file, string path)
     {
         if (!OperatingSystem.IsLinux())
         {

@@ -51,7 +51,7 @@ public sealed class MetricsCsv : IDisposable
     internal bool HasExtraColumn(string name) => _extra.Contains(name);
 
     /// <summary>Flushes all rows to disk.</summary>
-    public void Flush() => _file.Flush(flushToDisk: true);
+    public void Flush() => DiskFlush.FlushStream(_file);
 
     /// <inheritdoc/>
     public void Dispose() => _writer.Dispose();

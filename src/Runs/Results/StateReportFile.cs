@@ -59,7 +59,7 @@ internal sealed class StateReportFile : IEncodedOutput
         }
     }
 
-    public void Flush() => _file.Flush(flushToDisk: true);
+    public void Flush() => DiskFlush.FlushStream(_file);
 
     public void Pack(RunFolder folder, IReadOnlyList<RoundRecord> records)
     {

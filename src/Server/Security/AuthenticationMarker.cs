@@ -15,7 +15,7 @@ internal sealed class AuthenticationMarker(string directory)
         try
         {
             using var file = new FileStream(_path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
-            file.Flush(flushToDisk: true);
+            DiskFlush.FlushStream(file);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

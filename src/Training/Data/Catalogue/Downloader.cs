@@ -36,7 +36,7 @@ internal sealed class Downloader(HttpClient http, IProgress<DownloadProgress>? p
                     $"{file.Url}: the download does not match the expected file ({file.Bytes} bytes, SHA-256 {file.Sha256}).");
             }
 
-            target.Flush(flushToDisk: true);
+            DiskFlush.FlushStream(target);
         }
 
         File.Move(part, path, overwrite: true);
