@@ -249,7 +249,7 @@ internal sealed class RequestWork(JoinRequest request) : IDisposable
         ? Folder.Find(order.Round, order.Phase, Order.Types.Kind.Send)
         : Folder.Find(order.Round, order.Phase - 1, Order.Types.Kind.Mix);
 
-    // A step of a secure sum is never taken for a plain one, nor a plain one for a private one, whatever a server says later.
+    // A stored reply is sent again only in the mode that computed it: with the privacy rule, with secure aggregation, or with neither.
     private byte[] FingerprintOf(Order order)
     {
         if (IsPrivate)

@@ -44,10 +44,11 @@ internal sealed class SiteConsent
     public static SitePolicy? ReadPolicy(JoinRequest request)
     {
         var policy = request.AllowFile is { } path ? SitePolicy.Read(path, request.Catalogue) : null;
-        if (policy is { LimitsColumns: true } && request.DataFile is null)
+        var lacksTable = request.DataFile is null || (policy?.Privacy is not null && PrivateFile.IsNpz(request.DataFile));
+        if (policy is { LimitsColumns: true } && lacksTable)
             throw new InputException("--allow: a rule on columns needs a table; give one with --data, or remove the rule.");
         if (policy is { Privacy: not null })
-            CheckPrivateOptions(request, policy);
+            CheckPrivateOptions(request);
         return policy;
     }
 
@@ -100,12 +101,10 @@ internal sealed class SiteConsent
         return new() { Reason = reason };
     }
 
-    private static void CheckPrivateOptions(JoinRequest request, SitePolicy policy)
+    private static void CheckPrivateOptions(JoinRequest request)
     {
         if (request.DataFile is not { } path || !PrivateFile.IsSupported(path))
             throw new InputException("--data: the privacy rule needs one .csv or .npz file; save the training rows as one.");
-        if (policy.LimitsColumns && PrivateFile.IsNpz(path))
-            throw new InputException("--allow: a rule on columns needs a table; give one with --data, or remove the rule.");
         if (request.SharesErrors)
             throw new InputException("--share-errors: error messages may quote rows, which the privacy rule forbids; remove this option.");
         if (request is not { Catalogue.Program: null, ModelFile: null, Secure: null, Device: null or "auto" or "cpu" })

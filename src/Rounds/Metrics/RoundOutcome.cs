@@ -142,6 +142,12 @@ public sealed record RoundOutcome(int[] Participants, long[] BytesUp, long[] Byt
         return aggregation.Course is { } course ? SecureOutcome.After(outcome, course) : outcome;
     }
 
+    internal IEnumerable<(int Client, long Bytes)> ListDownloads() => Receivers.Zip(BytesDown);
+
+    /// <summary>Returns the outcome with the downloads of clients that are not yet among its <see cref="Receivers"/>.</summary>
+    internal RoundOutcome AddDownloads(IEnumerable<(int Client, long Bytes)> downloads) =>
+        WithDownloads([.. ListDownloads().Concat(downloads).Order()]);
+
     internal RoundOutcome WithDownloads((int Client, long Bytes)[] downloads) =>
         this with { Receivers = Array.ConvertAll(downloads, one => one.Client), BytesDown = Array.ConvertAll(downloads, one => one.Bytes) };
 

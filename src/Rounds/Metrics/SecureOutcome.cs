@@ -40,8 +40,7 @@ internal sealed record SecureDropouts(int Count, (int Client, long BytesUp, long
     /// <summary>Adds the dropouts and their traffic to a round.</summary>
     public RoundOutcome AddTo(RoundOutcome outcome)
     {
-        var received = outcome.Receivers.Zip(outcome.BytesDown).Concat(Unsummed.Select(one => (one.Client, one.BytesDown)));
         var secure = outcome.Secure! with { Silent = Count, Unsummed = Array.ConvertAll(Unsummed, one => (one.Client, one.BytesUp)) };
-        return outcome.WithDownloads([.. received.Order()]) with { Secure = secure };
+        return outcome.AddDownloads(Unsummed.Select(one => (one.Client, one.BytesDown))) with { Secure = secure };
     }
 }

@@ -9,13 +9,10 @@ namespace Starling.Server.Execution;
 /// <param name="areAllReporting">Whether all silos report. Those of earlier versions do not.</param>
 internal sealed class DispatchRecorder(RunSetup setup, Func<bool> areAllReporting)
 {
-    private const double MaxDeadlineSeconds = 1e9;
-
     private readonly Lock _lock = new();
     private readonly SortedDictionary<(int Client, int Round), RealDispatch> _dispatches = [];
     private readonly bool _isAsynchronous = RoundEngine.IsAsynchronous(setup);
-    private readonly long _deadline =
-        (long)TimeSpan.FromSeconds(Math.Min(setup.Experiment.Federation.RoundDeadlineSeconds, MaxDeadlineSeconds)).TotalNanoseconds;
+    private readonly long _deadline = (long)RemoteRequest.LimitDeadline(setup.Experiment.Federation.RoundDeadlineSeconds).TotalNanoseconds;
 
     private readonly Stopwatch _inRound = new();
     private int _round;
@@ -104,17 +101,16 @@ internal sealed class DispatchRecorder(RunSetup setup, Func<bool> areAllReportin
             end += (long)_inRound.Elapsed.TotalNanoseconds;
         Clock.StopAt(end);
         var missed = _dispatches.Values.Where(one => one.BytesDown > 0).ExceptBy(outcome.Receivers, one => one.Client);
-        (int Client, long Bytes)[] downloads =
-            [.. outcome.Receivers.Zip(outcome.BytesDown).Concat(missed.Select(one => (one.Client, one.BytesDown))).Order()];
+        outcome = outcome.AddDownloads(missed.Select(one => (one.Client, one.BytesDown)));
         Arrival[] updates = [.. outcome.Participants.Zip(outcome.BytesUp, (client, bytes) => CreateArrival(client, _round, bytes))];
         var late = outcome.Dropped.Count(one => RemoteReply.IsLateness(one.Reason));
-        return AddTimes(outcome.WithDownloads(downloads), new(_round - 1, updates)
+        return AddTimes(outcome, new(_round - 1, updates)
         {
             Time = end,
             CriticalClient = FindCriticalClient(updates, end, late, outcome.Dropped.Count),
             Late = late,
             Lost = outcome.Dropped.Count - late,
-            WastedDown = downloads.ExceptBy(outcome.Participants, one => one.Client).Sum(one => one.Bytes),
+            WastedDown = outcome.ListDownloads().ExceptBy(outcome.Participants, one => one.Client).Sum(one => one.Bytes),
         });
     }
 

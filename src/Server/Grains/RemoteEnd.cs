@@ -5,7 +5,6 @@ namespace Starling.Server.Grains;
 /// </summary>
 internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimeProvider time)
 {
-    private const double MaxSeconds = 30 * 86400;
     private static readonly TimeSpan _shortCall = TimeSpan.FromSeconds(2);
     private readonly long _sender = time.GetUtcNow().Ticks;
     private long _requests;
@@ -108,7 +107,7 @@ internal sealed class RemoteEnd(IGrainFactory grains, Delivery delivery, TimePro
     private long Since(Pending pending) =>
         pending.Heard ?? (_stream is null && _absentSince < pending.Since ? _absentSince : pending.Since);
 
-    private static TimeSpan Patience(Pending pending) => TimeSpan.FromSeconds(Math.Min(pending.Order.DeadlineSeconds, MaxSeconds));
+    private static TimeSpan Patience(Pending pending) => RemoteRequest.LimitDeadline(pending.Order.DeadlineSeconds);
 
     private TimeSpan Left(Pending pending) => Patience(pending) - time.GetElapsedTime(Since(pending));
 

@@ -193,6 +193,9 @@ internal sealed record RemoteRequest(
     /// <summary>The payloads that the client receives: the broadcast, or the messages of a node's neighbours.</summary>
     public IEnumerable<Payload?> Payloads => [Message?.Content, .. Inbox.Select(inbound => inbound.Message)];
 
+    /// <summary>Returns how long a server waits for a reply with this deadline, which is at most 30 days.</summary>
+    public static TimeSpan LimitDeadline(double seconds) => TimeSpan.FromSeconds(Math.Min(seconds, 30 * TimeSpan.SecondsPerDay));
+
     /// <summary>Returns whether another request has replaced this one. Calls between grains can overtake each other.</summary>
     public bool IsReplacedBy(RemoteRequest? other) => other?.Sender == Sender && other.Number > Number;
 
