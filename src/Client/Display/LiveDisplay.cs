@@ -18,6 +18,10 @@ internal sealed class LiveDisplay(Terminal terminal) : IRunDisplay
     {
         terminal.Out.WriteLine(plan with { Notes = [] });
         _setupFindings = RunFinding.ListTexts(plan.Findings);
+
+        // Without redrawing, nothing stays below the progress bar. All notes are then printed before training, as in a pipe.
+        if (!terminal.Screen.CanRedraw)
+            _setupFindings = [.. _setupFindings.Except(plan.Notes)];
         _findings = _setupFindings;
         foreach (var note in plan.Notes.Except(_setupFindings))
             terminal.Out.WriteLine($"note: {note}");

@@ -20,17 +20,19 @@ public sealed class LiveDisplayTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void AFindingOfTheSetUp_IsShownOnce_WhetherOrNotTheRunEnds(bool ends)
+    public void WithoutRedrawing_AFindingOfTheSetUp_IsShownBeforeTraining_AndAgainOnlyInTheSummary(bool ends)
     {
         var output = new StringWriter();
         var plan = new PlanView("small", "fedavg", 6, 650, 100, 0, ["It leaks."]) { Findings = [new("misleading", "label_leak", "It leaks.")] };
         using (var display = new LiveDisplay(new Terminal(output, TextWriter.Null, IsInteractive: false)))
         {
             display.Started(plan);
+            Assert.Contains("note: It leaks.", output.ToString());
+            display.Observed([]);
             if (ends)
                 display.Ended(new(null, "hash", 1) { Findings = plan.Findings }, new(plan));
         }
 
-        Assert.Single(output.ToString().Split('\n'), line => line.Contains("It leaks."));
+        Assert.Equal(ends ? 2 : 1, output.ToString().Split('\n').Count(line => line.Contains("It leaks.")));
     }
 }
