@@ -60,8 +60,7 @@ internal sealed class RunValidator(int seeds, CancellationToken cancellation)
     private IEnumerable<string> DescribeRisks() =>
         from risk in _risks.Distinct()
         group risk.Label by risk.Note into labels
-        let others = labels.Count() - 1
-        select $"{labels.First()}{(others > 0 ? $" and {others} more" : "")}: {labels.Key}";
+        select $"{TextLayout.ShortenList(labels.ToArray(), maxShown: 1)}: {labels.Key}";
 
     // The suggested --set applies to all arms, so each of them can rule it out.
     private void AddEvaluationCost(RunSetup setup)

@@ -84,7 +84,7 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
 
         List<string> notes = [.. StudyNote.SelectLeading(table.RankedNotes).Except(lastNotes)];
         if (omitted.Count > 0)
-            notes.Add($"For {JoinItems(omitted)}, {Remainder}.");
+            notes.Add($"For {RunInput.JoinLabels(omitted)}, {Remainder}.");
         return StudyText.JoinParagraphs(
         [
             StudyText.WrapNotes(notes, Width),
@@ -92,6 +92,4 @@ internal sealed class StudyEnding(Terminal terminal, IStudyTable table, IReadOnl
             .. others.SiteTables.Select(sites => StudyText.RenderOther(sites, Width)),
         ]);
     }
-
-    private static string JoinItems(List<string> items) => items is [var only] ? only : $"{string.Join(", ", items[..^1])} and {items[^1]}";
 }

@@ -3,10 +3,5 @@ namespace Starling.Client.Remote;
 internal static class SiloNames
 {
     /// <summary>Names the home silo of an experiment, and counts its other silos. The text is empty if the server names none.</summary>
-    public static string Format(Protos.V1.Experiment experiment) => experiment.Silos.Count switch
-    {
-        0 => "",
-        1 => experiment.Silos[0],
-        var count => $"{experiment.Silos[0]} and {count - 1} more",
-    };
+    public static string Format(Protos.V1.Experiment experiment) => TextLayout.ShortenList(experiment.Silos, maxShown: 1);
 }

@@ -21,6 +21,13 @@ internal static class TextLayout
         yield return line;
     }
 
+    /// <summary>Names the first items and counts the others, as in "a, b and 3 more".</summary>
+    public static string ShortenList(IReadOnlyCollection<string> items, int maxShown)
+    {
+        var shown = string.Join(", ", items.Take(maxShown));
+        return items.Count > maxShown ? $"{shown} and {items.Count - maxShown} more" : shown;
+    }
+
     /// <summary>Pads cells into columns, which are left-aligned unless <paramref name="alignsRight"/> selects them.</summary>
     public static string[] Align(IReadOnlyList<IReadOnlyList<string>> rows, Func<int, bool>? alignsRight = null)
     {

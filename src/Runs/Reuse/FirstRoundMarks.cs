@@ -27,8 +27,8 @@ internal static class FirstRoundMarks
         string[] cells = [.. ListMarks(study, name, used).Select(mark => mark.Cell).Distinct()];
         if (cells.Length == 0)
             return null;
-        var others = cells.Length > 1 ? $" and {cells.Length - 1} more" : "";
-        return $"{cells[0]}{others}: round 1 no longer gives the stored result, so the table may mix old and new results. Your code reads "
+        var affected = TextLayout.ShortenList(cells, maxShown: 1);
+        return $"{affected}: round 1 no longer gives the stored result, so the table may mix old and new results. Your code reads "
             + "something that has changed, such as a database or an environment variable, or it is not repeatable. To train this arm "
             + $"again, delete {string.Join(" and ", ListArmFolders(study, name))}, and run the study's command again.";
     }

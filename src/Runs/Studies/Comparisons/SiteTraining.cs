@@ -100,8 +100,7 @@ internal static class SiteTraining
     public static string ListItems(string noun, string[] items)
     {
         var plural = items.Length == 1 ? "" : "s";
-        var more = items.Length > MaxListed ? $" and {items.Length - MaxListed} more" : "";
-        return $"{noun}{plural} {string.Join(", ", items.Take(MaxListed))}{more}";
+        return $"{noun}{plural} {TextLayout.ShortenList(items, MaxListed)}";
     }
 
     /// <summary>Two runs with the same seed.</summary>

@@ -15,7 +15,8 @@ internal sealed record PackageReview(string? Note, string? Warning)
     {
         var name = Path.GetFileName(package);
         string[] missing = [.. SupplementIndex.Read(package)?.FilesToAdd.Select(file => file.Path) ?? []];
-        var note = missing.Length == 0 ? null : $"{name} leaves out {JoinNames(missing)}; see its {SupplementReadme.Name}.";
+        var shown = Escapes.OneLine(TextLayout.ShortenList(missing, MaxShownNames));
+        var note = missing.Length == 0 ? null : $"{name} leaves out {shown}; see its {SupplementReadme.Name}.";
         string[] entries = [.. traces.ListEntries(package).OrderBy(entry => entry.Split('/')[0] != StudySupplement.CodeFolder)];
         var list = Path.Combine(Path.GetDirectoryName(package)!, ListName);
         if (entries.Length == 0)
@@ -27,11 +28,5 @@ internal sealed record PackageReview(string? Note, string? Warning)
         AtomicFile.Write(list, string.Concat(entries.Select(entry => $"{entry}\n")));
         var others = entries.Length == 1 ? "" : $" and {entries.Length - 1} more (see {ListName})";
         return new(note, $"{name} is not anonymous: your home directory or user name is in {Escapes.OneLine(entries[0])}{others}.");
-    }
-
-    private static string JoinNames(string[] names)
-    {
-        var shown = Escapes.OneLine(string.Join(", ", names.Take(MaxShownNames)));
-        return names.Length > MaxShownNames ? $"{shown} and {names.Length - MaxShownNames} more" : shown;
     }
 }
