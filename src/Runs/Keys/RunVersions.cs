@@ -49,7 +49,8 @@ internal static class RunVersions
     private static IEnumerable<RunInput> CompareAll(RunInputs[] runs) =>
         runs.Index().SelectMany(one => runs.Skip(one.Index + 1).SelectMany(other => Compare(one.Item, other)));
 
-    private static IEnumerable<RunInput> Compare(RunInputs one, RunInputs other) =>
+    /// <summary>Lists the inputs in which two runs differ, apart from their keys and machines.</summary>
+    public static IEnumerable<RunInput> Compare(RunInputs one, RunInputs other) =>
         one.ListChanges(other).Where(change => change is { IsOfMachine: false, Kind: not InputKind.Keys });
 
     private static string DescribeFiles(RunInputs run) => Describe(run, run.Entries.Where(entry => !entry.DependsOnSeed));

@@ -51,8 +51,7 @@ internal sealed class ReuseCheck(RunSetup setup)
     /// <summary>The same for a record of the experiment that is not <see cref="IsUnchanged(RunInputs)"/>.</summary>
     public IReadOnlyList<string> ListReasons(RunInputs inputs) => [.. NameCauses(inputs).Distinct().Select(name => $"{name} changed")];
 
-    private List<RunInput> ListChanges(RunInputs inputs) =>
-        [.. inputs.ListChanges(Current).Where(change => change is { IsOfMachine: false, Kind: not InputKind.Keys })];
+    private List<RunInput> ListChanges(RunInputs inputs) => [.. RunVersions.Compare(inputs, Current)];
 
     // A file explains what set-up has computed from it.
     private List<string> NameCauses(RunInputs inputs)

@@ -54,7 +54,7 @@ internal static class SiteTraining
         if (gaps.Length == 0)
             return null;
         var sites = NameSites(gaps.SelectMany(gap => gap.Clients), ListRuns(pairs));
-        var seeds = NameSeeds(gaps.Select(gap => gap.Run));
+        var seeds = NameSeeds(gaps.Select(gap => gap.Run.Seed));
         var remedy = DescribeRepetition([.. gaps.Select(gap => gap.Run)]);
         return new("different sites", $"{sites} trained only one of them with {seeds}. Connect all sites, and {remedy}");
     }
@@ -74,7 +74,7 @@ internal static class SiteTraining
         if (changed.Length == 0)
             return null;
         var sites = NameSites(changed.SelectMany(pair => pair.ListChangedSites()), ListRuns(changed));
-        var seeds = NameSeeds(changed.Select(pair => pair.Run));
+        var seeds = NameSeeds(changed.Select(pair => pair.Run.Seed));
         return new(
             "different site data",
             $"{sites} trained them on different samples with {seeds}. Keep the sites' files unchanged, and repeat the study with a "
@@ -93,11 +93,10 @@ internal static class SiteTraining
         string NameSite(int client) => names[client].FirstOrDefault() is { } name ? $"{client} ({name})" : $"{client}";
     }
 
-    private static string NameSeeds(IEnumerable<StudyRun> runs) =>
-        ListItems("seed", [.. runs.Select(run => $"{run.Seed}").Distinct()]);
+    /// <summary>Names the first few seeds, as in "seeds 1, 2".</summary>
+    public static string NameSeeds(IEnumerable<ulong> seeds) => ListItems("seed", [.. seeds.Distinct().Select(seed => $"{seed}")]);
 
-    /// <summary>Names the first few items, as in "seeds 1, 2".</summary>
-    public static string ListItems(string noun, string[] items)
+    private static string ListItems(string noun, string[] items)
     {
         var plural = items.Length == 1 ? "" : "s";
         return $"{noun}{plural} {TextLayout.ShortenList(items, MaxListed)}";

@@ -50,7 +50,8 @@ internal static class UndefinedAuc
         // A model that ranks every pair wrongly has the same record, so these runs still count.
         if (FindSeeds(arms, run => HasOnlyZeros(run) && run.ValuesOf(Column) is [.., 0]) is [_, ..] zeros)
         {
-            yield return $"The AUC is 0 in every round with {NameSeeds(zeros)}, which lowers its mean. Earlier versions recorded 0 for a "
+            var seeds = SiteTraining.NameSeeds(zeros);
+            yield return $"The AUC is 0 in every round with {seeds}, which lowers its mean. Earlier versions recorded 0 for a "
                 + "test set with one class. If that applies, delete those run directories, and repeat the command that made them.";
         }
     }
@@ -62,7 +63,5 @@ internal static class UndefinedAuc
         [.. arms.SelectMany(arm => arm.Runs).Where(matches).Select(run => run.Seed).Distinct().Order()];
 
     private static string Explain(IReadOnlyList<ulong> seeds) =>
-        $"The AUC is undefined with {NameSeeds(seeds)}, because it needs test samples of two classes";
-
-    private static string NameSeeds(IEnumerable<ulong> seeds) => SiteTraining.ListItems("seed", [.. seeds.Select(seed => $"{seed}")]);
+        $"The AUC is undefined with {SiteTraining.NameSeeds(seeds)}, because it needs test samples of two classes";
 }

@@ -207,8 +207,8 @@ internal sealed class Study
         return new()
         {
             Format = former?.Format ?? StudyFile.NewestFormat,
-            TranslatesAllModules = former?.TranslatesAllModules ?? _arms[0].Experiment.Catalogue.Program?.Workers is not null,
-            TranslatesModules = former?.TranslatesModules ?? _arms[0].Experiment.Catalogue.Program?.Workers is not null,
+            TranslatesAllModules = former?.TranslatesAllModules ?? Program?.Workers is not null,
+            TranslatesModules = former?.TranslatesModules ?? Program?.Workers is not null,
             HasProjectPaths = _executed.Any(StudyRules.HasProjectPath),
             Baseline = _arms[0].Name,
             Measure = _measure?.Name,

@@ -10,9 +10,6 @@ internal static class ExperimentLabels
     // The keys that select the type of a section, and with it the other keys that the section has.
     public static IReadOnlyList<string> Selectors { get; } = ["kind", "name", "source"];
 
-    /// <summary>Whether a key of this name selects the type of its section.</summary>
-    public static bool IsSelector(string name) => Selectors.Contains(name);
-
     /// <summary>The section whose type a key selects, such as topology for topology.kind, or else the key.</summary>
     public static string WithoutSelector(string key) =>
         key.LastIndexOf('.') is > 0 and var dot && Selectors.Contains(key[(dot + 1)..]) ? key[..dot] : key;
@@ -43,7 +40,7 @@ internal static class ExperimentLabels
         return matches.Length == 1 ? matches[0] : given;
 
         bool IsMeant(string[] label) => label.Length == words.Length && label[0] == words[0]
-            && words.Zip(label).All(pair => pair.First == pair.Second || IsSelector(pair.First));
+            && words.Zip(label).All(pair => pair.First == pair.Second || Selectors.Contains(pair.First));
     }
 
     /// <summary>Returns "alpha" for data.partition.alpha, and "topology" for topology.kind.</summary>

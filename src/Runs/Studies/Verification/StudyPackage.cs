@@ -25,7 +25,7 @@ internal static class StudyPackage
     /// <param name="folder">Its folder.</param>
     /// <param name="study">Its study.json.</param>
     /// <param name="supplement">Adds the code and the commands, or null.</param>
-    public static void Write(string folder, StudyFile study, StudySupplement? supplement = null)
+    public static void Write(string folder, StudyFile study, StudySupplement? supplement)
     {
         var inputs = new SortedDictionary<string, SortedDictionary<string, string>>(StringComparer.Ordinal);
         var packed = new Dictionary<string, string>();
