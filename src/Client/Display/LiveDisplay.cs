@@ -5,7 +5,7 @@ internal sealed class LiveDisplay(Terminal terminal) : IRunDisplay
 {
     private const int CurveWidth = 12;
 
-    // Findings stay below the progress bar until the summary shows them, so that the screen has each once.
+    // On a screen that can redraw, findings stay below the progress bar until the summary shows them, so that it has each once.
     private volatile IReadOnlyList<string> _findings = [];
     private string[] _setupFindings = [];
     private StatusArea? _status;

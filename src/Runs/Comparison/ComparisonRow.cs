@@ -9,7 +9,7 @@ namespace Starling.Reports.Comparison;
 /// <param name="Bytes">Encoded bytes of all rounds, up and down.</param>
 /// <param name="RoundsToTarget">First evaluated round at which the target was reached.</param>
 /// <param name="BytesToTarget">Bytes up and down until then.</param>
-/// <param name="SecondsToTarget">Simulated seconds until then.</param>
+/// <param name="SecondsToTarget">Simulated or real seconds until then.</param>
 public sealed record ComparisonRow(
     string Label,
     int Rounds,

@@ -1,7 +1,7 @@
 namespace Starling.Reports.Comparison;
 
 /// <summary>
-/// Compares runs: a table with one row per run, and curves over rounds, bytes and simulated time. What differs between the runs, and
+/// Compares runs: a table with one row per run, and curves over rounds, bytes and time. What differs between the runs, and
 /// whether they are comparable, is decided as in a study.
 /// </summary>
 public sealed class RunComparison

@@ -6,7 +6,7 @@ namespace Starling.Runs.Page;
 /// <param name="Round">Number of the round, from 1.</param>
 /// <param name="Bytes">Encoded bytes of all messages until then.</param>
 /// <param name="WallSeconds">Wall time until then, with evaluations.</param>
-/// <param name="SimulatedSeconds">Simulated time at the end of the round.</param>
+/// <param name="SimulatedSeconds">Simulated or real time at the end of the round.</param>
 /// <param name="TestAccuracy">0 to 1.</param>
 /// <param name="TestLoss">Mean loss over the test samples.</param>
 /// <param name="TrainLoss">Training loss over the simulated clients.</param>

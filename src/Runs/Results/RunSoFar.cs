@@ -6,7 +6,7 @@ namespace Starling.Runs.Results;
 /// <param name="Records">The rounds, at least one where pictures are made.</param>
 /// <param name="Totals">What each client has done.</param>
 /// <param name="Participants">Who took part in a round, 1-based.</param>
-/// <param name="Schedule">What clients did in simulated time; null where there is none.</param>
+/// <param name="Schedule">What clients did in simulated or real time; null where there is none.</param>
 internal sealed record RunSoFar(
     RunSetup Setup, IModels Models, IReadOnlyList<RoundRecord> Records, ClientTotals Totals, Func<int, int[]> Participants,
     ClientSchedule? Schedule)

@@ -23,7 +23,7 @@ public sealed record RunViews
     /// <summary>The views of a run, or of its rounds so far.</summary>
     /// <param name="folder">A folder with the arrays that it has: evaluation.npz, events.npz and personal_clients.npz.</param>
     /// <param name="run">The run so far.</param>
-    /// <param name="timeline">What clients did in simulated time, or null.</param>
+    /// <param name="timeline">What clients did in simulated or real time, or null.</param>
     internal static RunViews From(RunFolder folder, RunSoFar run, Timeline? timeline) => new()
     {
         IsDecentralised = run.Setup.Experiment.IsDecentralised,

@@ -32,10 +32,10 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     /// <summary>Its rounds relative to the baseline's, if all arms stop at one accuracy and both reached the target.</summary>
     public RoundsRatio? RoundsRatio { get; init; }
 
-    /// <summary>Median of the simulated seconds until the target. It is infinite for a miss, and without simulated time.</summary>
+    /// <summary>Median of the simulated or real seconds until the target. It is infinite for a miss, and without such times.</summary>
     public double SecondsToTarget { get; init; } = double.PositiveInfinity;
 
-    /// <summary>Simulated seconds of a run, averaged over the seeds; null without simulated time.</summary>
+    /// <summary>Simulated or real seconds of a run, averaged over the seeds; null without such times.</summary>
     public double? Seconds { get; init; }
 
     /// <summary>Encoded bytes of a run, averaged over the seeds; null if unknown.</summary>

@@ -82,7 +82,7 @@ internal sealed class SweepComparison
     /// <summary>Names the results of <see cref="ArmComparison.OtherAccuracies"/>.</summary>
     public string OtherAccuracyTitle => Measure == Measure.NodeAccuracy ? "averaged model" : Measure.NodeAccuracy.Title;
 
-    /// <summary>Whether the table and the figure show the simulated time, because it differs between arms or settings.</summary>
+    /// <summary>Whether the table and the figure show the simulated or real time, because it differs between arms or settings.</summary>
     public bool ShowsTime => Comparisons[0].Options.Format > StudyFile.FormatWithoutSweepTimes
         && Results.Select(result => result.Row.Seconds).OfType<double>().Distinct().Count() > 1;
 
