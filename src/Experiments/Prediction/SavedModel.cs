@@ -7,6 +7,7 @@ internal sealed class SavedModel
     private const string SameSamples = "give samples like those that the model was trained on.";
 
     private readonly string _path;
+    private readonly Manifest? _manifest;
     private readonly GraphFile? _graph;
     private readonly Catalogue _catalogue;
     private readonly ModelKind? _pythonKind;
@@ -27,7 +28,8 @@ internal sealed class SavedModel
                 + "Starling run, with the version that wrote it or a later one.");
         }
 
-        if (File.Exists(Folder.Manifest) && Manifest.Read(Folder.Manifest).HasPersonalPart)
+        _manifest = File.Exists(Folder.Manifest) ? Manifest.Read(Folder.Manifest) : null;
+        if (_manifest is { HasPersonalPart: true })
             throw new InputException($"{_path}: the personal part of this global model is untrained; use the model of a site.");
         var isBuiltIn = Catalogue.BuiltIn.Models.Any(kind => kind.Name == Kind && (kind.IsBuiltInGraph || kind == CharLstmModel.Kind))
             && !Description.Settings.ContainsKey(ModelDescription.ProgramHash);
@@ -85,8 +87,8 @@ internal sealed class SavedModel
         var tensors = PlugInModule.ReadWithoutOthers(_path);
         var classes = recipe?.Told.Classes ?? Description.Classes?.Count ?? CountClasses(tensors);
         var task = new ModelTask(new(features, classes, Image), ModelStage.ParseLoss(Loss), ComputeTarget.Host);
-        var module = new SavedModule(_path, kind, Description);
-        var (model, values) = module.Create(task, recipe?.CreateOptions(kind) ?? ParseModel(_catalogue).Options, recipe?.Seed);
+        var module = new SavedModule(_path, kind, Description, _manifest);
+        var (model, values) = module.Create(task, tensors, recipe?.CreateOptions(kind) ?? ParseModel(_catalogue).Options, recipe?.Seed);
         CopyTensors(tensors, model.Parameters, values, $"{Kind} with {features} features; {SavedModule.Remedy}");
         return new(model, values, HasClasses ? classes : 0, [.. module.ListNotes(model, _catalogue.Program!)]);
     }
@@ -167,7 +169,7 @@ internal sealed class SavedModel
         var kind = _catalogue.Models.Except(Catalogue.BuiltIn.Models).FirstOrDefault(kind => kind.Name == Kind);
         var isModule = source != Kind && source != TextSource.Name && !ModelDescription.IsBuiltIn(Kind)
             && ModuleRecipe.Read(_path)?.Task is null && kind is null or { IsInPython: true, IsTask: false };
-        var name = File.Exists(Folder.Manifest) ? Manifest.Read(Folder.Manifest).Program?.Name : null;
+        var name = _manifest?.Program?.Name;
         if (!isModule || Path.GetExtension(name) is ".cs" or ".dll")
         {
             throw new InputException(
@@ -201,7 +203,7 @@ internal sealed class SavedModel
         var call = $"model.load_state_dict(safetensors.torch.load_file({YamlText.QuoteAlways(_path)}))";
         if (File.Exists(Folder.In("model.pt")))
             call = $"model = torch.jit.load({YamlText.QuoteAlways(Folder.In("model.pt"))})";
-        else if (File.Exists(Folder.Manifest) && SafeTensorsReader.ReadMetadata(_path, "python_model") is not null)
+        else if (_manifest is not null && SafeTensorsReader.ReadMetadata(_path, "python_model") is not null)
             call = $"model = starling.load({YamlText.QuoteAlways(Folder.Path)}).model()";
         return $"In Python, first prepare the inputs with {DescribePreparation()}. Then call:\n"
             + $"  {call}\n  outputs = model.eval()(inputs)";

@@ -3,14 +3,15 @@ namespace Starling.Experiments.Prediction;
 /// <summary>A trained module that the workers of a Python plug-in apply. Its buffers are loaded as for <c>model.init</c>.</summary>
 /// <param name="path">Its model.safetensors.</param>
 /// <param name="kind">Its class or function in the plug-in.</param>
-internal sealed class SavedModule(string path, ModelKind kind, ModelDescription description)
+/// <param name="manifest">The manifest of its run, or null.</param>
+internal sealed class SavedModule(string path, ModelKind kind, ModelDescription description, Manifest? manifest)
 {
     public const string Remedy = "give the plug-in that the model was trained with, such as the copy in the run's directory inputs.";
 
     /// <summary>Returns the module, and a vector that already has its changing buffers.</summary>
     /// <param name="seed">See <see cref="TrainedModule.Seed"/>.</param>
     /// <exception cref="InputException">The module's code fails, or does not fit the file.</exception>
-    public (Architecture Model, float[] Values) Create(ModelTask task, OptionValues options, long? seed)
+    public (Architecture Model, float[] Values) Create(ModelTask task, IReadOnlyList<SafeTensor> tensors, OptionValues options, long? seed)
     {
         var names = SafeTensorsReader.Read(path, isRaw: _ => true).Select(tensor => tensor.Name);
         var context = new ModuleContext(RunOrigins.WithoutGraphs(RunRules.Current), path, HasExternalClients: false)
@@ -18,7 +19,7 @@ internal sealed class SavedModule(string path, ModelKind kind, ModelDescription 
             Trained = new([.. names], seed),
         };
         var model = CreateArchitecture(task with { Bias = true, Context = context }, options);
-        CheckNames(model);
+        CheckNames(model, tensors);
         return (model, model.Buffers.Count > 0 ? Initialiser.KaimingUniform(model, new RandomKey(0)) : new float[model.Layout.Dim]);
     }
 
@@ -40,8 +41,7 @@ internal sealed class SavedModule(string path, ModelKind kind, ModelDescription 
             yield return plugIn.Name;
 
         // Only the run's manifest lists the modules that the plug-in imports.
-        var manifest = new RunFolder(Path.GetDirectoryName(Path.GetFullPath(path))!).Manifest;
-        if (RunFolder.Lacks(manifest) || Manifest.Read(manifest).Inputs?.Modules is not { } trained)
+        if (manifest?.Inputs?.Modules is not { } trained)
             yield break;
         foreach (var (name, module) in plugIn.Imported?.CreateRecord(plugIn) ?? [])
         {
@@ -66,10 +66,10 @@ internal sealed class SavedModule(string path, ModelKind kind, ModelDescription 
         }
     }
 
-    private void CheckNames(Architecture model)
+    private void CheckNames(Architecture model, IReadOnlyList<SafeTensor> tensors)
     {
         // The variables of a bilevel problem follow the model's tensors.
-        var saved = PlugInModule.ReadWithoutOthers(path).Take(description.Shapes?.Count ?? int.MaxValue).Select(tensor => tensor.Name);
+        var saved = tensors.Take(description.Shapes?.Count ?? int.MaxValue).Select(tensor => tensor.Name);
         var differing = saved.ToHashSet();
         differing.SymmetricExceptWith(model.Parameters.Slots.Select(slot => slot.Name));
         if (differing.Count == 0)
