@@ -5,7 +5,7 @@ internal static class ModelSchema
 {
     public const string Balanced = "balanced";
 
-    public static Option ClassWeights { get; } = TableOptions.MarkLater(new(
+    public static Option ClassWeights { get; } = new(
         "class_weights", OptionKind.Numbers,
         "The factor of each class's training loss. With balanced, n/(K·n_c) over all clients' training samples.")
     {
@@ -15,7 +15,8 @@ internal static class ModelSchema
         DefaultText = "1 for all classes",
         Traits = [Trait.ClassLabels.Needed],
         Validate = CheckClassWeights,
-    });
+        IsLater = true,
+    };
 
     /// <summary>Whether a model has <see cref="ClassWeights"/>. A plug-in's own option of that name takes precedence.</summary>
     public static bool TakesClassWeights(ModelKind kind) =>

@@ -18,7 +18,7 @@ public static class ExternalSource
             SourceOptions.Image("Channels, height and width of a sample.", "samples are not images"),
             CreateNames("columns", "The feature columns, which every client selects from its table by name.", "all, in file order"),
             CreateNames("class_names", "The label of each class, starting with class 0.", "labels are integers from 0"),
-            TableOptions.MarkLater(SourceOptions.Label), TableOptions.Header, .. TableOptions.Cells,
+            SourceOptions.Label with { IsLater = true }, TableOptions.Header, .. TableOptions.Cells,
         ],
         (o, _) => Describe(o))
     {

@@ -3,46 +3,50 @@ namespace Starling.Training.Data.Sources;
 /// <summary>The keys that the sources csv, parquet and external have for tables.</summary>
 internal static class TableOptions
 {
-    public static Option Header { get; } = MarkLater(Option.Flag(
+    public static Option Header { get; } = Option.Flag(
         "header", true,
-        "Whether a CSV file names its columns. If not, they are named by position, from 1, and the label is by default the last."));
+        "Whether a CSV file names its columns. If not, they are named by position, from 1, and the label is by default the last.") with
+    { IsLater = true };
 
     public static IReadOnlyList<Option> Cells { get; } =
     [
-        MarkLater(new("ignore_columns", OptionKind.Words, "Columns that are not features, such as an ID.")
+        new("ignore_columns", OptionKind.Words, "Columns that are not features, such as an ID.")
         {
+            IsLater = true,
             DefaultText = "none",
             Validate = CheckIgnored,
-        }),
-        MarkLater(new("categories", OptionKind.Mapping, "The columns to encode one-hot. With auto, all that contain text.")
+        },
+        new("categories", OptionKind.Mapping, "The columns to encode one-hot. With auto, all that contain text.")
         {
+            IsLater = true,
             Words = [TableRules.Auto],
             Entry = new("values", OptionKind.Words, "") { Keyword = TableRules.Auto },
             PatternText = "a mapping from columns to a list of their values or auto",
             DefaultText = "none",
             Validate = CheckCategories,
-        }),
-        MarkLater(new("missing", OptionKind.Mapping, "What happens to gaps: they are filled, or their rows are dropped.")
+        },
+        new("missing", OptionKind.Mapping, "What happens to gaps: they are filled, or their rows are dropped.")
         {
+            IsLater = true,
             Words = [TableRules.Mean, TableRules.Drop],
             Entry = new("value", OptionKind.Number, "") { Min = -3e38, Max = 3e38 },
             PatternText = "a mapping from columns to numbers",
             DefaultText = "gaps in numeric columns are rejected",
             Validate = CheckMissing,
-        }),
-        MarkLater(new("missing_values", OptionKind.Words, "Further texts or numbers that mark a gap in a feature or label, such as -999.")
+        },
+        new("missing_values", OptionKind.Words, "Further texts or numbers that mark a gap in a feature or label, such as -999.")
         {
+            IsLater = true,
             DefaultText = "only empty cells, ?, NA, N/A and NaN are gaps",
             Validate = v => v.Forbid("images cannot have data.missing_values; remove one of the two keys", "data.image"),
-        }),
-        MarkLater(new("relabel", OptionKind.Mapping, "Merges or renames labels. Other labels stay as they are.")
+        },
+        new("relabel", OptionKind.Mapping, "Merges or renames labels. Other labels stay as they are.")
         {
+            IsLater = true,
             PatternText = "a mapping from labels to their replacements",
             DefaultText = "none",
-        }),
+        },
     ];
-
-    public static Option MarkLater(Option option) => option with { IsLater = true };
 
     /// <summary>Whether a value of <c>data.categories</c> leaves some values to the training samples.</summary>
     public static bool HasAuto(object? categories) =>
