@@ -5,6 +5,8 @@ internal static class AlgorithmFacts
 {
     public static AlgorithmEntry EntryOf(Experiment experiment) => experiment.Catalogue.Algorithms.Named(experiment.Algorithm.Name);
 
+    public static bool IsPlugIn(AlgorithmEntry entry) => entry.Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
+
     /// <summary>The rounds after which messages have other lengths for all participants; null where there is no such round.</summary>
     public static int? WarmUp(Experiment experiment) => EntryOf(experiment).WarmUpOption is { } option
         ? experiment.Algorithm.Options.Integer(option)

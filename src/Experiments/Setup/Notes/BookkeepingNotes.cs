@@ -16,7 +16,7 @@ internal static class BookkeepingNotes
             yield return $"compression.up.error_feedback: has no effect, because {name} always feeds the compression error back";
         foreach (var note in ListBiases(setup).Concat(Instabilities.DescribeGrowingErrors(experiment, setup.Problem.Layout.Dim)))
             yield return note;
-        var isPlugIn = AlgorithmFacts.EntryOf(experiment).Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
+        var isPlugIn = AlgorithmFacts.IsPlugIn(AlgorithmFacts.EntryOf(experiment));
         if (isPlugIn && WeighsStaleUpdates(experiment) && setup.Runtime.HasClientState)
         {
             yield return $"schedule.staleness: the weights scale every vector that {name} uploads; remove them if its server keeps a sum "

@@ -10,12 +10,10 @@ internal sealed class LocalWork(Experiment experiment)
     /// <summary>Whether the gradients follow from the number of samples and steps, and the simulator knows both.</summary>
     public bool IsPredictable =>
         experiment is { Data.ExternalClients: 0, Local.Curriculum: null } && _entry is { HasUnevenWork: false, IsAsynchronous: false }
-        && !(experiment.Federation.TestBed && IsPlugIn);
+        && !(experiment.Federation.TestBed && AlgorithmFacts.IsPlugIn(_entry));
 
     /// <summary>Whether the algorithm is a plug-in whose gradients are counted. DP-SGD is exempt: its batch sizes are random.</summary>
-    public bool IsCounted => IsPredictable && IsPlugIn && experiment.Local.Privacy is null;
-
-    private bool IsPlugIn => _entry.Implementation.Assembly != typeof(AlgorithmEntry).Assembly;
+    public bool IsCounted => IsPredictable && AlgorithmFacts.IsPlugIn(_entry) && experiment.Local.Privacy is null;
 
     /// <summary>Returns the declared gradients of a client with this many training samples.</summary>
     public long PredictGradients(int samples)
