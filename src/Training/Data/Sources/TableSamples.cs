@@ -25,18 +25,14 @@ internal static class TableSamples
         ClientSamples[] testSamples = [.. tests.Select(file => new ClientSamples(null, ToSamples(rules, file.Table)))];
         var source = ClientFiles.Load(rules, [.. samples], tests.Count == 0 ? null : ClientFiles.Join("data.test_path", testSamples));
         var renamed = files.Concat(tests).Select(file => file.Table.Renamed).OfType<string>().Take(1);
+        string[] marked = [.. DescribeMarkedClass(rules, reader)];
         source = source with
         {
             Columns = reader.ColumnNames,
             Table = reader,
             Notes = [.. DescribeFormat(rules.Path, [.. files.Select(file => file.Table)]), .. renamed, .. source.Notes],
-            Findings =
-                [.. source.Findings, .. RunFinding.CreateAll(Severities.Warning, "dropped_class", DescribeMarkedClass(rules, reader))],
-            Conversions =
-            [
-                .. DescribeDropped(reader.Rules, files, tests), .. DescribeMarkedClass(rules, reader),
-                .. DescribeUnused(reader.Relabelling),
-            ],
+            Findings = [.. source.Findings, .. RunFinding.CreateAll(Severities.Warning, "dropped_class", marked)],
+            Conversions = [.. DescribeDropped(reader.Rules, files, tests), .. marked, .. DescribeUnused(reader.Relabelling)],
         };
         if (files.Any(file => file.Table.Dropped.Count > 0))
             source = source with { SourceRows = [.. ListPositions(files)], DroppedRows = files.Sum(file => file.Table.Dropped.Count) };
