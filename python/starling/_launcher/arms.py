@@ -17,9 +17,7 @@ SpellPath = Callable[[str], str]
 class Arms:
     """The arms of a study, each with the keys that all of them share."""
 
-    def __init__(
-        self, arms: Mapping[str, Any], shared: Mapping[str, Any], definitions: Definitions, spell_path: SpellPath = os.path.abspath,
-    ) -> None:
+    def __init__(self, arms: Mapping[str, Any], shared: Mapping[str, Any], definitions: Definitions, spell_path: SpellPath) -> None:
         if not isinstance(arms, Mapping) or not all(isinstance(arm, (Mapping, str, os.PathLike)) for arm in arms.values()):
             raise TypeError('arms: give a dict of files or keys by name, as in {"fedavg": "fedavg.yaml", "ours": {"algorithm.name": "scaffold"}}')
         if wrong := [name for name in arms if not re.fullmatch(r"[A-Za-z0-9][\w.-]*", name, re.ASCII)]:

@@ -60,7 +60,7 @@ def _follow(process: subprocess.Popen[str], on_line: Callable[[str], None], erro
         STATUS.end()
 
 
-def _explain_failure(reason: str, line: List[str], variables: Optional[Dict[str, str]] = None) -> str:
+def _explain_failure(reason: str, line: List[str], variables: Optional[Dict[str, str]]) -> str:
     if not reason.startswith("error: "):
         return f"{reason}\nCommand: {shlex.join(line)}"
     reason = temporary.hide_paths(reason, line)
