@@ -108,7 +108,7 @@ public sealed record RunSetup
     internal IReadOnlyList<string> PlanNotes =>
         Instabilities.DescribeShortBatches(Experiment, Data.Partition) is { } note ? [.. Notes, note] : Notes;
 
-    /// <summary>Whether <c>local.drop_last</c> is set, and a simulated client has less than one batch.</summary>
+    /// <summary>Whether <c>local.drop_last</c> is set, and one of the <see cref="ClientsWithData"/> has less than one batch.</summary>
     internal bool HasClientWithoutFullBatch =>
         Enumerable.Range(0, ClientsWithData).Any(client => SamplingSetup.LacksFullBatch(Local, Data.Partition.Count(client)));
 

@@ -2,7 +2,7 @@ using Starling.Algorithms.Vectors;
 
 namespace Starling.Experiments.Setup.Checks;
 
-/// <summary>Checks of a Python model that need the whole set-up.</summary>
+/// <summary>The check of a Python model that needs the whole set-up.</summary>
 internal static class TaskChecks
 {
     /// <summary>Checks that a Python model that is created again and given the final tensors computes the same outputs.</summary>
