@@ -170,9 +170,11 @@ internal sealed class ExperimentControl(
         return content.ToArray();
     }
 
-    /// <summary>Returns the findings in the manifest of a complete run.</summary>
-    public async Task<IReadOnlyList<RunFinding>> ReadFindings(string id) =>
-        await ReadFile(id, "manifest.json") is { } manifest ? Manifest.Parse(manifest, "manifest.json").ListFindings() : [];
+    /// <summary>Returns the manifest of an experiment, or null if it is not complete.</summary>
+    public async Task<Manifest?> ReadManifest(ExperimentInfo info) =>
+        info.Status.Phase == ExperimentPhase.Complete && await ReadFile(info.Id, "manifest.json") is { } content
+            ? Manifest.Parse(content, "manifest.json")
+            : null;
 
     private IExperimentGrain Grain(string id) => grains.GetGrain<IExperimentGrain>(id);
 
@@ -181,8 +183,8 @@ internal sealed class ExperimentControl(
         var findings = info.Submission.Findings ?? [];
         try
         {
-            if (info.Status.Phase == ExperimentPhase.Complete)
-                findings = await ReadFindings(info.Id);
+            if (await ReadManifest(info) is { } manifest)
+                findings = manifest.ListFindings();
         }
         catch (Exception e) when (e is StarlingException or ApiProblem or StorageException or NewerVersionException
             || StorageException.IsUnavailable(e))

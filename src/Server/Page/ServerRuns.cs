@@ -88,28 +88,29 @@ internal sealed class ServerRuns(ExperimentControl control) : IRunSource, IDispo
         }
 
         var views = await control.ReadFile(id, "views.json");
-        return new(await control.ReadFindings(id), views is null ? null : RunViews.Parse(views, "views.json"), configuration);
+        var manifest = await control.ReadManifest(info);
+        return new(manifest?.ListFindings() ?? [], views is null ? null : RunViews.Parse(views, "views.json"), configuration);
     }
 
     public async Task<StudyRun?> Studied(string id)
     {
         var info = await control.Get(id);
-        var manifest = info.Status.Phase == ExperimentPhase.Complete ? await control.ReadFile(id, "manifest.json") : null;
+        var manifest = await control.ReadManifest(info);
         if (manifest is null && info.Status.Phase != ExperimentPhase.Diverged)
             return null;
         RoundRecord[] rounds = [.. (await control.Rounds(id, 1, int.MaxValue)).Select(commit => commit.Record)];
         return manifest is null
             ? StudyRun.Diverged(id, info.Submission.ResolvedOrText, rounds)
-            : StudyRun.From(id, Manifest.Parse(manifest, "manifest.json"), info.Submission.ResolvedOrText, rounds);
+            : StudyRun.From(id, manifest, info.Submission.ResolvedOrText, rounds);
     }
 
     private async Task<RunInputs?> ReadInputs(ExperimentInfo info)
     {
         try
         {
-            if (info.Status.Phase != ExperimentPhase.Complete || await control.ReadFile(info.Id, "manifest.json") is not { } manifest)
+            if (await control.ReadManifest(info) is not { } manifest)
                 return null;
-            return RunInputs.Read(new(info.Id), Manifest.Parse(manifest, "manifest.json"), info.Submission.ResolvedOrText);
+            return RunInputs.Read(new(info.Id), manifest, info.Submission.ResolvedOrText);
         }
         catch (Exception e) when (e is StarlingException or ApiProblem or StorageException or NewerVersionException)
         {
