@@ -64,25 +64,23 @@ internal sealed class ExperimentIndex(ExperimentStore store)
         var isComplete = info.Status.Phase == ExperimentPhase.Complete;
         if ((isComplete && !info.MixedKernels) || store.DescribeOtherKernels(info.Id, info.Submission) is not { } note)
             return info;
-        return info with
-        {
-            MixedKernels = true,
-            Submission = info.Submission with { Notes = [.. info.Submission.Notes, note] },
-            Status = isComplete ? info.Status with { Message = $"{info.Status.Message} {note}".TrimStart() } : info.Status,
-        };
+        return AddNotes(info with { MixedKernels = true }, [note], extendsMessage: isComplete);
     }
 
     // They are not part of the stored status, which external clients receive. The message of an active experiment says why it waits.
     private ExperimentInfo AddSiloWarnings(ExperimentInfo info)
     {
         var warnings = SiloComparison.ReadInputs(store, info.Id, info.Submission).Warnings;
-        if (warnings.Count == 0)
-            return info;
-        var message = string.Join(' ', [info.Status.Message, .. warnings]).TrimStart();
+        return warnings.Count == 0 ? info : AddNotes(info, warnings, extendsMessage: !info.Status.IsActive);
+    }
+
+    private static ExperimentInfo AddNotes(ExperimentInfo info, IReadOnlyList<string> notes, bool extendsMessage)
+    {
+        var message = string.Join(' ', [info.Status.Message, .. notes]).TrimStart();
         return info with
         {
-            Submission = info.Submission with { Notes = [.. info.Submission.Notes, .. warnings] },
-            Status = info.Status.IsActive ? info.Status : info.Status with { Message = message },
+            Submission = info.Submission with { Notes = [.. info.Submission.Notes, .. notes] },
+            Status = extendsMessage ? info.Status with { Message = message } : info.Status,
         };
     }
 
