@@ -4,7 +4,7 @@ namespace Starling.Algorithms.Vectors;
 internal static unsafe class WeightedSums
 {
     /// <summary>Most operands of one pass: as many streams as a CPU prefetches well.</summary>
-    public const int Group = 8;
+    private const int Group = 8;
 
     /// <summary>sum ← initial + Σ_i a_i·x_i. Each element is summed in the order of the operands.</summary>
     public static void Write(ReadOnlySpan<float> a, ReadOnlySpan<VectorStorage> x, Span<float> sum, float initial)

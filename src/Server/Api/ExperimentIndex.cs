@@ -101,7 +101,7 @@ internal sealed class ExperimentIndex(ExperimentStore store)
 }
 
 /// <summary>An experiment as shown to users.</summary>
-/// <param name="RoundsDone">Finished rounds. With large states, the last of them may not be committed yet.</param>
+/// <param name="RoundsDone">Finished rounds. With deferred commits, the last of them may not be committed yet.</param>
 /// <param name="MixedKernels">Whether clients or silos with different kernel signatures took part.</param>
 internal sealed record ExperimentInfo(string Id, Submission Submission, ExperimentStatus Status, int RoundsDone, bool MixedKernels)
 {

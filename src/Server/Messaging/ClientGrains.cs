@@ -20,7 +20,7 @@ internal interface ISiloGrain : IGrainWithStringKey
 
 /// <summary>
 /// Runs a block, which is a group of clients with consecutive IDs. Blocks are the unit of placement on silos, of failover and of
-/// aggregation. The grain key is EXPERIMENT/BLOCK.
+/// aggregation. The grain key is made by <see cref="GrainKeys"/>.
 /// </summary>
 [Alias("starling.IBlockGrain")]
 internal interface IBlockGrain : IGrainWithStringKey
@@ -45,7 +45,7 @@ internal interface IBlockGrain : IGrainWithStringKey
 
 /// <summary>
 /// A client or node. Its block sends it requests, and the stream of an external client delivers replies to it. The grain key is
-/// EXPERIMENT/CLIENT.
+/// made by <see cref="GrainKeys"/>.
 /// </summary>
 [Alias("starling.IParticipantGrain")]
 internal interface IParticipantGrain : IGrainWithStringKey

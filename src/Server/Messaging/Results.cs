@@ -148,7 +148,7 @@ internal sealed record RemoteReply(
     /// <summary>The failure of a request that was not answered before the next one.</summary>
     public const string Replaced = "A newer request has replaced this one.";
 
-    /// <summary>The start of the failure of a connected client that missed its deadline.</summary>
+    /// <summary>The start of the failure of a connected client that missed its deadline. Commits store it, so it must not change.</summary>
     public const string Late = "It did not answer within";
 
     /// <summary>The end of the failure of a client whose training diverged.</summary>

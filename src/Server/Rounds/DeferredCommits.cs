@@ -1,8 +1,8 @@
 namespace Starling.Server.Rounds;
 
 /// <summary>
-/// Commits the rounds of an experiment with large states in groups. Until then, a finished round has only a progress record, and its states
-/// are in the caches of the silos. It keeps all that a commit needs, so it can commit whatever the engine is doing. Thread-safe.
+/// Commits the rounds of an experiment with large or many states in groups. Until then, a finished round has only a progress record, and
+/// its states are in the silos' caches. It keeps all that a commit needs, so it can commit whatever the engine is doing. Thread-safe.
 /// </summary>
 /// <param name="committed">Called for each round once it is committed, on any thread.</param>
 internal sealed class DeferredCommits(
