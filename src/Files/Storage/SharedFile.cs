@@ -10,6 +10,9 @@ internal static class SharedFile
     private const int ReadAttempts = 10, RenameAttempts = 50, ReplaceAttempts = 500;
     private const int LockAttempts = 500;
 
+    // EWOULDBLOCK.
+    private const int WouldBlockOnLinux = 11, WouldBlockOnMacOS = 35;
+
     // ERROR_SHARING_VIOLATION and ERROR_UNABLE_TO_REMOVE_REPLACED.
     private const int SharingViolation = unchecked((int)0x80070020), NotRemoved = unchecked((int)0x80070497);
 
@@ -65,6 +68,9 @@ internal static class SharedFile
             }
         }
     }
+
+    /// <summary>Whether a file could not be opened because another holder has locked it.</summary>
+    public static bool IsLockHeld(IOException error) => error.HResult is WouldBlockOnLinux or WouldBlockOnMacOS or SharingViolation;
 
     /// <summary>Renames a file over another. On Windows, waits up to ten seconds for programs that have the target open.</summary>
     /// <exception cref="IOException">The target is still in use, or cannot be written.</exception>

@@ -81,9 +81,14 @@ internal sealed class PrivacyLedger(string folder, PrivacyRule rule)
         {
             File.Open(held.Name, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
         }
-        catch (IOException)
+        catch (IOException e) when (SharedFile.IsLockHeld(e))
         {
             return held;
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
         }
 
         held.Dispose();

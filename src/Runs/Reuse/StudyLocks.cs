@@ -9,9 +9,6 @@ internal sealed class StudyLocks(string directory)
 {
     private const string StudyName = "study";
 
-    // EWOULDBLOCK on Linux and on macOS, and ERROR_SHARING_VIOLATION on Windows.
-    private static readonly int[] _busyCodes = [11, 35, unchecked((int)0x80070020)];
-
     /// <summary>The time between two attempts to take a lock.</summary>
     public static TimeSpan RetryInterval { get; } = TimeSpan.FromMilliseconds(250);
 
@@ -44,7 +41,7 @@ internal sealed class StudyLocks(string directory)
             var folder = Directory.CreateDirectory(Path.Combine(directory, ".locks"));
             return new(Path.Combine(folder.FullName, name), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException e) when (_busyCodes.Contains(e.HResult))
+        catch (IOException e) when (SharedFile.IsLockHeld(e))
         {
             return null;
         }
