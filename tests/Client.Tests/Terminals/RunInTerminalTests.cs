@@ -28,6 +28,22 @@ public sealed class RunInTerminalTests : IDisposable
             terminal.Finish());
     }
 
+    [LinuxFact]
+    public void AFindingOfTheSetUp_IsShownOnce_WhetherOrNotTheRunEnds()
+    {
+        _folder.Write("leak.csv", "x,copy,label\n" + string.Concat(Enumerable.Range(0, 200).Select(row => $"0.{row},{row % 2},{row % 2}\n")));
+        const string command = "run small.yaml --set 'data={ source: csv, path: leak.csv, clients: 4 }'";
+        const string finding = "'copy' alone predicts";
+
+        using var complete = Start(command);
+        Assert.Single(complete.Finish().Split('\n'), line => line.Contains(finding));
+
+        using var interrupted = Start($"{command} {Endless}");
+        interrupted.WaitFor(finding);
+        interrupted.PressCtrlC();
+        Assert.Single(interrupted.Finish(ExitCode.Interrupted).Split('\n'), line => line.Contains(finding));
+    }
+
     [Slow]
     [LinuxFact]
     public void Study_EndsWithItsTable()
