@@ -180,7 +180,7 @@ internal static class AlgorithmPages
     private static string Page(AlgorithmEntry entry)
     {
         // A user's program has its algorithms in a file that only the user knows.
-        var isOurs = entry.Implementation.Assembly == typeof(AlgorithmEntry).Assembly;
+        var isOurs = !AlgorithmFacts.IsPlugIn(entry);
         var source = isOurs ? entry.File : $"class {entry.Implementation.Name}";
         var text = new StringBuilder($"<!-- Written by `./starling algorithms --pages docs`; change {source} instead. -->\n\n");
         text.Append($"# {entry.Title}\n\n");

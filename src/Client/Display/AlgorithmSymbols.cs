@@ -30,7 +30,7 @@ internal static partial class AlgorithmSymbols
     /// </summary>
     public static string Notation(AlgorithmEntry entry)
     {
-        if (entry.Implementation.Assembly != typeof(AlgorithmEntry).Assembly)
+        if (AlgorithmFacts.IsPlugIn(entry))
             return "";
         var used = SymbolsIn(entry.Details.Append(entry.Description));
         var own = SymbolsIn(entry.Options.Select(option => option.Summary));
