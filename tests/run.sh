@@ -177,6 +177,8 @@ add_jobs() {
   done
   if [[ $with_python == true && -z $filter ]]; then
     export STARLING_TEST_RESIDENT=${STARLING_TEST_RESIDENT-$PWD/tests/Testing/bin/Release/net10.0/Starling.Testing.dll}
+    # A pytest job runs one test at a time, and leaves its core idle whenever that test waits.
+    add_lane
     add_pytest_jobs python 4 run_pytest "$(locate_main_python)"
     ! has_current_python || add_pytest_jobs python-oldest-pytorch 2 repeat_pytest
   fi

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034
 # The commands of the jobs. They read and set the variables of run_job in queue.sh.
-declare scratch logs name log filter options is_built_with_tool
+declare scratch in_memory logs name log filter options is_built_with_tool
 
 locate_assembly() {
   if [[ $is_built_with_tool == true ]]; then
@@ -32,7 +32,7 @@ run_dotnet() {
 
 # Runs tests of the Python package with an interpreter. The other arguments are those of pytest.
 run_pytest() {
-  local code=0 outcome
+  local code=0 outcome temporary=${in_memory:-$scratch}/$name
   export STARLING_PYTHON=$1
   shift
   if ! has_pytest "$STARLING_PYTHON"; then
@@ -43,7 +43,8 @@ run_pytest() {
     return
   fi
   STARLING="dotnet '$PWD/.starling/tool/starling.dll'" STARLING_TEST_CACHE=$scratch/cache "$STARLING_PYTHON" -m pytest "$@" \
-    -q -rsfE -p no:cacheprovider --junitxml "$logs/$name.xml" --basetemp "$scratch/$name" >"$log" 2>&1 </dev/null || code=$?
+    -q -rsfE -p no:cacheprovider --junitxml "$logs/$name.xml" --basetemp "$temporary" >"$log" 2>&1 </dev/null || code=$?
+  rm -rf "$temporary" 2>/dev/null || true
   # Warnings can follow the summary. Without a summary, the job has failed.
   outcome=$(grep -E '^(=+ )?([0-9]+ [a-z]+|no tests ran).* in [0-9.]+s' "$log" | tail -n 1) || code=1
   [[ ! $outcome =~ ([0-9]+)\ passed ]] || passed=${BASH_REMATCH[1]}

@@ -76,6 +76,10 @@ run_job() {
 run_lane() {
   local number
   for number in "${!jobs[@]}"; do
+    if [[ $number == "${extra_lane_from-}" ]] && mkdir "$scratch/extra-lane" 2>/dev/null; then
+      run_lanes 2
+      return
+    fi
     mkdir "$scratch/job-$number" 2>/dev/null || continue
     echo "testing ($((number + 1)) of ${#jobs[@]} jobs started)" >"$scratch/phase"
     (eval "run_job ${jobs[number]}")
@@ -89,6 +93,11 @@ run_lanes() {
   else
     { run_lane >&3 | run_lanes $(($1 - 1)); } 3>&1
   fi
+}
+
+# Gives the jobs that are added from now on one more lane.
+add_lane() {
+  extra_lane_from=${#jobs[@]}
 }
 
 # Adds a job to the queue: a name, and a command for run_job. Add the longest jobs first.
