@@ -58,7 +58,7 @@ function Wait-BuildLock {
 }
 
 function Publish-Tool {
-  [Console]::Error.WriteLine('starling: building (the first time takes a minute or two)')
+  [Console]::Error.WriteLine('starling: building (the first time takes a few minutes)')
   $inputs = Get-BuildInput
   # The CPU and CUDA versions of libtorch have files of the same name, which a build would not replace.
   if ((Get-Built).Split("`n")[0] -ne $device -and [IO.Directory]::Exists($toolDirectory)) {

@@ -9,7 +9,7 @@ namespace Starling.Client.Tests;
 public sealed class EntryTests : IDisposable
 {
     private const string Sdk = "if [ \"$1\" = --list-sdks ]; then echo '10.0.100 [somewhere]'; exit; fi\n";
-    private const string Building = "starling: building (the first time takes a minute or two)";
+    private const string Building = "starling: building (the first time takes a few minutes)";
 
     private readonly TempFolder _folder = new();
     private string _path = "/usr/local/bin:/usr/bin:/bin";
