@@ -247,7 +247,9 @@ pathlib.Path("first").touch()
 
 @pytest.mark.parametrize("init", ["", ", init: { path: start.npz }"])
 def test_shared_memory_that_cannot_be_created_is_reported(folder, starling, init):
-    (folder / "net.py").write_text("import resource\nresource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))\n" + TWO)
+    # LLVM's OpenMP runtime writes 1,024 bytes to /dev/shm/__KMP_REGISTERED_LIB_<pid>_<uid>. A lower limit leaves that file empty,
+    # and the next PyTorch process with the same ID then dies of SIGBUS.
+    (folder / "net.py").write_text("import resource\nresource.setrlimit(resource.RLIMIT_FSIZE, (1024, 1024))\n" + TWO)
     np.savez("start.npz", params=np.zeros(65 * 24 + 250, "f"))
     code, output = starling("run", "net.py", "digits.yaml", "--set", f"model={{ kind: Net{init} }}", *IN_PYTHON)
     assert code in (1, 2) and "cannot create shared memory: File too large" in output, output
