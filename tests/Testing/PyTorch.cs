@@ -28,7 +28,7 @@ public static class PyTorch
                 import script
                 sys.stdout.flush()
                 os._exit(0)
-            print(os.wait()[1], flush=True)
+            print(os.waitstatus_to_exitcode(os.wait()[1]), flush=True)
         """;
 
     private static readonly Lazy<Process> _server = new(() => TestProcess.Launch(
@@ -43,6 +43,9 @@ public static class PyTorch
         // TorchScript is made of the source, so there must be a file.
         File.WriteAllText(Path.Combine(folder, "script.py"), Imports + script);
         using var logs = new TempFolder();
+
+        // A fork can crash before it opens its logs.
+        var errors = logs.Write("2", "");
         string? status;
         lock (_server)
         {
@@ -51,7 +54,7 @@ public static class PyTorch
         }
 
         Assert.True(status is not null, $"{TestPython.Interpreter} cannot import PyTorch.");
-        Assert.True(status == "0", File.ReadAllText(logs["2"]));
+        Assert.True(status == "0", $"The script exited with code {status} (a negative code is a signal).\n{File.ReadAllText(errors)}");
         return File.ReadAllText(logs["1"]).Trim();
     }
 }
