@@ -10,6 +10,7 @@ import sys
 import numpy as np
 import pytest
 from conftest import ROOT, SEARCH_PATH, call
+from test_served_code import Server
 
 import starling
 from starling._common import tensors
@@ -36,13 +37,18 @@ def copy_stored(version, folder):
     ("4f601473", "lent", 1e-4),
     ("4f601473", "logged", 1e-4),
     ("4f601473", "task", 1e-4),
+    ("7d30e77a", "messages", 1e-4),
+    ("7d30e77a", "one-way", 1e-4),
+    ("7d30e77a", "probabilities", 1e-4),
+    ("7d30e77a", "sends", 1e-4),
 ])
 def test_an_interrupted_run_resumes_to_the_model_of_the_complete_one(tmp_path, version, name, tolerance):
     copy = copy_stored(version, tmp_path) / "python"
     [interrupted] = (copy / "interrupted" / name).iterdir()
     [complete] = (copy / "complete" / name).iterdir()
+    plugin = "plugin.py" if version == "7d30e77a" else f"{name}.py"
 
-    code, output = call("resume", copy / "experiments" / f"{name}.py", interrupted, cwd=tmp_path)
+    code, output = call("resume", copy / "experiments" / plugin, interrupted, cwd=tmp_path)
 
     assert code == 0, output
     resumed = starling.load(interrupted).parameters
@@ -50,6 +56,41 @@ def test_an_interrupted_run_resumes_to_the_model_of_the_complete_one(tmp_path, v
     assert resumed.keys() == expected.keys()
     for key in expected:
         np.testing.assert_allclose(resumed[key], expected[key], atol=tolerance)
+
+
+def test_a_killed_server_finishes_its_uploaded_code_and_its_study(tmp_path, monkeypatch):
+    monkeypatch.chdir(copy_stored("7d30e77a", tmp_path))
+    shutil.move("server/data", "served")
+    shutil.copy("server/token-admin", "token")
+    [uploaded] = re.findall("served-messages.*", (tmp_path / "server/ids").read_text())
+    [complete] = (tmp_path / "python/complete/messages").iterdir()
+    study = "experiments/arm-a.yaml experiments/arm-b.yaml --seeds 2 --set local.steps=3000 --set rounds=30 --out server/study"
+    server = Server()
+    server.token = (tmp_path / "token").read_text().strip()
+    server.start("--accept-code")
+    try:
+        code, output = call("run", *study.split(), *server.options, cwd=tmp_path)
+        server.finish(uploaded)
+        call("fetch", uploaded, "--out", "uploaded", *server.options, cwd=tmp_path)
+    finally:
+        server.stop()
+
+    assert code == 0, output
+    assert (tmp_path / "server/study/table.csv").read_text() == (tmp_path / "server/study-table.csv").read_text()
+    runs = {run.name for run in tmp_path.glob("server/study/arm-*/*")}
+    assert runs == set(re.findall("arm-.*", (tmp_path / "server/ids").read_text()))
+    [model] = tmp_path.glob("uploaded/**/model.npz")
+    np.testing.assert_allclose(np.load(model)["params"], np.load(complete / "model.npz")["params"], atol=1e-4)
+
+
+def test_a_supplement_with_code_is_verified(tmp_path):
+    stored = copy_stored("7d30e77a", tmp_path) / "python"
+    shutil.unpack_archive(stored / "study/study.zip", tmp_path / "sent")
+    shutil.copy(stored / "experiments/settings.json", tmp_path / "sent/code/python/experiments")
+
+    code, output = call("verify", "python/experiments/plugin.py", stored / "study/study.zip", cwd=tmp_path / "sent/code")
+
+    assert code == 0, output
 
 
 def test_a_script_for_an_earlier_version_still_runs(tmp_path):

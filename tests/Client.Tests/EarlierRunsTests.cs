@@ -10,7 +10,7 @@ public sealed class EarlierRunsTests : IDisposable
 
     public static TheoryData<string> CompleteRuns =>
     [
-        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473"]
+        .. from version in (string[])["f680bdb3", "4fb2eeac", "dadfd328", "4f601473", "7d30e77a"]
            from folder in Directory.GetDirectories(StoredData.Locate($"{version}/complete")).Order(StringComparer.Ordinal)
            where Path.GetFileName(folder) != ".data"
            select $"{version}/complete/{Path.GetFileName(folder)}",
@@ -38,6 +38,7 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("4fb2eeac", "study.zip")]
     [InlineData("dadfd328", "study.zip")]
     [InlineData("4f601473", "study.zip")]
+    [InlineData("7d30e77a", "study.zip")]
     public async Task FinishedStudy_IsVerified(string version, string file)
     {
         var study = _folder.Copy(StoredData.Locate($"{version}/studies/finished"), "study");
@@ -106,6 +107,7 @@ public sealed class EarlierRunsTests : IDisposable
     [InlineData("4fb2eeac", "--vary data.partition.alpha=0.5,5 --measure test_loss")]
     [InlineData("dadfd328", "--vary topology.kind=ring,complete")]
     [InlineData("4f601473", SweepOfFormat6)]
+    [InlineData("7d30e77a", "--tune local.learning_rate=0.02,0.2 --measure auc --keep-checkpoints")]
     public async Task InterruptedStudy_ResumesToTheTableOfTheFinishedOne(string version, string options)
     {
         var stored = StoredData.Locate($"{version}");
@@ -144,14 +146,16 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.True(code == ExitCode.Done, output + error);
     }
 
-    [Fact]
-    public async Task AModelOfARawTable_GivesItsStoredPredictions()
+    [Theory]
+    [InlineData("4f601473", "table-auto", "new-patients.csv")]
+    [InlineData("7d30e77a", "gap-markers", "new-rows.csv")]
+    public async Task AModelOfARawTable_GivesItsStoredPredictions(string version, string name, string rows)
     {
-        var run = Directory.GetDirectories(StoredData.Locate("4f601473/complete/table-auto")).Single();
+        var run = Directory.GetDirectories(StoredData.Locate($"{version}/complete/{name}")).Single();
 
-        var (_, output, _) = await Captured.RunAsync("predict", run, StoredData.Locate("4f601473/experiments/new-patients.csv"));
+        var (_, output, _) = await Captured.RunAsync("predict", run, StoredData.Locate($"{version}/experiments/{rows}"));
 
-        Assert.Equal(File.ReadAllText(StoredData.Locate("4f601473/predictions.csv")), output);
+        Assert.Equal(File.ReadAllText(StoredData.Locate($"{version}/predictions.csv")), output);
     }
 
     [Slow]

@@ -73,7 +73,7 @@ public abstract class StoredSiteServer(string version) : IDisposable
         .SelectMany(table => Directory.GetFiles(table, "*.row", SearchOption.AllDirectories))
         .ToDictionary(file => file, File.ReadAllBytes);
 
-    private protected string FindId(string name) => File.ReadLines(Folder["ids"]).Single(id => id.StartsWith($"{name}-2026", StringComparison.Ordinal));
+    private protected string FindId(string name) => File.ReadLines(Folder["ids"]).Single(id => id.StartsWith($"{name}-20", StringComparison.Ordinal));
 
     private protected async Task<ExperimentStatus> WaitForEnd(RunningServer server, string name)
     {

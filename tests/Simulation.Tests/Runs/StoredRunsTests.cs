@@ -20,14 +20,19 @@ public sealed class StoredRunsTests : IDisposable
                 runs.Add(Path.GetRelativePath(SourceTree.Root, Path.Combine(Path.GetDirectoryName(hashes)!, cells[0])), cells[1]);
         }
 
-        foreach (var name in (string[])["held-out", "module-loss", "table-auto", "table-bare", "table-gossip"])
-        {
-            var complete = Directory.GetDirectories(StoredData.Locate($"4f601473/complete/{name}")).Single();
-            var id = Path.GetFileName(Directory.GetDirectories(StoredData.Locate($"4f601473/interrupted/{name}")).Single());
-            runs.Add($"tests/stored/4f601473/interrupted/{name}/{id}", Manifest.Read($"{complete}/manifest.json").Hashes.Final!);
-        }
-
+        AddArchive("4f601473", "held-out", "module-loss", "table-auto", "table-bare", "table-gossip");
+        AddArchive("7d30e77a", "findings", "gap-markers", "measured-devices", "module-inputs", "node-samples");
         return runs;
+
+        void AddArchive(string version, params string[] names)
+        {
+            foreach (var name in names)
+            {
+                var complete = Directory.GetDirectories(StoredData.Locate($"{version}/complete/{name}")).Single();
+                var id = Path.GetFileName(Directory.GetDirectories(StoredData.Locate($"{version}/interrupted/{name}")).Single());
+                runs.Add($"tests/stored/{version}/interrupted/{name}/{id}", Manifest.Read($"{complete}/manifest.json").Hashes.Final!);
+            }
+        }
     }
 
     public void Dispose() => _folder.Dispose();
