@@ -73,7 +73,8 @@ internal static class GraphModel
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static Architecture CreateOnLibtorch(LayerGraph graph, ModelTask task, IReadOnlyList<InitialValues> initial)
     {
-        var mayUseCudnn = task.Context.IsBuiltInCnn && task.Context.Rules.Has(Rule.CudnnConvolutions);
+        // On Windows, built-in models keep im2col, and their runs do not record the correction.
+        var mayUseCudnn = OperatingSystem.IsLinux() && task.Context.IsBuiltInCnn && task.Context.Rules.Has(Rule.CudnnConvolutions);
         var usesCudnn = mayUseCudnn && task.Target.Gpus.Count > 0 && Cudnn.TryMakeDeterministic();
         var model = task.ByTorch(graph.Layout, initial, device => TorchGraph.CreateModel(graph, CreateMode(task), device, usesCudnn));
         return model with { UsesCudnn = usesCudnn };

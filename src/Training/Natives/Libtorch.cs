@@ -73,6 +73,17 @@ internal static class Libtorch
         };
     }
 
+    /// <summary>Returns the address of a C++ function by its mangled name on this platform, or null if it is not exported.</summary>
+    public static nint? FindExport(string linux, string windows)
+    {
+        // The names and calling conventions have been tried only on these platforms.
+        if (!OperatingSystem.IsLinux() && Platform != "win-x64")
+            return null;
+        if (FindLibrary("torch_cpu") is not { } path || !NativeLibrary.TryLoad(path, out var library))
+            return null;
+        return NativeLibrary.TryGetExport(library, OperatingSystem.IsWindows() ? windows : linux, out var address) ? address : null;
+    }
+
     private static string? FindLibrary(string name) => NativeFiles.Find(NameFile(name, Platform));
 
     private static bool HasLibrary(string name) => FindLibrary(name) is not null;

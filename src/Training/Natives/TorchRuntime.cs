@@ -32,11 +32,10 @@ internal static partial class TorchRuntime
     /// <exception cref="InputException">This system's libtorch does not offer it.</exception>
     public static unsafe void InterpretScripts()
     {
-        const string profiling = "_ZN5torch3jit16getProfilingModeEv";
-        if (NativeFiles.Find("libtorch_cpu.so") is not { } path || !NativeLibrary.TryLoad(path, out var library)
-            || !NativeLibrary.TryGetExport(library, profiling, out var function))
-            throw new InputException(
-                "model.kind: torchscript is supported only on Linux, where its results do not depend on the number of threads.");
+        var function = Libtorch.FindExport("_ZN5torch3jit16getProfilingModeEv", "?getProfilingMode@jit@torch@@YAAEAU?$atomic@_N@std@@XZ")
+            ?? throw new InputException(
+                "model.kind: torchscript is supported only on Linux and Windows x64, where its results do not depend on the number of "
+                + "threads.");
         *((delegate* unmanaged<bool*>)function)() = false;
     }
 
