@@ -80,8 +80,8 @@ public sealed record ServerOptions
     /// <summary>Whether the log is written as JSON.</summary>
     public bool LogsJson { get; init; }
 
-    /// <summary>Receives the log in place of standard error, if it is set.</summary>
-    internal ILoggerProvider? LogProvider { get; init; }
+    /// <summary>Receives the log. The default, null, writes it to standard error. The server does not dispose of the provider.</summary>
+    public ILoggerProvider? LogProvider { get; init; }
 
     /// <summary>Minimum level of log messages.</summary>
     public LogLevel LogLevel { get; init; } = LogLevel.Information;
