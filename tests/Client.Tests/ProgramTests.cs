@@ -14,7 +14,7 @@ public sealed class ProgramTests : IClassFixture<TempFolder>, IDisposable
     {
         _folder = folder;
         if (!File.Exists(In("mine.cs")))
-            Assert.Equal(0, Run("new", "algorithm", "mine").Code);
+            Assert.Equal(0, Run("new", "algorithm", "mine.cs").Code);
     }
 
     [Fact]

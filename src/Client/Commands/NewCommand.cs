@@ -7,14 +7,14 @@ internal static class NewCommand
     {
         var name = new Argument<string>("name")
         {
-            Description = "The algorithm's name in experiment files: a-z, 0-9 and _. Use NAME.py for a Python plug-in.",
+            Description = "The algorithm's name in experiment files: a-z, 0-9 and _. Use NAME.py for Python, and NAME.cs for C#.",
         };
         var algorithm = new ExampleCommand(
             "algorithm",
             "Create a federated algorithm plug-in in C# or Python, and an experiment file NAME.yaml that uses it.",
             "starling new algorithm fedmine.py",
             "starling run fedmine.py fedmine.yaml",
-            "starling new algorithm fedmine",
+            "starling new algorithm fedmine.cs",
             "starling run fedmine.cs fedmine.yaml")
         {
             name,
@@ -103,7 +103,7 @@ internal static class NewCommand
     private static int WriteAlgorithm(string name, Terminal terminal)
     {
         var isPython = Path.GetExtension(name) == ".py";
-        name = isPython ? Path.GetFileNameWithoutExtension(name) : name;
+        name = Path.GetExtension(name) is ".py" or ".cs" ? Path.GetFileNameWithoutExtension(name) : name;
         RequireIdentifier(name);
         if (Catalogue.BuiltIn.Algorithms.Any(entry => entry.Name == name))
             throw new InputException($"name: an algorithm named '{name}' already exists; choose another name");
