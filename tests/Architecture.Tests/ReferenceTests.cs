@@ -1,3 +1,5 @@
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using Xunit;
 
 namespace Starling.Architecture.Tests;
@@ -35,6 +37,14 @@ public sealed class ReferenceTests
         Assert.DoesNotContain(Repository.Includes("Algorithms", "PackageReference"), IsForbidden);
         Assert.DoesNotContain(BuiltReferences("Algorithms"), IsForbidden);
     }
+
+    [Fact]
+    public void OnlyTraining_UsesTorchSharp() => Assert.Equal(["Training"], Repository.Projects.Where(project =>
+    {
+        using var image = new PEReader(File.OpenRead(Repository.LocateAssembly(project)));
+        var metadata = image.GetMetadataReader();
+        return metadata.AssemblyReferences.Any(reference => metadata.GetString(metadata.GetAssemblyReference(reference).Name) == "TorchSharp");
+    }));
 
     [Fact]
     public void TheClock_NeedsNoTorch() =>

@@ -19,6 +19,9 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
     /// <summary><see cref="Traits"/>, and the claims that follow from other properties.</summary>
     internal virtual IEnumerable<TraitClaim> Claims => Traits;
 
+    /// <summary>The functions that define it. A run records the assemblies that contain them.</summary>
+    internal virtual IEnumerable<Delegate> Code => [];
+
     /// <summary>Checks the options, and declares the claims that depend on them. It runs when this kind is selected.</summary>
     internal Action<Validation>? Validate { get; init; }
 
@@ -83,7 +86,10 @@ public record Kind(string Name, string Summary, IReadOnlyList<Option> Options)
 /// context.
 /// </param>
 public record Kind<T, TFor>(string Name, string Summary, IReadOnlyList<Option> Options, Func<OptionValues, TFor, T> Create)
-    : Kind(Name, Summary, Options);
+    : Kind(Name, Summary, Options)
+{
+    internal override IEnumerable<Delegate> Code => [Create];
+}
 
 /// <summary>Extension methods for lists of kinds.</summary>
 public static class Kinds

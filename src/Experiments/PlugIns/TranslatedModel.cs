@@ -23,6 +23,7 @@ internal static class TranslatedModel
         var kind = new ModelKind(name, "A translated module.", keys, (options, task) => Create(file, options, task))
         {
             HasOwnStart = true,
+            HasBuffers = true,
             IsTranslated = true,
         };
         return catalogue with { Models = [.. catalogue.Models.Where(other => other.Name != name), kind] };

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Architecture = Starling.Training.Models.Architecture;
 
 namespace Starling.Experiments.Pretrained;
 
@@ -16,6 +17,19 @@ internal sealed class InitialState(
     // A file may have the prefixes of DataParallel or torch.compile where the module has none, or the other way round.
     private readonly ILookup<string, string> _names = layout.Slots.Select(slot => slot.Name).Concat(tied.Select(tie => tie.Name))
         .Concat(buffers.Select(buffer => buffer.Name)).Distinct().ToLookup(StoredParameters.WithoutWrappers);
+
+    /// <summary>Gives a TorchSharp module the buffers of the file, and the reader of its parameters. Other models are unchanged.</summary>
+    /// <exception cref="InputException">As for <see cref="BuffersOf"/>.</exception>
+    public static Architecture ApplyToTorchModule(Architecture model, ModuleContext context)
+    {
+        if (model.BufferLoader is not { } loader)
+            return model;
+        var state = new InitialState(model.Parameters, model.Module!.Tied, loader.Buffers, model.Buffers);
+        var (given, note) = state.BuffersOf(context, model.Layout.Dim);
+        if (given.Count > 0)
+            model = loader.Load(given);
+        return model with { Module = model.Module! with { ReadParameters = state.Read, Notes = note is null ? [] : [note] } };
+    }
 
     /// <summary>Whether a buffer is neither a changing one nor another name of one.</summary>
     public bool IsConstant(SafeTensor buffer) => changing.All(one => one.Name != buffer.Name) && tied.All(tie => tie.Name != buffer.Name);

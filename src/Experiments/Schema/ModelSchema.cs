@@ -60,10 +60,11 @@ internal static class ModelSchema
             v.Reject("model.init", $"torchvision's initialisation is for resnet18 and resnet18-gn, not for {name}; remove this key");
         if (!kind.IsInPython && !kind.IsBuiltInGraph && v.Get<string>("device")?.Contains(',', StringComparison.Ordinal) == true)
             v.Reject("device", $"{name} runs on one GPU here; name one, or give several to a server with `serve --device`");
-        if (!kind.IsInPython && !kind.IsTranslated && !Is(kind, ExternalModel.Kind) && !Is(kind, ResNetModel.WithBatchNorm))
+        if (!kind.HasBuffers)
         {
             v.Forbid(
-                $"this section is for resnet18 and Python models, not for {name}; remove it (torchscript has frozen_buffers)",
+                $"this section is for resnet18, Python models and TorchSharp modules, not for {name}; remove it (torchscript has "
+                + "frozen_buffers)",
                 "model.buffers");
         }
 

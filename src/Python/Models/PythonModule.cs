@@ -18,6 +18,7 @@ internal sealed class PythonModule(PythonProgram program, PythonDefinition defin
     public ModelKind Kind => new(definition.Name, definition.Summary, [.. definition.Options, Semantics, .. _backend.Keys], Create)
     {
         HasOwnStart = true,
+        HasBuffers = true,
         StaysOnHost = true,
         IsInPython = true,
         ReadsText = true,

@@ -34,6 +34,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
         Action<Validation> validate) => new(definition.Name, definition.Summary, options, create)
         {
             HasOwnStart = true,
+            HasBuffers = true,
             StaysOnHost = true,
             IsInPython = true,
             IsTask = true,

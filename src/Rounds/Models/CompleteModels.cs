@@ -130,7 +130,9 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
     {
         if (_parts.Layout.Buffers is { HasBatchNorm: true, LastMovingRound: > 0 })
         {
-            var objective = new ClientObjective(setup.Architecture, setup.Architecture.CreateNetwork(), setup.Data.Train);
+            var network = setup.Architecture.CreateNetwork();
+            using var nativeMemory = network as IDisposable;
+            var objective = new ClientObjective(setup.Architecture, network, setup.Data.Train);
             setup.ObjectiveOf(objective, client).RefreshStatistics(model, setup.Local);
         }
 

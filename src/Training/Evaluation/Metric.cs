@@ -10,6 +10,8 @@ public sealed record Metric(string Name, string Summary, bool OfClasses, params 
 {
     /// <summary>The number of classes that it is for; null: any.</summary>
     public int? Classes { get; init; }
+
+    internal override IEnumerable<Delegate> Code => Columns.Select(column => column.Value);
 }
 
 /// <summary>A column of metrics.csv that a run has only where its experiment asks for it.</summary>

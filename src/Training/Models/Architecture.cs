@@ -67,7 +67,13 @@ public sealed record Architecture(
     /// <summary>Tests whether a tensor of a state dict is redundant, given all of its tensors. Null if none can be.</summary>
     internal Func<SafeTensor, IReadOnlyList<SafeTensor>, bool>? IsRedundant { get; init; }
 
-    /// <summary>What a module from a Python plug-in has beyond its parameters. Null for other models.</summary>
+    /// <summary>What a trial found in a C# model, one sentence each. The run records them.</summary>
+    internal IReadOnlyList<string> Findings { get; init; } = [];
+
+    /// <summary>How a TorchSharp module takes the buffers of <c>model.init</c>. Null for other models.</summary>
+    internal BufferLoader? BufferLoader { get; init; }
+
+    /// <summary>What a PyTorch or TorchSharp module has beyond its parameters. Null for other models.</summary>
     internal PlugInModule? Module { get; init; }
 
     /// <summary>The file that a translated module is computed from. Null for other models.</summary>
@@ -150,6 +156,14 @@ public sealed record ModelKind(
     /// <summary>Whether it can be trained on <c>source: text</c>. The default is false.</summary>
     internal bool ReadsText { get; init; }
 
+    /// <summary>Whether it accepts <c>model.buffers</c>. The default is false.</summary>
+    internal bool HasBuffers { get; init; }
+
+    /// <summary>The user's functions that its factory calls, if that factory is Starling's. The default is none.</summary>
+    internal IReadOnlyList<Delegate> WrappedCode { get; init; } = [];
+
+    internal override IEnumerable<Delegate> Code => [Create, .. WrappedCode];
+
     /// <summary>Whether vectors stay in host memory regardless of <c>device</c>. The default is false.</summary>
     internal bool StaysOnHost { get; init; }
 
@@ -224,6 +238,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
     }
 
     /// <summary>Creates a model that uses torch autograd. You supply only the <paramref name="forward"/> pass.</summary>
+    /// <remarks>It has no evaluation mode and no buffers. For dropout or BatchNorm, use <see cref="TorchModule.CreateKind"/>.</remarks>
     /// <param name="layout">Names and shapes of the parameters.</param>
     /// <param name="fanIn">The fan-in of each tensor in the layout. Initial values are uniform on ±1/√fan_in.</param>
     /// <param name="forward">Computes the outputs, shape (rows, <see cref="Outputs"/>), from the inputs and parameters.</param>
@@ -232,7 +247,7 @@ public sealed record ModelTask(InputShape Input, LossKind Loss, ComputeTarget Ta
 
     /// <summary>Creates a model that uses torch autograd, with a custom initialiser for each tensor in the layout.</summary>
     public Architecture ByTorch(ParameterLayout layout, IReadOnlyList<InitialValues> initial, ForwardPass forward) =>
-        ByTorch(layout, initial, device => TorchModel.From(layout, forward, device));
+        ForwardPassModel.Create(this, layout, initial, forward);
 
     /// <summary>Creates a model from torch modules, using autograd.</summary>
     /// <param name="layout">Names and shapes of the parameters.</param>

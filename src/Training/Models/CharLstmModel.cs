@@ -27,7 +27,7 @@ internal static class CharLstmModel
         layout.Add("fc.weight", task.Outputs, Hidden).Add("fc.bias", task.Outputs);
         // Both the LSTM and the linear layer go by the hidden units.
         InitialValues[] initial = [Initialiser.Normal, .. Enumerable.Repeat(Initialiser.Uniform(Hidden), layout.Slots.Count - 1)];
-        return task.ByTorch(layout, initial, device => Model(task.Outputs, device).WithHead()) with
+        return task.ByTorch(layout, initial, device => TorchGenerator.RunExclusively(() => Model(task.Outputs, device)).WithHead()) with
         {
             Vocabulary = Characters,
             Layers = [Layer.Representation, Layer.Outputs],

@@ -22,6 +22,7 @@ internal static partial class ExternalModel
     {
         Traits = [Trait.NoLocalData.Needed],
         HasOwnStart = true,
+        HasBuffers = true,
         StaysOnHost = true,
     };
 

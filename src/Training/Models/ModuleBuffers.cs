@@ -22,3 +22,8 @@ internal static class ModuleBuffers
         Raw = new("I64", new(() => MemoryMarshal.AsBytes<long>([.. values.Data.ToArray().Select(n => (long)MathF.Round(n))]).ToArray())),
     };
 }
+
+/// <summary>Replaces the buffers with which a module starts.</summary>
+/// <param name="Buffers">All buffers of its state dict, as its constructor creates them.</param>
+/// <param name="Load">Returns the model whose modules start with the given buffers.</param>
+internal sealed record BufferLoader(IReadOnlyList<SafeTensor> Buffers, Func<IReadOnlyList<SafeTensor>, Architecture> Load);

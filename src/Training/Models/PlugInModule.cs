@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Starling.Training.Models;
 
-/// <summary>What a PyTorch module from a plug-in has beyond its parameters, and what was found out about it when it was created.</summary>
+/// <summary>What a PyTorch or TorchSharp module has beyond its parameters, and what was found out about it when it was created.</summary>
 /// <param name="Options">Its options as the resolved experiment file must record them.</param>
 /// <param name="Tied">The further names of tied parameters, each with the name that the layout uses.</param>
 /// <param name="Constants">The constant buffers of its state dict.</param>
@@ -27,7 +27,7 @@ internal sealed record PlugInModule(
     /// <summary>The sentence that says why it is not translated. Null if it is, and for a stored run that started in Python.</summary>
     public string? Fallback { get; init; }
 
-    /// <summary>Whether it runs in Python and has a member <c>loss</c>.</summary>
+    /// <summary>Whether it has a custom loss that is not part of a layer graph.</summary>
     public bool HasOwnLoss { get; init; }
 
     /// <summary>Whether its single output is the probability of class 1, and not a logit.</summary>

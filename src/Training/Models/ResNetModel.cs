@@ -44,6 +44,7 @@ internal static class ResNetModel
     {
         NeedsImages = true,
         IsBuiltInGraph = true,
+        HasBuffers = true,
         Validate = v => v.Forbid("the BatchNorm layers of resnet18 do not support bilevel problems; use resnet18-gn", "bilevel"),
     };
 

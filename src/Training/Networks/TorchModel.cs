@@ -18,6 +18,9 @@ internal sealed record TorchModel(Tensor[] Parameters, Func<Tensor, Tensor> Forw
     /// <summary>Switches between training and evaluation, or is null if the model computes the same in both.</summary>
     public ITrainingModes? Modes { get; init; }
 
+    /// <summary>The loss of each sample, shape (rows), from outputs and labels. Null uses the experiment's loss.</summary>
+    public Func<Tensor, Tensor, Tensor>? Loss { get; init; }
+
     /// <summary><see cref="Parameters"/> without the buffers.</summary>
     public Tensor[] Trainable => Parameters[..^(Modes?.BufferCount ?? 0)];
 

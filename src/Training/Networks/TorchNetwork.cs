@@ -9,7 +9,9 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     private const int LargeModel = 1_000_000;
 
     private readonly TorchModel _model;
+    private readonly ParameterLayout _layout;
     private readonly LossKind _loss;
+    private readonly TorchLoss _losses;
     private readonly LoadedSamples _samples;
     private readonly int _features;
     private readonly bool _isText;
@@ -31,6 +33,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         TorchRuntime.Prepare();
         (_features, _loss, _isText) = (features, loss, isText);
         (_samples, _device) = (new LoadedSamples(features), torch.device(device));
+        _layout = layout;
 
         // The setting is global, so a TorchScript module's results would otherwise depend on which experiments ran before it.
         if (_device.type == DeviceType.CUDA)
@@ -39,6 +42,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         _hostView = frombuffer(_host, float32).DetachFromDisposeScope();
         _flat = zeros(layout.Dim, float32, _device).DetachFromDisposeScope();
         _model = Place(create(_device), layout, _flat);
+        _losses = new(loss, _model.Loss, _device, isText ? features : null);
     }
 
     /// <inheritdoc/>
@@ -82,17 +86,23 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         Take(x);
         _model.Modes?.StartTraining();
         using var scope = NewDisposeScope();
-        var loss = term is null ? LossOf(Outputs(_samples), _samples) : LossWith(term);
+        var loss = term is null ? _losses.ComputeSum(Outputs(_samples), _samples) : LossWith(term);
         if (!float.IsFinite(loss.item<float>()))
             throw new NotFiniteNumberException("The loss is not finite.");
         var trainable = _model.Trainable;
+        var gradients = Differentiate(loss, trainable);
 
-        // A layer graph may have unused parameters, whose gradient is zero.
-        var gradients = autograd.grad([loss], trainable, allow_unused: _model.Modes is not null);
+        // Layer graphs and modules may have unused parameters, whose gradient is zero.
+        if (_model.Modes is null && Array.FindIndex(gradients, gradient => gradient is null) is >= 0 and var unused)
+        {
+            throw new StarlingException(
+                $"model: '{_layout.Slots[unused].Name}' does not affect the outputs; use it in the forward pass, or remove it.");
+        }
+
         using var quiet = no_grad();
         // The parameters are copied anew before every pass, so the gradient can take their place.
         foreach (var (parameter, gradient) in trainable.Zip(gradients))
-            parameter.copy_(gradient is { IsInvalid: false } ? gradient : zeros_like(parameter));
+            parameter.copy_(gradient ?? zeros_like(parameter));
         _flat.narrow(0, 0, trainable.Sum(parameter => parameter.numel())).TimesInPlace(scale);
         Give(_flat, accumulate, into);
     }
@@ -102,7 +112,7 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     {
         Take(x);
         using var scope = NewDisposeScope();
-        return NumbersOf(_model.Through(layer, InputsOf(_samples)).Values);
+        return NumbersOf(RunForward(layer, InputsOf(_samples)).Values);
     }
 
     /// <inheritdoc/>
@@ -116,10 +126,10 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         {
             using var scope = NewDisposeScope();
             var inputs = InputsOf(_samples).detach().requires_grad_(true);
-            var loss = LossOf(_model.Forward(inputs), _samples);
+            var loss = _losses.ComputeSum(RunForward(Layer.Outputs, inputs).Outputs, _samples);
             if (!float.IsFinite(loss.item<float>()))
                 throw new NotFiniteNumberException("The loss is not finite.");
-            var gradient = autograd.grad([loss], [inputs], allow_unused: true)[0]
+            var gradient = Differentiate(loss, [inputs])[0]
                 ?? throw new InputException(
                     "adversarial: the model has no gradients with respect to its inputs; remove this section, or use another model.");
             MemoryMarshal.Cast<byte, float>(gradient.cpu().contiguous().bytes).CopyTo(into);
@@ -135,7 +145,8 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         samples.Load(data, rows);
         using var scope = NewDisposeScope();
 
-        // Only for layer graphs: within no_grad, libtorch 2.10 takes another LSTM on the CPU, which is wrong with 16 hidden units.
+        // Within no_grad, libtorch 2.10 takes another LSTM on the CPU, which is wrong with 16 hidden units. Layer graphs have no LSTM, and
+        // modules enable gradients again.
         using var quiet = _model.Modes is null ? null : no_grad();
         if (_isText)
         {
@@ -145,13 +156,16 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         }
 
         var z = new double[rows.Length * Loss.Outputs(_loss, data.Classes)];
-        MemoryMarshal.Cast<byte, double>(Outputs(samples).detach().to_type(float64).cpu().contiguous().bytes).CopyTo(z);
+        var outputs = Outputs(samples);
+        MemoryMarshal.Cast<byte, double>(outputs.detach().to_type(float64).cpu().contiguous().bytes).CopyTo(z);
         Loss.Evaluate(_loss, z, z.Length / rows.Length, data, rows, into, start);
+        _losses.ReplaceWithCustom(outputs, samples, into.Losses.AsSpan(start));
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
+        (_model.Modes as IDisposable)?.Dispose();
         foreach (var parameter in _model.Parameters)
             parameter.Dispose();
         _flat.Dispose();
@@ -177,12 +191,44 @@ internal sealed class TorchNetwork : INetwork, IDisposable
     // Σ values·slopes has the gradient of the term.
     private Tensor LossWith(LayerTerm term)
     {
-        var (outputs, values) = _model.Through(term.Layer, InputsOf(_samples));
+        var (outputs, values) = RunForward(term.Layer, InputsOf(_samples));
         var slopes = tensor(term.Slopes(NumbersOf(values), _samples.Batch.Labels), float32).to(_device);
-        return (values.flatten() * slopes).sum().PlusInPlace(LossOf(outputs, _samples));
+        return (values.flatten() * slopes).sum().PlusInPlace(_losses.ComputeSum(outputs, _samples));
     }
 
-    private Tensor Outputs(LoadedSamples samples) => _model.Forward(InputsOf(samples));
+    // An input that does not affect the loss gets null.
+    private static Tensor?[] Differentiate(Tensor loss, Tensor[] inputs)
+    {
+        try
+        {
+            loss.backward(inputs: inputs);
+            var gradients = Array.ConvertAll(inputs, input => input.grad);
+            return Array.ConvertAll(gradients, gradient => gradient is { is_sparse: true } ? gradient.to_dense() : gradient);
+        }
+        catch (ExternalException e) when (TorchFailure.IsOfModel(e))
+        {
+            throw TorchFailure.Wrap("the backward pass", e);
+        }
+        finally
+        {
+            foreach (var input in inputs)
+                input.grad = null;
+        }
+    }
+
+    private Tensor Outputs(LoadedSamples samples) => RunForward(Layer.Outputs, InputsOf(samples)).Outputs;
+
+    private (Tensor Outputs, Tensor Values) RunForward(Layer layer, Tensor inputs)
+    {
+        try
+        {
+            return _model.Through(layer, inputs);
+        }
+        catch (ExternalException e) when (TorchFailure.IsOfModel(e))
+        {
+            throw TorchFailure.Wrap("the forward pass", e);
+        }
+    }
 
     private Tensor InputsOf(LoadedSamples samples)
     {
@@ -190,36 +236,6 @@ internal sealed class TorchNetwork : INetwork, IDisposable
         var shared = frombuffer(memory.Array!, float32).narrow(0, memory.Start, (long)samples.Count * _features);
         return shared.view(samples.Count, _features).to(_device);
     }
-
-    private Tensor LossOf(Tensor outputs, LoadedSamples samples)
-    {
-        if (_isText)
-        {
-            var successors = tensor(TokenLoss.Successors(samples)).to_type(int64).to(_device);
-            return nn.functional.cross_entropy(outputs.flatten(0, 1), successors, reduction: nn.Reduction.Sum).Times(1f / _features);
-        }
-
-        if (_loss == LossKind.CrossEntropy)
-        {
-            var labels = tensor(samples.Batch.Labels.ToArray()).to_type(int64).to(_device);
-            var weights = PickWeights(samples, Enumerable.Range(0, samples.Batch.ClassWeights?.Length ?? 0).ToArray());
-            return nn.functional.cross_entropy(outputs, labels, weights, reduction: nn.Reduction.Sum);
-        }
-
-        if (_loss == LossKind.Logistic)
-        {
-            var labels = tensor(samples.Batch.Labels.ToArray()).to_type(float32).to(_device);
-            var weights = PickWeights(samples, samples.Batch.Labels);
-            return nn.functional.binary_cross_entropy_with_logits(outputs.view(-1), labels, weights, reduction: nn.Reduction.Sum);
-        }
-
-        var difference = outputs.view(-1) - tensor(samples.Batch.Targets.ToArray(), float32).to(_device);
-        return (difference * difference).sum().Times(0.5f);
-    }
-
-    private Tensor? PickWeights(LoadedSamples samples, ReadOnlySpan<int> labels) => samples.Batch.ClassWeights is { } weights
-        ? tensor(Array.ConvertAll(labels.ToArray(), label => (float)weights[label]), float32).to(_device)
-        : null;
 
     // Each pass starts here, in evaluation mode.
     private void Take(Vector x)

@@ -10,6 +10,8 @@ namespace Starling.Training.Networks;
 /// <param name="samples">The samples, shape (n, …) as the module gets them, on the device that will train it.</param>
 internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
 {
+    private readonly ModuleCheck _check = new(file.Path);
+
     /// <summary>After the checks: whether the module returns a representation, too: float32, shape (n, width), with a gradient.</summary>
     public bool HasRepresentation { get; private set; }
 
@@ -22,42 +24,19 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     public void Run(int outputs, bool frozenBuffers)
     {
         using var module = file.Load(samples.device);
-        CheckParameters(module);
+        _check.CheckParameters(module, "save a module with trainable layers", "call model.float() before you save it");
+        foreach (var parameter in module.parameters())
+            parameter.requires_grad = true;
         module.eval();
         CheckOutputs(module, outputs);
         module.train();
         CheckTraining(module, frozenBuffers);
     }
 
-    private void CheckParameters(nn.Module module)
-    {
-        var parameters = module.named_parameters().ToArray();
-        if (parameters.Length == 0)
-            throw Rejected("the module has no parameters", "save a module with trainable layers");
-        var places = new Dictionary<nint, string>();
-        foreach (var (name, parameter) in parameters)
-        {
-            if (parameter.dtype != float32)
-                throw Rejected($"the elements of '{name}' are {parameter.dtype}", "call model.float() before you save it");
-            parameter.requires_grad = true;
-            var place = parameter.storage<float>().data_ptr();
-            if (!places.TryAdd(place, name))
-                throw Rejected($"'{name}' and '{places[place]}' are the same parameter", "give each layer its own parameters");
-        }
-    }
-
     private void CheckOutputs(jit.ScriptModule<Tensor, object> module, int outputs)
     {
         var y = Compute(module);
-        long[] wanted = IsText ? [.. samples.shape, outputs] : [samples.shape[0], outputs];
-        if (!y.shape.SequenceEqual(wanted))
-        {
-            throw Rejected(
-                $"{samples.shape[0]} samples produce outputs of shape ({string.Join(", ", y.shape)})",
-                $"the dataset requires ({string.Join(", ", wanted)}), one output per "
-                + $"{(IsText ? "position and token" : "class or target")}");
-        }
-
+        _check.CheckOutputs(samples, y, outputs);
         Differentiate(y);
         if (module.named_parameters().FirstOrDefault(pair => pair.parameter.grad is null).name is { } unused)
             throw Rejected($"'{unused}' does not affect the outputs", "remove that layer");
@@ -66,7 +45,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     private void CheckTraining(jit.ScriptModule<Tensor, object> module, bool frozenBuffers)
     {
         var buffers = module.named_buffers().Select(pair => (pair.name, pair.buffer, Before: pair.buffer.clone())).ToArray();
-        if (!AreSame(Compute(module), Compute(module)))
+        if (!ModuleCheck.AreSame(Compute(module), Compute(module)))
         {
             throw Rejected(
                 "the module's outputs are not deterministic in training mode, for example because of dropout, which the seed "
@@ -74,7 +53,7 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
                 "set p=0 or remove that layer");
         }
 
-        var changed = Array.Find(buffers, buffer => !AreSame(buffer.Before, buffer.buffer));
+        var changed = Array.Find(buffers, buffer => !ModuleCheck.AreSame(buffer.Before, buffer.buffer));
         if (changed.name is not null && !frozenBuffers)
         {
             throw Rejected(
@@ -87,21 +66,21 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
     {
         try
         {
-            var (outputs, z) = TorchScriptFile.Call(module, samples);
+            var (outputs, z) = TorchGenerator.RunExclusively(() => TorchScriptFile.Call(module, samples));
             HasRepresentation = z is { dtype: ScalarType.Float32, requires_grad: true, shape: [var rows, > 0] } && rows == samples.shape[0];
             return outputs;
         }
         catch (Exception e) when (e is ExternalException or InvalidCastException)
         {
             throw Rejected(
-                $"the module fails on inputs of shape ({string.Join(", ", samples.shape)}): {TorchScriptFile.FirstLine(e)}",
+                $"the module fails on inputs of shape ({string.Join(", ", samples.shape)}): {TorchFailure.GetReason(e)}",
                 IsText ? "it must take one int64 tensor of tokens with shape (n, context) and return one tensor" :
                 "it must take one float32 tensor with shape (n, channels, height, width) for images or (n, features) otherwise, and "
                 + "return one tensor");
         }
     }
 
-    // Not by autograd.grad: TorchSharp 0.107 ends the process where that fails, as for an LSTM on a GPU, which needs training mode.
+    // This also fails for an LSTM on a GPU, which needs training mode.
     private void Differentiate(Tensor outputs)
     {
         try
@@ -111,13 +90,10 @@ internal sealed class TorchScriptCheck(TorchScriptFile file, Tensor samples)
         catch (ExternalException e)
         {
             throw Rejected(
-                $"the module's outputs have no gradient: {TorchScriptFile.FirstLine(e)}",
+                $"the module's outputs have no gradient: {TorchFailure.GetReason(e)}",
                 "remove detach, argmax and no_grad, and use device: cpu for operations that a GPU cannot train");
         }
     }
 
-    private static bool AreSame(Tensor a, Tensor b) =>
-        a.detach().cpu().contiguous().bytes.SequenceEqual(b.detach().cpu().contiguous().bytes);
-
-    private InputException Rejected(string what, string remedy) => new($"{file.Path}: {what}; {remedy}.");
+    private InputException Rejected(string what, string remedy) => _check.Reject(what, remedy);
 }

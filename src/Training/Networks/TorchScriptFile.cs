@@ -24,8 +24,8 @@ internal sealed class TorchScriptFile
         catch (Exception e) when (e is not InputException)
         {
             throw new InputException(
-                $"{path}: torch {__version__} cannot read this file as TorchScript ({FirstLine(e)}); save the module in Python with "
-                + "torch.jit.script(model).save(path), using this or an older version of PyTorch.");
+                $"{path}: torch {__version__} cannot read this file as TorchScript ({TorchFailure.GetReason(e)}); save the module in "
+                + "Python with torch.jit.script(model).save(path), using this or an older version of PyTorch.");
         }
     }
 
@@ -63,8 +63,4 @@ internal sealed class TorchScriptFile
         jit.save(module, path + ".tmp");
         File.Move(path + ".tmp", path, overwrite: true);
     }
-
-    /// <summary>What libtorch says is wrong, without where in its source it was found.</summary>
-    public static string FirstLine(Exception failure) =>
-        failure.Message.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault("").TrimEnd('.');
 }

@@ -30,10 +30,24 @@ public sealed partial class BannedScalarsTests
     public void NoCode_DrawsFromTorchsGenerator()
     {
         var found = CallGraph.Of(typeof(NumberOperations).Assembly)
-            .Where(call => call.Callee.Module.Assembly == typeof(torch).Assembly && Drawing().IsMatch(call.Callee.Name));
+            .Where(call => call.Callee.Module.Assembly == typeof(torch).Assembly && Drawing().IsMatch(call.Callee.Name))
+            .Where(call => !(call.Caller.DeclaringType == typeof(TorchGenerator) && call.Callee.Name.StartsWith("manual_seed", StringComparison.Ordinal)));
 
         Assert.Empty(found.Select(call =>
             $"{call.Caller.DeclaringType}.{call.Caller.Name} calls {call.Callee}: draw from key.Stream(Purpose.…), and copy that"));
+    }
+
+    // TorchSharp's native side of these functions catches no exception.
+    [Fact]
+    public void NoCode_ReachesAFunctionWhoseErrorEndsTheProcess()
+    {
+        var calls = CallGraph.Of(typeof(torch).Assembly);
+        var natives = calls.Select(call => call.Callee)
+            .Where(method => method.Name is "THSAutograd_grad" or "THSTensor_matmul" or "THSTensor_cummax" or "THSTensor_cummin");
+        var fatal = CallGraph.Reaching([.. natives], calls);
+
+        Assert.Contains(typeof(torch.autograd).GetMethod("grad")!, fatal);
+        Assert.DoesNotContain(CallGraph.Of(typeof(NumberOperations).Assembly), call => fatal.Contains(call.Callee));
     }
 
     [Fact]

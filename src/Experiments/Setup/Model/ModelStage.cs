@@ -49,6 +49,7 @@ internal sealed record ModelStage(Experiment Experiment, Architecture Network, A
             CreateInWorkers = GpuRoutes.FindFactory(experiment, target),
         };
         var architecture = task.Create(experiment.Catalogue.Models.Named(model.Kind), model.Options);
+        architecture = InitialState.ApplyToTorchModule(architecture, task.Context);
         CheckClassWeights(experiment, architecture);
         LayerCheck.Check(experiment, architecture);
         PrecisionCheck.Check(experiment, architecture, target);

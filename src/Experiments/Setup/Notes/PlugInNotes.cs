@@ -1,6 +1,6 @@
 namespace Starling.Experiments.Setup.Notes;
 
-/// <summary>Notes on a Python plug-in that depend on the whole set-up.</summary>
+/// <summary>Notes on a plug-in that depend on the whole set-up.</summary>
 internal static class PlugInNotes
 {
     // Parameters; 40 MB.
@@ -18,6 +18,8 @@ internal static class PlugInNotes
             yield return fallback;
         foreach (var note in PlugInChecks.ListNotes(experiment).Concat(module?.Notes ?? []).Concat(DescribeAveragedBuffers(setup)))
             yield return note;
+        foreach (var finding in setup.Architecture.Findings)
+            yield return finding;
         if (experiment is { Model.Buffers: not null, Bilevel: null } && setup.Architecture.Buffers.Count == 0)
             yield return "model.buffers: has no effect, because training changes no buffer of this module";
         if (module?.Recipe is not null && setup.Problem.Parts?.Layout.Frozen.Dim is > LargeBase and var frozen)

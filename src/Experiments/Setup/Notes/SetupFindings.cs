@@ -11,6 +11,7 @@ internal static class SetupFindings
         .. setup.Data.Findings,
         .. RunFinding.CreateAll(Severities.Misleading, "design", DesignNotes.Collect(setup)),
         .. RunFinding.CreateAll(Severities.Misleading, Topics.UnusedModel, KeyNotes.DescribeEvaluatedModel(setup)),
+        .. RunFinding.CreateAll(Severities.Misleading, Topics.PlugIn, setup.Architecture.Findings),
         .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, PlugInChecks.ListNotes(setup.Experiment)),
         .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, setup.Architecture.Module?.Findings ?? []),
         .. RunFinding.CreateAll(Severities.Warning, "warm_up", KeyNotes.DescribeWarmUp(setup.Experiment)),

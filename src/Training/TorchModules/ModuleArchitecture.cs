@@ -1,0 +1,94 @@
+using TorchSharp;
+using static TorchSharp.torch;
+
+namespace Starling.Training.TorchModules;
+
+/// <summary>Describes a TorchSharp module as a flat vector: its parameters, followed by the buffers that training changes.</summary>
+internal static class ModuleArchitecture
+{
+    /// <exception cref="InputException">The module fails its trial, or libtorch is missing.</exception>
+    public static Architecture Create(ModuleDefinition definition)
+    {
+        definition.Task.RequireBias(definition.Name);
+        TorchRuntime.Prepare();
+        try
+        {
+            var module = definition.CreateModule();
+            var second = definition.CreateModule();
+
+            // Instances that fail this check may still belong to the user, so they are not disposed.
+            CheckInstances(definition.Check, module, second);
+            using (module)
+            using (second)
+                return Describe(definition, module, new ModuleTrial(definition, second).Run());
+        }
+        catch (StarlingException e) when (e is not InputException)
+        {
+            throw new InputException(e.Message);
+        }
+    }
+
+    private static void CheckInstances(ModuleCheck check, nn.Module first, nn.Module second)
+    {
+        const string Remedy = "create all layers and tensors inside the factory, because each thread needs its own";
+        if (first.modules().Append(first).Intersect(second.modules().Append(second)).Any())
+            throw check.Reject("the factory returned the same module or layer twice", Remedy);
+        check.CheckParameters(first, "call RegisterComponents() at the end of its constructor", "use float32");
+        using var scope = NewDisposeScope();
+        var others = second.state_dict();
+        foreach (var (name, value) in first.state_dict())
+        {
+            if (value.device_type != DeviceType.CPU)
+                throw check.Reject($"'{name}' is on {value.device}", "create the module on the CPU, and set device in the experiment");
+            var other = others.GetValueOrDefault(name);
+            if (other is not null && ShareMemory(value, other))
+                throw check.Reject($"two instances of the module share '{name}'", Remedy);
+            if (other is null || !ModuleCheck.AreSame(value, other))
+            {
+                throw check.Reject(
+                    $"'{name}' differs between two instances with the same seed",
+                    "initialise every tensor, and draw random numbers only from libtorch's default generator");
+            }
+        }
+    }
+
+    private static bool ShareMemory(Tensor a, Tensor b)
+    {
+        if (a.Handle == b.Handle)
+            return true;
+        return a.dtype == float32 && b.dtype == float32 && a.numel() > 0 && a.storage<float>().data_ptr() == b.storage<float>().data_ptr();
+    }
+
+    private static Architecture Describe(ModuleDefinition definition, nn.Module module, ModuleTraits traits)
+    {
+        using var scope = NewDisposeScope();
+        var task = definition.Task;
+        var isInVector = task.Context.Buffers != BufferMode.Constant;
+        var buffers = module.named_buffers().ToLookup(pair => isInVector && traits.ChangingBuffers.Contains(pair.name));
+        var changing = buffers[true];
+        var parameters = module.named_parameters().Select(pair => (pair.name, (Tensor)pair.parameter));
+        var (layout, initial) = ModuleLayout.Describe(parameters.Concat(changing));
+        SafeTensor[] constants = [.. buffers[false].Select(pair => StateDict.Export(pair.name, pair.buffer))];
+        return task.ByTorch(layout, initial, device => new ModuleReplica(definition, traits, device).CreateModel()) with
+        {
+            Buffers = [.. changing.Select(pair => new ChangingBuffer(pair.name, !pair.buffer.is_floating_point(), IsSaved: true))],
+            HasBatchNorm = traits.HasBatchNorm,
+            Frozen = ModuleLayout.ListFrozen(module),
+            Findings = traits.Findings,
+            BufferLoader = new(ExportBuffers(module), given => Create(definition with { InitialBuffers = given })),
+            Module = new(definition.Options, StateDict.ListTied(module), constants, ReadParameters: _ => null)
+            {
+                HasOwnLoss = definition.Loss is not null,
+                Unused = traits.Unused,
+            },
+        };
+    }
+
+    // Unlike named_buffers, this has every name of a shared buffer.
+    private static SafeTensor[] ExportBuffers(nn.Module module)
+    {
+        var handles = module.buffers().Select(buffer => buffer.Handle).ToHashSet();
+        var entries = module.state_dict().Where(entry => handles.Contains(entry.Value.Handle));
+        return [.. entries.Select(entry => StateDict.Export(entry.Key, entry.Value))];
+    }
+}
