@@ -131,6 +131,9 @@ public sealed record ProgramSource(string Name, string Path, string Sha256)
     /// <summary>The contents of its files as they were loaded. Null if an application created this record.</summary>
     internal PlugInCode? Code { get; init; }
 
+    /// <summary>The loaded assembly of a C# plug-in, or null.</summary>
+    internal System.Reflection.Assembly? Assembly { get; init; }
+
     /// <summary>All modules of the user's that its workers have imported. Null for a C# plug-in.</summary>
     internal ImportedFiles? Imported { get; init; }
 

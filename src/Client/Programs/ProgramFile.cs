@@ -47,11 +47,12 @@ internal sealed class ProgramFile(string path)
             return RunPython(others);
         var source = new PlugInCode([new(Path.GetFileName(path), File.ReadAllBytes(path))]);
         var assembly = Path.GetExtension(path) == ".cs" ? new ProgramBuild(path).Assembly(error) : path;
-        Running = new(source.Name, path, source.Sha256) { Code = source };
         var packages = new AssemblyDependencyResolver(assembly);
         AssemblyLoadContext.Default.Resolving += (context, name) =>
             packages.ResolveAssemblyToPath(name) is { } found ? context.LoadFromAssemblyPath(found) : null;
-        var entry = AssemblyLoadContext.Default.LoadFromAssemblyPath(assembly).EntryPoint
+        var loaded = AssemblyLoadContext.Default.LoadFromAssemblyPath(assembly);
+        Running = new(source.Name, path, source.Sha256) { Code = source, Assembly = loaded };
+        var entry = loaded.EntryPoint
             ?? throw new InputException($"{path}: the plug-in has no entry point; add `return await StarlingTool.RunAsync(args, …);`.");
         object? code;
         try

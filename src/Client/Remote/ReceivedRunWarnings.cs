@@ -50,7 +50,10 @@ internal sealed partial class ReceivedRunWarnings
     // The server's own warnings are printed too, and also name the silo.
     private static IEnumerable<string> ListDifferences(StoredRun run, ResolvedFile file, RunInputs submitted)
     {
-        var files = submitted.ListChanges(run.Inputs).Where(change => change.Kind == InputKind.OpenedFile).Select(change => change.Label);
+        // The server's program may be another one that shares only a library with the submitter's.
+        var files = submitted.ListChanges(run.Inputs)
+            .Where(change => change is { Kind: InputKind.OpenedFile } or { Kind: InputKind.Assembly, Hash: not OpenedFiles.Missing })
+            .Select(change => change.Label);
         var reported = string.Join('\n', run.Manifest.Inputs?.Warnings ?? []);
         return SetupKeys.ListDiffering(file.Text, run.Text).Concat(files)
             .Where(name => !reported.Contains(name, StringComparison.Ordinal));

@@ -15,6 +15,7 @@ internal static class InputDescription
         {
             Files = setup.File.HashNamedFiles(),
             Modules = program?.Imported?.CreateRecord(program),
+            Assemblies = UserAssemblies.ListVersions(setup.Experiment),
             LayerGraph = graph?.Nodes,
             Constants = graph?.Constants,
             NeedsPlugIn = setup.File.NeedsProgram,

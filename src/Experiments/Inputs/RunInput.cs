@@ -9,6 +9,9 @@ internal enum InputKind
     /// <summary>A Python module of the user's, including the plug-in's own file.</summary>
     Module,
 
+    /// <summary>A .NET program or class library of the user's.</summary>
+    Assembly,
+
     /// <summary>The plug-in as a whole. It is listed as changed only if no module is.</summary>
     PlugIn,
 
@@ -49,13 +52,16 @@ internal enum InputKind
 internal sealed record RunInput(InputKind Kind, string Name, string Hash)
 {
     /// <summary>Its name in messages.</summary>
-    public string Label => GetLabel(Name);
+    public string Label => IsOnlyBuild ? $"the build of {Name} (its code cannot be compared)" : GetLabel(Name);
+
+    /// <summary>Whether it is an assembly that differs from another build, but perhaps not in its code.</summary>
+    public bool IsOnlyBuild { get; init; }
 
     /// <summary>Whether it is a part of a plug-in, or something that a plug-in has read.</summary>
     public bool IsOfPlugIn => Kind is InputKind.Module or InputKind.PlugIn or InputKind.OpenedFile;
 
     /// <summary>Whether it is a file of the user's, rather than something that set-up has computed.</summary>
-    public bool IsFile => IsOfPlugIn || Kind == InputKind.NamedFile;
+    public bool IsFile => IsOfPlugIn || Kind is InputKind.NamedFile or InputKind.Assembly;
 
     /// <summary>Whether it describes the machine. Runs from different machines are still runs of one experiment.</summary>
     public bool IsOfMachine => Kind is InputKind.Kernels or InputKind.Python;

@@ -74,12 +74,13 @@ internal sealed class RunInputs
     /// <remarks>Code counts only if it runs after set-up, and what depends on the seed counts only for equal seeds.</remarks>
     public IReadOnlyList<RunInput> ListChanges(RunInputs other)
     {
-        var changes = Entries.Where(entry => !entry.IsOfPlugIn && IsComparable(entry, other))
+        var changes = Entries.Where(entry => entry is { IsOfPlugIn: false, Kind: not InputKind.Assembly } && IsComparable(entry, other))
             .Select(entry => FindChange(entry, other)).OfType<RunInput>().ToList();
+        changes.AddRange(ListAssemblyChanges(other));
         if (CallsPlugIn && (other.CallsPlugIn || other._origin.IsCurrent))
             changes.AddRange(ListPlugInChanges(other));
         else if (other is { CallsPlugIn: true, _origin.IsCurrent: true })
-            changes.AddRange(other.Entries.Where(entry => entry.Kind == InputKind.PlugIn));
+            changes.AddRange(other.Entries.Where(entry => entry.Kind == InputKind.PlugIn && !HasAssembly(entry.Name)));
         return [.. changes.OrderBy(change => change.Kind)];
     }
 
@@ -94,7 +95,7 @@ internal sealed class RunInputs
         var changed = pairs.Where(pair => pair.Differs && (countsMain || !pair.DiffersOnlyInMain));
         var changes = changed.Select(pair => new RunInput(InputKind.Module, pair.Name, pair.Now!.Sha256)).ToList();
         if (changes.Count == 0 && _origin.Program is { } program && other.FindPlugInHash() is { } hash && hash != program.Sha256
-            && !CoverPlugIn(pairs, other))
+            && !CoverPlugIn(pairs, other) && !(HasAssembly(program.Name) && other.HasAssembly(program.Name)))
         {
             changes.Add(new(InputKind.PlugIn, program.Name, hash));
         }
@@ -122,6 +123,7 @@ internal sealed class RunInputs
         [
             .. _recorded.Files.Select(file => (InputKind.NamedFile, file.Key, file.Value)),
             .. _recorded.Modules?.Select(module => (InputKind.Module, module.Key, module.Value.Sha256)) ?? [],
+            .. _recorded.Assemblies?.Select(assembly => (InputKind.Assembly, assembly.Key, assembly.Value)) ?? [],
             (InputKind.PlugIn, _origin.Program?.Name ?? "", _origin.Program?.Sha256),
             .. _origin.Program?.OpenedFiles?.Select(file => (InputKind.OpenedFile, file.Key, file.Value)) ?? [],
             (InputKind.Edits, edited, history),
@@ -151,6 +153,22 @@ internal sealed class RunInputs
             return null;
         return now.Name.Length > 0 ? now : now with { Name = entry.Name };
     }
+
+    // An assembly that is no longer used counts too, because its code may have been edited under another name.
+    private IEnumerable<RunInput> ListAssemblyChanges(RunInputs other)
+    {
+        if (other._recorded.Assemblies is null && !other._origin.IsCurrent)
+            yield break;
+        foreach (var entry in Entries.Where(entry => entry.Kind == InputKind.Assembly))
+        {
+            var hash = other.FindHash(entry) ?? OpenedFiles.Missing;
+            if (hash != entry.Hash)
+                yield return entry with { Hash = hash, IsOnlyBuild = UserAssemblies.IsBuild(hash) || UserAssemblies.IsBuild(entry.Hash) };
+        }
+    }
+
+    // The bytes of a compiled plug-in change with every commit, so the hash of its code takes precedence.
+    private bool HasAssembly(string name) => _byName.ContainsKey((InputKind.Assembly, name));
 
     private bool IsComparable(RunInput entry, RunInputs other)
     {

@@ -12,6 +12,13 @@ internal sealed record ManifestInputs
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, ModuleVersion>? Modules { get; init; }
 
+    /// <summary>
+    /// The version of each .NET assembly of the user's that the experiment uses, by its file name. Null if it uses none, and if an earlier
+    /// version started the run.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Assemblies { get; init; }
+
     /// <summary>The SHA-256 of a translated module's nodes and loss, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LayerGraph { get; init; }
