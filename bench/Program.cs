@@ -27,6 +27,7 @@ benchmarks.Add(ScaleBenchmark.Name, ScaleBenchmark.RunAsync);
 benchmarks.Add(AlgorithmBenchmark.Name, AlgorithmBenchmark.RunAsync);
 benchmarks.Add(ProductBenchmark.Name, ProductBenchmark.RunAsync);
 benchmarks.Add(TorchBenchmark.Name, TorchBenchmark.RunAsync);
+benchmarks.Add(TorchModuleBenchmark.Name, TorchModuleBenchmark.RunAsync);
 benchmarks.Add(GptBenchmark.Name, GptBenchmark.RunAsync);
 benchmarks.Add(ResNetBenchmark.Name, ResNetBenchmark.RunAsync);
 benchmarks.Add(CoresBenchmark.Name, CoresBenchmark.RunAsync);

@@ -47,7 +47,7 @@ public sealed partial class ExamplesTests
     public void Example_HasTheNameOfItsFile(string file) =>
         Assert.Equal(Path.GetFileNameWithoutExtension(file), ExperimentFile.Load(Path.Combine(_folder, file)).Name);
 
-    private static IEnumerable<string> Names() => Directory.GetFiles(_folder, "*.yaml", SearchOption.AllDirectories)
+    private static IEnumerable<string> Names() => SourceTree.ListExamples()
         .Select(file => Path.GetRelativePath(_folder, file).Replace('\\', '/')).Order(StringComparer.Ordinal);
 
     private static async Task AssertPlannedAsync(string file, params string[] options)

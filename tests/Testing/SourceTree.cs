@@ -10,6 +10,10 @@ public static class SourceTree
     /// <summary>The full path of a file or folder.</summary>
     public static string Path(string path) => System.IO.Path.Combine(Root, path);
 
+    /// <summary>The full paths of the example files that need no program. ShippedToolTests runs those of the C# project.</summary>
+    public static IEnumerable<string> ListExamples() => Directory.GetFiles(Path("examples"), "*.yaml", SearchOption.AllDirectories)
+        .Where(file => new FileInfo(file).Directory!.GetFiles("*.csproj").Length == 0);
+
     public static string Read(string path) => File.ReadAllText(Path(path));
 
     private static string FindRoot([CallerFilePath] string here = "") => System.IO.Path.GetFullPath(System.IO.Path.Combine(here, "../../.."));

@@ -10,7 +10,7 @@ public sealed class ShippedPackages : IDisposable
         Published = ShippedTool.Published;
         Assert.True(File.Exists(PublishedTool.Assembly));
         var blocks = CodeBlock.OfLibrary.ToArray();
-        Assert.Equal(["yaml", "csharp", "text", "csharp", "text", "", "", "csharp", "", ""], blocks.Select(block => block.Language));
+        Assert.Equal(["yaml", "csharp", "text", "csharp", "text", "", "", "csharp", "", "", "csharp"], blocks.Select(block => block.Language));
 
         // What tests and ./starling have built is not built again, and this machine's own tools stay as they are.
         // The package directory must stay the same, or MSBuild compiles and precompiles everything again, here and for the wheel.
@@ -63,6 +63,14 @@ public sealed class ShippedPackages : IDisposable
             File.Copy(file, Path.Combine(Directory.CreateDirectory(_folder["other"]).FullName, Path.GetFileName(file)));
         Run(_folder["other"], "dotnet build -c Release");
         return new("dotnet", _folder["other/bin/Release/net10.0"], _folder["other/bin/Release/net10.0/study.dll"]);
+    }
+
+    /// <summary>Runs commands in a directory that stands for a checkout, with its examples. The packages are in its parent.</summary>
+    internal string RunInCheckout(string commands)
+    {
+        if (!Directory.Exists(_folder["checkout"]))
+            _folder.Copy(SourceTree.Path("examples/torchsharp"), "checkout/examples/torchsharp");
+        return Run(_folder["checkout"], commands);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Starling.Client.Tests.Shipping;
 
 /// <summary>What people get runs what the documents promise.</summary>
@@ -73,6 +75,55 @@ public sealed class ShippedToolTests(ShippedPackages packages) : IClassFixture<S
 
         Assert.EndsWith($"{remedy}\n", said, StringComparison.Ordinal);
         Assert.Single(said.TrimEnd().Split('\n'));
+    }
+
+    [Fact]
+    public void TheExampleProject_TrainsAndPredicts_AndTheComponentsOfItsPageCompileInIt()
+    {
+        var blocks = CodeBlock.In("docs/extending.md").ToArray();
+        var components = blocks.Where(block => block.Code.Contains("namespace Starling.", StringComparison.Ordinal)).ToArray();
+        foreach (var block in components.Append(CodeBlock.OfLibrary.Last()))
+            _folder.Write($"Line{block.Line}.cs", Regex.Replace(block.Code, "namespace .*", ""));
+
+        // The packages exist already.
+        var commands = Regex.Replace(blocks[0].Code, "dotnet pack .*", "").Replace("dotnet run", $"cp '{_folder.Path}'/*.cs .\ndotnet run");
+        var output = packages.RunInCheckout(commands);
+
+        Assert.Equal(9, components.Length);
+        Assert.EndsWith(HideLastDigit(blocks[1].Code), HideLastDigit(output), StringComparison.Ordinal);
+
+        static string HideLastDigit(string text) => Regex.Replace(text, @"0\.9\d", "0.9");
+    }
+
+    [Fact]
+    public void AStudyInAProject_TrainsAgainOnlyAfterAnEditOfItsCode()
+    {
+        var output = packages.RunInCheckout("""
+            mkdir -p ../edited/library
+            cp -r examples/torchsharp ../edited/app
+            cd ../edited
+            cp ../study/nuget.config .
+            mv app/Net.cs library
+            sed -i s/internal/public/ library/Net.cs
+            grep -v 'OutputType\|libtorch' app/digits.csproj >library/library.csproj
+            sed -i 's,<ItemGroup>,&<ProjectReference Include="../library/library.csproj" />,' app/digits.csproj
+            sed 's/kind: net, dropout: 0.3/kind: linear/' app/fedavg.yaml >app/linear.yaml
+            build() { dotnet build app -c Release -o out -p:CreateHardLinksForCopyLocalIfPossible=true "$@" >&2; }
+            study() {
+              "$@" app/linear.yaml app/fedavg.yaml --seeds 2 --set rounds=2 --out study >&2
+              echo "$(ls study/linear | wc -l) $(ls study/fedavg | wc -l)"
+            }
+            build && study ../tools/starling run out/digits.dll
+            mv ../edited ../moved && cd ../moved
+            echo '// A comment.' >>library/Net.cs
+            build -p:SourceRevisionId=abc123 && study ../tools/starling run out/digits.dll
+            sed -i 's/flatten(1)/flatten(1).tanh()/' library/Net.cs
+            build && study dotnet out/digits.dll run
+            study ../tools/starling run out/digits.dll
+            """);
+
+        // The runs of the built-in arm and of the module after each command.
+        Assert.Equal("2 2\n2 2\n2 4\n2 4\n", output);
     }
 
     // tests/stored/COMMIT/programs were written against that commit, and never change.

@@ -2,7 +2,7 @@ namespace Starling.Simulation.Tests.Experiments;
 
 public sealed class ExamplesTests
 {
-    public static TheoryData<string> Files => [.. Directory.GetFiles(Path.Combine(SourceTree.Root, "examples"), "*.yaml", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Files => [.. SourceTree.ListExamples().Order(StringComparer.Ordinal)];
 
     [Theory]
     [MemberData(nameof(Files))]

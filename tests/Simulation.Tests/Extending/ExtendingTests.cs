@@ -134,7 +134,8 @@ public sealed partial class ExtendingTests : IDisposable
             }
         }
 
-        Assert.Equal([$"{nameof(ExtendingTests)}.cs"], examples);
+        // The page only mentions ByTorch, which TanhModel uses.
+        Assert.Equal([$"{nameof(ExtendingTests)}.cs", $"{nameof(TanhModel)}.cs"], examples.Order());
         Assert.Equal(blocks.Count, page.Split("```csharp").Length - 1);
     }
 
@@ -149,6 +150,6 @@ public sealed partial class ExtendingTests : IDisposable
     private static Experiment Parse(string[] sets) => ExperimentFile.Parse(Sample.Text, Sample.Path, ["device=cpu", .. sets], _catalogue);
 
     // A block of code behind the path of its file.
-    [GeneratedRegex(@"`(?<path>src/[\w/]+\.cs)`[^`\n]*:\n\n```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex(@"`(?<path>(?:src|examples)/[\w/]+\.cs)`[^`\n]*:\n\n```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Block();
 }

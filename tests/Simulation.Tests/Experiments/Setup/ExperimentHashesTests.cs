@@ -26,8 +26,8 @@ public sealed class ExperimentHashesTests
     }
 
     // Without those whose data must be downloaded.
-    private static IEnumerable<string> Files() => new[] { "examples", "tests/golden" }
-        .SelectMany(folder => Directory.GetFiles(SourceTree.Path(folder), "*.yaml", SearchOption.AllDirectories))
+    private static IEnumerable<string> Files() => SourceTree.ListExamples()
+        .Concat(Directory.GetFiles(SourceTree.Path("tests/golden"), "*.yaml", SearchOption.AllDirectories))
         .Select(path => Path.GetRelativePath(SourceTree.Root, path).Replace('\\', '/'))
         .Where(file => file is not ("examples/fashion-mnist.yaml" or "examples/language-model/shakespeare.yaml"))
         .Order(StringComparer.Ordinal);

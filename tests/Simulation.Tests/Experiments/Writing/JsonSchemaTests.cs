@@ -14,7 +14,7 @@ public sealed class JsonSchemaTests
 
     public static TheoryData<string> Files =>
     [
-        .. Directory.GetFiles(Path.Combine(SourceTree.Root, "examples"), "*.yaml", SearchOption.AllDirectories)
+        .. SourceTree.ListExamples()
             .Concat(Directory.GetFiles(Path.Combine(SourceTree.Root, "tests/golden"), "experiment.yaml", SearchOption.AllDirectories))
             .Select(path => Path.GetRelativePath(SourceTree.Root, path)).Order(StringComparer.Ordinal),
     ];
