@@ -35,11 +35,11 @@ internal sealed record BaselinePython(string Interpreter, string Version)
             + $"tests/install.sh, or set {Variable} to a Python with PyTorch and torchvision.");
     }
 
-    /// <summary>The command that runs a script of the directory <c>bench</c> on one thread.</summary>
+    /// <summary>The command that runs a script of the directory <c>bench</c>.</summary>
     /// <remarks>The allocator keeps freed memory, as in Starling's workers. Otherwise a large model would spend much time in page faults.</remarks>
-    public string[] Command(string script, IEnumerable<string> arguments) =>
+    public string[] Command(string script, IEnumerable<string> arguments, int threads = 1) =>
     [
-        "env", "MALLOC_MMAP_MAX_=0", $"MALLOC_TRIM_THRESHOLD_={long.MaxValue}", "OPENBLAS_NUM_THREADS=1", "OMP_NUM_THREADS=1",
+        "env", "MALLOC_MMAP_MAX_=0", $"MALLOC_TRIM_THRESHOLD_={long.MaxValue}", $"OPENBLAS_NUM_THREADS={threads}", $"OMP_NUM_THREADS={threads}",
         Interpreter, "-B", Checkout.Source(script), .. arguments,
     ];
 

@@ -8,6 +8,9 @@ internal static class CommandBenchmark
     /// <summary>The benchmark's name and its folder in <c>bench</c>.</summary>
     public const string Name = "commands";
 
+    /// <summary>The name of the same benchmark with two threads.</summary>
+    public const string TwoThreads = "commands-two-threads";
+
     /// <summary>Number of pairs without <c>--runs</c>.</summary>
     public const int DefaultRuns = 3;
 
@@ -22,10 +25,16 @@ internal static class CommandBenchmark
     private static readonly Command[] _commands =
     [
         new("fedavg", "FedAvg, LeNet-5, CIFAR-10", "cifar10", []),
+        new("fedau", "FedAU, MLP with 200,000 parameters, MNIST", "mnist", []),
+        new("fedspeed", "FedSpeed, MLP with 200,000 parameters, MNIST", "mnist", []),
         new("dfedsam", "DFedSAM, LeNet-5, CIFAR-10", "cifar10", []),
-        new("econtrol", "EControl with top-k, a million parameters, MNIST", "mnist", []),
+        new("onebit", "1-bit Adam, MLP with a million parameters, MNIST", "mnist", []),
+        new("econtrol", "EControl with top-k, MLP with a million parameters, MNIST", "mnist", []),
         new("task", "A torchvision task, LeNet-5, CIFAR-10", "cifar10", []),
-        new("sweep", "20 runs of a Python algorithm, digits", "digits", ["--seeds", "5", "--vary", "data.partition.alpha=0.1,0.3,1,10"]),
+        new("sweep", "20 runs of a Python algorithm, digits", "digits", ["--seeds", "5", "--vary", "data.partition.alpha=0.1,0.3,1,10"])
+        {
+            HasBatchedScript = true,
+        },
     ];
 
     /// <summary>The names of the experiment files, without their extension.</summary>
@@ -33,7 +42,7 @@ internal static class CommandBenchmark
 
     /// <summary>Times the selected commands and their scripts. The others keep the rows that the page has.</summary>
     /// <exception cref="StarlingException">A dependency is missing, a program fails, or a script's work is not Starling's.</exception>
-    public static async Task<string> RunAsync(string[] selected, int runs, CancellationToken cancellation)
+    public static async Task<string> RunAsync(string[] selected, int threads, int runs, CancellationToken cancellation)
     {
         if (!Cores.CanPin)
             throw new StarlingException($"bench/run {Name} needs taskset (Debian: util-linux).");
@@ -42,50 +51,57 @@ internal static class CommandBenchmark
         foreach (var command in _commands)
         {
             if (selected.Contains(command.Experiment))
-                rows.Add(await MeasureRowAsync(command, python, runs, cancellation));
+                rows.AddRange(await MeasureRowsAsync(command, python, threads, runs, cancellation));
             else
-                rows.AddRange(MarkedPage.ReadRows(Name, command.Experiment));
+                rows.AddRange(MarkedPage.ReadRows(threads == 1 ? Name : TwoThreads, command.Experiment));
         }
 
+        var table = $"{Cells.Table(_heading, [])}\n{string.Join('\n', rows)}";
+        if (threads > 1)
+            return $"### Two threads\n\nThese are the same commands and scripts, each with two threads on two cores.\n\n{table}";
         return $"""
             ## Whole commands
 
             The table shows the wall time of `starling run` from the start of the process to its end, which includes loading the data,
             evaluation and the report. Each baseline is a plain script for PyTorch {python.Version} (`bench/{Name}`). It trains the same
-            model on the same number of samples, and evaluates as many samples as Starling does by default, in the same rounds.
+            model on the same number of samples, and evaluates as many samples as Starling does, in the same rounds.
             The two programs run alternately on one core, and times and ratios are medians over the pairs of runs.
             The final test accuracies differ because the runs are short, and each program draws its own random numbers.
 
-            {Cells.Table(_heading, [])}
-            {string.Join('\n', rows)}
+            {table}
             """;
     }
 
-    private static async Task<string> MeasureRowAsync(Command command, BaselinePython python, int runs, CancellationToken cancellation)
+    private static async Task<string[]> MeasureRowsAsync(Command command, BaselinePython python, int threads, int runs, CancellationToken cancellation)
     {
         var dataset = await FetchDatasetAsync(command.Dataset, cancellation);
         string[] environment = ["env", $"BENCH_DATASET={dataset}", $"STARLING_PYTHON={python.Interpreter}"];
         var script = $"{Name}/{command.Experiment}_baseline.py";
         Work[]? expected = null;
-        Contender[] contenders =
+        List<Contender> contenders =
         [
-            CreateContender("Starling", BuildCommandLine(command), _ => ReadStarlingResults()),
-            CreateContender("PyTorch", python.Command(script, [_output]), ParseScriptResults),
+            CreateContender("Starling", BuildCommandLine(command, threads), _ => ReadStarlingResults()),
+            CreateContender("PyTorch", python.Command(script, [_output], threads), ParseScriptResults),
         ];
+        var batched = python.Command($"{Name}/{command.Experiment}_batched_baseline.py", [_output], threads);
+        if (command.HasBatchedScript)
+            contenders.Add(CreateContender("batched PyTorch", batched, ParseScriptResults));
         var scores = await Contest.RunAsync(contenders, runs, cancellation);
-        return FormatRow(command, scores[0], scores[1]);
+        var againstBatched = command with { Description = "The same, against a script that batches the clients" };
+        return [FormatRow(command, scores[0], scores[1]), .. scores.Skip(2).Select(score => FormatRow(againstBatched, scores[0], score))];
 
         Contender CreateContender(string name, string[] commandLine, Func<Ended, Result[]> readResults) =>
             new($"{command.Experiment}, {name}", async (run, token) =>
             {
                 if (Directory.Exists(_output))
                     Directory.Delete(_output, recursive: true);
-                var ended = await Programs.RequireAsync([.. Cores.Pin(run), .. environment, .. commandLine], token);
+                var pinning = threads == 1 ? Cores.Pin(run) : Cores.PinTwo();
+                var ended = await Programs.RequireAsync([.. pinning, .. environment, .. commandLine], token);
                 var results = readResults(ended);
                 var work = Array.ConvertAll(results, result => result.Work);
                 expected ??= work;
                 if (!work.SequenceEqual(expected))
-                    throw new StarlingException($"bench/{script} has {DescribeWork(work)}, but Starling has {DescribeWork(expected)}.");
+                    throw new StarlingException($"{command.Experiment}: {name} has {DescribeWork(work)}, but Starling has {DescribeWork(expected)}.");
                 var rounds = results.Sum(result => result.Work.Rounds);
                 return new(ended.Seconds / rounds, ended.Seconds, ended.PeakBytes, results.Average(result => result.Accuracy));
             });
@@ -99,12 +115,12 @@ internal static class CommandBenchmark
         return description.RootElement.TryGetProperty("folder", out var folder) ? folder.GetString() : null;
     }
 
-    private static string[] BuildCommandLine(Command command)
+    private static string[] BuildCommandLine(Command command, int threads)
     {
         var experiment = Checkout.Source($"{Name}/{command.Experiment}.yaml");
         var plugIn = Checkout.Source($"{Name}/{command.Experiment}_plug_in.py");
         string[] files = File.Exists(plugIn) ? [plugIn, experiment] : [experiment];
-        return [Checkout.Tool, "run", .. files, .. command.Options, "--out", _output];
+        return [Checkout.Tool, "run", .. files, .. command.Options, "--set", $"parallelism={threads}", "--out", _output];
     }
 
     private static Result[] ReadStarlingResults() =>
@@ -138,7 +154,10 @@ internal static class CommandBenchmark
         return $"| {string.Join(" | ", cells)} |";
     }
 
-    private sealed record Command(string Experiment, string Description, string Dataset, string[] Options);
+    private sealed record Command(string Experiment, string Description, string Dataset, string[] Options)
+    {
+        public bool HasBatchedScript { get; init; }
+    }
 
     /// <summary>The counts of one training run that must be equal in both programs. Gradients are counted per sample.</summary>
     private sealed record Work(int Rounds, long Gradients, int Evaluations);

@@ -40,7 +40,7 @@ benchmarks.Add(ServiceBenchmark.Name, ServiceBenchmark.RunAsync);
 benchmarks.Add(LoadBenchmark.Name, LoadBenchmark.RunAsync);
 benchmarks.Add(TimeBenchmark.Name, TimeBenchmark.RunAsync);
 
-string[] known = [.. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name];
+string[] known = [.. benchmarks.Keys, ModuleBenchmark.Name, CoreBenchmark.Name, CommandBenchmark.Name, CommandBenchmark.TwoThreads];
 var names = new Argument<string[]>("name") { Description = "Benchmarks.", DefaultValueFactory = _ => known };
 names.AcceptOnlyFromAmong(known);
 string[] experiments = [.. CoreBenchmark.Experiments.Union(CommandBenchmark.Experiments)];
@@ -65,20 +65,21 @@ var runs = new Option<int?>("--runs")
 var printOnly = new Option<bool>("--print-only") { Description = "Print the results, and update no page." };
 var command = new RootCommand(
     "Times workloads against minimal baselines that do the same arithmetic, and updates docs/performance.md or bench/README.md.\n"
-    + "bench/run commands times five whole commands against plain PyTorch scripts.\n"
+    + "bench/run commands times eight whole commands against plain PyTorch scripts.\n"
     + "bench/run kernels [BenchmarkDotNet options] times individual kernels and objectives.") { names, runs, only, modules, printOnly };
 command.SetAction(async (parsed, cancellation) =>
 {
     updatesPages = !parsed.GetValue(printOnly);
     benchmarks.Add(CoreBenchmark.Name, (_, token) => CoreBenchmark.RunAsync(parsed.GetValue(only)!, token));
     benchmarks.Add(ModuleBenchmark.Name, (count, token) => ModuleBenchmark.RunAsync(parsed.GetValue(modules)!, count, token));
-    benchmarks.Add(CommandBenchmark.Name, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, count, token));
+    benchmarks.Add(CommandBenchmark.Name, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 1, count, token));
+    benchmarks.Add(CommandBenchmark.TwoThreads, (count, token) => CommandBenchmark.RunAsync(parsed.GetValue(only)!, threads: 2, count, token));
     foreach (var name in parsed.GetValue(names)!)
     {
         var defaultRuns = name switch
         {
             ModuleBenchmark.Name => ModuleBenchmark.DefaultRuns,
-            CommandBenchmark.Name => CommandBenchmark.DefaultRuns,
+            CommandBenchmark.Name or CommandBenchmark.TwoThreads => CommandBenchmark.DefaultRuns,
             _ => 7,
         };
         var count = Math.Max(1, parsed.GetValue(runs) ?? defaultRuns);

@@ -2,20 +2,16 @@
 import torch
 from torch import Tensor
 
-from lenet import EVALUATION_BATCH_SIZE, augment_images, create_lenet, load_images
-from training import Samples, Trainer, average_models, draw_samples, partition_rows, split_batches
+from lenet import EVALUATION_BATCH_SIZE, augment_images, create_fast_lenet, load_images
+from training import Samples, Trainer, average_models, compute_norm, draw_samples, partition_rows, split_batches
 
-ROUNDS = 10
-EVALUATE_EVERY = 10
+ROUNDS = 30
+EVALUATE_EVERY = 30
 NODES = 16
 STEPS = 5
 BATCH_SIZE = 32
 LEARNING_RATE = 0.1
 RHO = 0.01
-
-
-def compute_norm(tensors: list[Tensor]) -> float:
-    return torch.stack(torch._foreach_norm(tensors)).norm().item()
 
 
 def train_node(trainer: Trainer, node: list[Tensor], samples: Samples) -> None:
@@ -41,7 +37,7 @@ torch.manual_seed(0)
 train = load_images(train=True)
 test = load_images(train=False)
 partition = partition_rows(train[1], NODES, alpha=0.5)
-model = create_lenet().to(memory_format=torch.channels_last)
+model = create_fast_lenet()
 trainer = Trainer(model, EVALUATION_BATCH_SIZE)
 nodes = [trainer.copy_weights() for _ in partition]
 for round_number in range(1, ROUNDS + 1):

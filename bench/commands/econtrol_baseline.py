@@ -1,10 +1,11 @@
 """econtrol.yaml in plain PyTorch."""
+import numpy as np
 import torch
-from torch import Tensor, nn
-from torch.nn.utils import parameters_to_vector, vector_to_parameters
+from torch import Tensor
+from torch.nn.utils import parameters_to_vector
 
-from dataset_files import read_mnist
-from training import Samples, Trainer, draw_samples, partition_rows
+from mlp import create_trainer, load_samples
+from training import draw_samples, partition_rows
 
 ROUNDS = 70
 EVALUATE_EVERY = 35
@@ -15,17 +16,15 @@ KEPT_FRACTION = 0.1
 ETA = 0.1
 
 
-def load_samples(train: bool) -> Samples:
-    pixels, labels = read_mnist(train)
-    return torch.from_numpy(pixels), torch.from_numpy(labels)
-
-
 def compress_gradient(gradient: Tensor, error: Tensor, estimate: Tensor) -> tuple[Tensor, Tensor]:
     """Return the indices and values of a client's message. This updates the error and the estimate, and overwrites the gradient."""
     difference = gradient.sub_(estimate)
     corrected = difference.add(error, alpha=ETA)
     count = round(KEPT_FRACTION * len(corrected))
-    indices = corrected.abs().topk(count, sorted=False).indices
+    # NumPy's selection is several times as fast as torch.topk.
+    magnitudes = corrected.abs().numpy()
+    threshold = np.partition(magnitudes, -count)[-count]
+    indices = torch.from_numpy(np.flatnonzero(magnitudes >= threshold))
     values = corrected.index_select(0, indices)
     error += difference
     error.index_add_(0, indices, values, alpha=-1)
@@ -37,11 +36,7 @@ torch.manual_seed(0)
 train = load_samples(train=True)
 test = load_samples(train=False)
 partition = partition_rows(train[1], CLIENTS, alpha=0.5)
-model = nn.Sequential(nn.Linear(784, 1024), nn.ReLU(inplace=True), nn.Linear(1024, 200), nn.ReLU(inplace=True), nn.Linear(200, 10))
-weights = parameters_to_vector(model.parameters()).detach()
-# The parameters become views of the vector.
-vector_to_parameters(weights, model.parameters())
-trainer = Trainer(model, evaluation_batch_size=1000)
+trainer, weights = create_trainer(1024, 200)
 errors = torch.zeros(CLIENTS, len(weights))
 estimates = torch.zeros_like(errors)
 estimate_sum = torch.zeros_like(weights)

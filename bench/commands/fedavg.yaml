@@ -1,7 +1,7 @@
 # fedavg_baseline.py has the same settings.
 name: fedavg
 parallelism: 1
-rounds: 4
+rounds: 24
 data:
   source: cifar10
   normalise: { mean: [0.491, 0.482, 0.447], deviation: [0.247, 0.243, 0.262] }
@@ -12,3 +12,4 @@ model: { kind: lenet5 }
 local: { epochs: 1, batch_size: 32, learning_rate: 0.1 }
 algorithm: { name: fedavg }
 participation: { kind: uniform, count: 10 }
+evaluation: { every: 24 }

@@ -10,13 +10,21 @@ PADDING = 4
 EVALUATION_BATCH_SIZE = 1000
 
 
-def create_lenet() -> nn.Module:
+def create_lenet() -> nn.Sequential:
     return nn.Sequential(
         nn.Conv2d(3, 6, 5), nn.ReLU(inplace=True), nn.MaxPool2d(2),
         nn.Conv2d(6, 16, 5), nn.ReLU(inplace=True), nn.MaxPool2d(2), nn.Flatten(),
         nn.Linear(400, 120), nn.ReLU(inplace=True),
         nn.Linear(120, 84), nn.ReLU(inplace=True),
         nn.Linear(84, 10))
+
+
+def create_fast_lenet() -> nn.Module:
+    """The same function for the scripts. Pooling comes before ReLU, which then has a quarter of the elements."""
+    model = create_lenet()
+    for index in (1, 4):
+        model[index], model[index + 1] = model[index + 1], model[index]
+    return model.to(memory_format=torch.channels_last)
 
 
 def load_images(train: bool) -> tuple[Tensor, Tensor]:

@@ -86,6 +86,10 @@ class Trainer:
         print(json.dumps(dict(work=work, accuracy=last["test_accuracy"])))
 
 
+def compute_norm(tensors: Sequence[Tensor]) -> float:
+    return torch.stack(torch._foreach_norm(tensors)).norm().item()
+
+
 def average_models(models: Sequence[Sequence[Tensor]]) -> list[Tensor]:
     total = [weight.clone() for weight in models[0]]
     for model in models[1:]:
