@@ -33,6 +33,9 @@ public sealed class Packet
     /// <summary>The encoding of an outgoing packet.</summary>
     internal IEncoding Encoding => _encoding!;
 
+    /// <summary>The bytes of a received packet that is not yet opened. They are empty for any other packet.</summary>
+    internal ReadOnlySpan<byte> ReceivedBytes => _buffer is null ? [] : _buffer.Bytes.Slice(_offset, _length);
+
     /// <summary>Whether the vector is sent uncompressed.</summary>
     internal bool IsDense => _value is not null && _encoding is DenseEncoding;
 

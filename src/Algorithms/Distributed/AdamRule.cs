@@ -24,21 +24,38 @@ public sealed record AdamRule(double Beta1, double Beta2, double Epsilon, bool B
     /// <summary>A step with a gradient.</summary>
     internal AdamState Step(AdamState state, Vector g, LocalOptions options, int round)
     {
+        if (!UsesSlices(g, options))
+            return Update(state, g, options, round);
+        var next = Slices.Map([state.X, state.M, state.V, g], count: 3, slices =>
+        {
+            var part = Update(new(slices[0], slices[1], slices[2], state.Steps), slices[3], options, round);
+            return [part.X, part.M, part.V];
+        });
+        return new(next[0], next[1], next[2], state.Steps + 1);
+    }
+
+    /// <summary>A step with a given momentum and v as it is.</summary>
+    internal AdamState FrozenStep(AdamState state, Vector m, LocalOptions options, int round)
+    {
+        var x = UsesSlices(m, options)
+            ? Slices.Map([state.X, m, state.V], count: 1, slices => [Move(slices[0], slices[1], slices[2], options, round)])[0]
+            : Move(state.X, m, state.V, options, round);
+        return new(x, m, state.V, state.Steps + 1);
+    }
+
+    // Parameter groups address the whole vector.
+    private static bool UsesSlices(Vector x, LocalOptions options) => options.SharedGroups is null && Slices.Suit(x);
+
+    private AdamState Update(AdamState state, Vector g, LocalOptions options, int round)
+    {
         var t = state.Steps + 1;
-        var m = Momentum(state.M, g);
+        var m = Vector.Combine(Beta1, state.M, 1 - Beta1, g);           // m ← β₁ m + (1 − β₁) g
         var v = Vector.Combine(Beta2, state.V, 1 - Beta2, g * g);       // v ← β₂ v + (1 − β₂) g²
         var x = BiasCorrection
             ? Move(state.X, m / (1 - PortableMath.Pow(Beta1, t)), v / (1 - PortableMath.Pow(Beta2, t)), options, round)
             : Move(state.X, m, v, options, round);
         return new(x, m, v, t);
     }
-
-    /// <summary>A step with a given momentum and v as it is.</summary>
-    internal AdamState FrozenStep(AdamState state, Vector m, LocalOptions options, int round) =>
-        new(Move(state.X, m, state.V, options, round), m, state.V, state.Steps + 1);
-
-    /// <summary>β₁ m + (1 − β₁) g.</summary>
-    internal Vector Momentum(Vector m, Vector g) => Vector.Combine(Beta1, m, 1 - Beta1, g);
 
     // x − γ(m/(√v + ε) + wd·x)
     private Vector Move(Vector x, Vector m, Vector v, LocalOptions options, int round)

@@ -26,8 +26,10 @@ internal static class OneBit
         return compressed;
     }
 
-    /// <summary>u − C(u), 0 for padding that does not exist.</summary>
-    public static Padded Error(Padded u, Padded compressed, Segment[] segments) => new(
-        u.Value - compressed.Value,
-        [.. segments.Select((segment, i) => segment.Padding > 0 ? u.Padding[i] - compressed.Padding[i] : 0)]);
+    /// <summary>u − C(u), which overwrites u. It is 0 for padding that does not exist.</summary>
+    public static Padded TakeError(Padded u, Padded compressed, Segment[] segments)
+    {
+        u.Value.Blend(1, -1, compressed.Value);
+        return new(u.Value, [.. segments.Select((segment, i) => segment.Padding > 0 ? u.Padding[i] - compressed.Padding[i] : 0)]);
+    }
 }

@@ -12,6 +12,8 @@ namespace Starling.Algorithms.Distributed;
 internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
     : IFederatedAlgorithm<OneBitAdam.Server, OneBitAdam.Worker, OneBitAdam.Message, OneBitAdam.Message, OneBitAdam.Part>
 {
+    private readonly SharedReplay _replay = new();
+
     public static AlgorithmEntry Entry { get; } = new(
         "onebit_adam", "1-bit Adam", "Tang et al., ICML 2021", AlgorithmKind.OneStep, CompressionUse.None,
         [
@@ -94,14 +96,16 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
 
     public (Worker State, Message Message) Local(Worker state, Message down, IObjective f, LocalContext ctx)
     {
-        var adam = Follow(state.Adam, down.Step, ctx);                  // x, m and v now equal the server's
+        // Afterwards, x, m and v equal the server's.
+        var adam = _replay.Run(state.Adam, down.Step, ctx.Round, () => Follow(state.Adam, down.Step, ctx));
         var g = ctx.LossGradient(f, adam.X);
         if (ctx.Round <= options.WarmupRounds)
             return (state with { Adam = adam }, new(Packet.Dense(g)));
         var segments = Layout(ctx.Problem).Worker;
-        var p = new Padded(rule.Momentum(adam.M, g) + state.E, state.PaddingE);     // β₁ m + (1 − β₁) g_i + e_i
+        var sum = Vector.Sum((rule.Beta1, adam.M), (1 - rule.Beta1, g), (1, state.E));
+        var p = new Padded(sum, state.PaddingE);                                    // p = β₁ m + (1 − β₁) g_i + e_i
         var sent = OneBit.Compress(p, segments);                                    // m̂_i = C(p)
-        var e = OneBit.Error(p, sent, segments);                                    // e_i ← p − m̂_i
+        var e = OneBit.TakeError(p, sent, segments);                                // e_i ← p − m̂_i
         return (new(adam, e.Value, e.Padding), new(new Packet(sent.Value, new OneBitEncoding(segments, sent.Padding))));
     }
 
@@ -124,7 +128,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
         var padding = segments.Select((segment, i) => (float)(sum.Padding[segment.Tensor] / ctx.Participants) + server.PaddingS[i]);
         var a = new Padded(mean + server.S, [.. padding]);                          // a = mean m̂_i + s
         var sent = OneBit.Compress(a, segments);                                    // C(a), broadcast
-        var s = OneBit.Error(a, sent, segments);                                    // s ← a − C(a)
+        var s = OneBit.TakeError(a, sent, segments);                                // s ← a − C(a)
         var adam = rule.FrozenStep(server.Adam, Masked(sent.Value, ctx.Problem), ctx.Local, ctx.Round);
         return new(adam, null, s.Value, s.Padding, sent.Padding);
     }

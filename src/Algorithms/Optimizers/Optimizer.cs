@@ -14,9 +14,6 @@ internal sealed record OptimizerState(double[] Numbers, Vector[] Vectors)
 /// </summary>
 internal sealed class Optimizer
 {
-    // A rule makes about ten passes over its vectors. Slices of this length stay in the cache from one pass to the next.
-    private const int SliceLength = 8192;
-
     private readonly OptimizerRule _rule;
     private readonly ParameterLayout _model;
     private readonly double _weightDecay;
@@ -105,19 +102,10 @@ internal sealed class Optimizer
     public void Step(Vector x, Vector g, OptimizerState state, double rate, double? momentum)
     {
         state.Numbers[0]++;
-        if (!_rule.IsElementwise || _isCautious || Groups is not null || x.Storage is not FlatStorage || x.Length < 4 * SliceLength)
-        {
+        if (_rule.IsElementwise && !_isCautious && Groups is null && Slices.Suit(x))
+            UpdateInSlices(x, g, state, rate, momentum);
+        else
             Update(x, g, state, rate, momentum);
-            return;
-        }
-
-        for (var start = 0; start < x.Length; start += SliceLength)
-        {
-            using var scope = new VectorScope();
-            var (offset, length) = (start, Math.Min(SliceLength, x.Length - start));
-            var slice = state with { Vectors = Array.ConvertAll(state.Vectors, vector => vector.Slice(offset, length)) };
-            Update(x.Slice(offset, length), g.Slice(offset, length), slice, rate, momentum);
-        }
     }
 
     /// <summary>m, where the rule has one.</summary>
@@ -125,6 +113,9 @@ internal sealed class Optimizer
 
     /// <summary>The second moment in the denominator, if the rule has one.</summary>
     public Vector? SecondMoment(OptimizerState state) => _rule.Second is { } place ? state.Vectors[place] : null;
+
+    private void UpdateInSlices(Vector x, Vector g, OptimizerState state, double rate, double? momentum) => Slices.Update(
+        [x, g, .. state.Vectors], slices => Update(slices[0], slices[1], state with { Vectors = slices[2..] }, rate, momentum));
 
     private void Update(Vector x, Vector g, OptimizerState state, double rate, double? momentum)
     {

@@ -7,6 +7,9 @@ public sealed class FlatStorage : VectorStorage
     private readonly int _offset;
     private readonly bool _isReadOnly;
 
+    // The number of storages that own the block together, or null if it was never shared.
+    private StrongBox<int>? _owners;
+
     /// <summary>Rents memory with undefined content.</summary>
     /// <param name="length">Number of elements d.</param>
     public FlatStorage(int length)
@@ -20,11 +23,19 @@ public sealed class FlatStorage : VectorStorage
         (_block, _offset, Length, IsView, _isReadOnly) = (block, offset, length, true, isReadOnly);
     }
 
+    private FlatStorage(FloatBlock block, int length, StrongBox<int> owners)
+    {
+        _block = block;
+        Length = length;
+        _owners = owners;
+        _isReadOnly = true;
+    }
+
     /// <inheritdoc/>
     public override int Length { get; }
 
-    /// <summary>The memory, when the storage owns it.</summary>
-    internal FloatBlock? Owned => IsView ? null : _block;
+    /// <summary>The memory, if this storage is its only owner.</summary>
+    internal FloatBlock? Owned => IsView || _owners is not null ? null : _block;
 
     /// <summary>Whether the numbers belong to a message or to another storage, and do not last.</summary>
     public bool IsView { get; }
@@ -57,8 +68,26 @@ public sealed class FlatStorage : VectorStorage
     /// <inheritdoc/>
     public override void Recycle()
     {
-        if (!IsView)
+        if (!IsView && (_owners is null || Interlocked.Decrement(ref _owners.Value) == 0))
             FloatPool.Return(_block);
+    }
+
+    /// <summary>
+    /// Returns another storage with these numbers, which must not change any more. The memory is recycled with its last owner. A view is
+    /// copied, because its memory does not last.
+    /// </summary>
+    internal FlatStorage Share()
+    {
+        if (IsView)
+        {
+            var copy = new FlatStorage(Length);
+            copy.Copy(this);
+            return copy;
+        }
+
+        var owners = LazyInitializer.EnsureInitialized(ref _owners, () => new(1));
+        Interlocked.Increment(ref owners.Value);
+        return new(_block, Length, owners);
     }
 
     /// <summary>The numbers of an operand.</summary>
