@@ -23,12 +23,12 @@ if TYPE_CHECKING:
     from torch import Tensor
 
 _MESSAGE_BYTES = 1 << 20
-_IDLE_SECONDS = 60
+_IDLE_SECONDS = 300
 _YES = b"y"
 
 
 class PortableFork:
-    """The worker's end. The fork exits after a failure, and when it has been idle for a minute."""
+    """The worker's end. The fork exits after a failure, and when it has been idle for five minutes."""
 
     def __init__(self, program: Program) -> None:
         self._connection, self._close = start_fork(self, lambda connection: _serve(connection, program))

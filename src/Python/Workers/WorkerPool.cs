@@ -8,8 +8,10 @@ namespace Starling.Python.Workers;
 /// <summary>All processes of one Python plug-in. Each imports the source code that the first one imported.</summary>
 internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
 {
-    // The next experiment of a study or command is usually loaded within this time, and then needs no new worker.
-    private static readonly TimeSpan _idleTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan _serverIdleTime = TimeSpan.FromSeconds(3);
+
+    // A study loads its module again for each run. A run that is longer than this loses little by importing PyTorch again.
+    private static readonly TimeSpan _commandIdleTime = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly List<PythonProcess> _started = [];
@@ -94,13 +96,13 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
             : CreateLease(TakeUnlimited(model), ReturnUnlimited, cancellation);
     }
 
-    /// <summary>Ends the workers that are not used in the next seconds, because a translated module needs none.</summary>
+    /// <summary>Ends the workers that stay unused for a while, because a translated module needs none.</summary>
     public void EndIdleWorkersSoon()
     {
         lock (_lock)
         {
             if (!_isDisposed)
-                _idleTimer.Change(_idleTime, Timeout.InfiniteTimeSpan);
+                _idleTimer.Change(Origin == PlugInOrigin.Command ? _commandIdleTime : _serverIdleTime, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -155,7 +157,7 @@ internal abstract class WorkerPool : IDisposable, IReportsOpenedFiles
         lock (_lock)
         {
             // A worker that trains another experiment is idle only between two calls.
-            foreach (var process in _idle.FindAll(idle => Stopwatch.GetElapsedTime(idle.LastAnswer) > _idleTime / 2))
+            foreach (var process in _idle.FindAll(idle => Stopwatch.GetElapsedTime(idle.LastAnswer) > _serverIdleTime / 2))
             {
                 _idle.Remove(process);
                 process.Dispose();
