@@ -174,7 +174,7 @@ internal sealed class SavedModel
         {
             throw new InputException(
                 $"{_path}: predict applies built-in models and plain PyTorch modules to tables and images, but not {Kind} on {source}. "
-                + DescribePythonCall());
+                + (kind is { WrappedCode.Count: > 0 } ? DescribeCSharpCall() : DescribePythonCall()));
         }
 
         if (_catalogue.Program is { } plugIn)
@@ -197,6 +197,9 @@ internal sealed class SavedModel
         var general = Image is null ? "the transforms of the training data" : "the pixel scale and transforms of the training images";
         return steps.Count == 0 ? general : $"{general}, including {string.Join(", and ", steps)} (see the file's metadata)";
     }
+
+    private string DescribeCSharpCall() =>
+        $"In C#, prepare the inputs with {DescribePreparation()}, and call LoadWeights and eval on your module.";
 
     private string DescribePythonCall()
     {
