@@ -97,12 +97,15 @@ class Local:
         """
         raise NotImplementedError
 
-    def train(self, y: Tensor, *, draw: int = 0) -> Tensor:
+    def train(self, y: Tensor, *, draw: int = 0, mu: float = 0.0, drift: Optional[Tensor] = None) -> Tensor:
         """
         Return the parameters after this round's local steps from `y`, shape (d). Raises TypeError if `y` has another shape.
 
         It applies the optimiser, momentum, weight decay and clipping of the `local` section, or a task's own `fit` or `optimizer`.
         `draw` selects the mini-batches, as in `batches`.
+
+        A step at the point z adds `mu * (z - y) + drift` to the clipped gradient, as FedProx and SCAFFOLD do. `drift` has shape (d). Raises
+        ValueError unless `mu` is finite and at least 0, and TypeError if a task with its own `fit` or `optimizer` gets either term.
         """
         raise NotImplementedError
 

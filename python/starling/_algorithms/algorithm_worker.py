@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from typing import Any, Dict, List
+from typing import Any, Dict, List, Optional
 
 from torch import Tensor
 
@@ -41,11 +41,11 @@ class _Frame:
     """The tensors of one call in shared memory, as MethodCall.cs arranges them."""
 
     def __init__(self, area: Area, dim: int, shapes: Dict[str, Any]) -> None:
+        self.key = (area, dim, shapes)
         cursor = Cursor(area)
         self.request = cursor.take([dim])
         self.reply = cursor.take([dim])
-        self.positional = [_take_argument(cursor, shape) for _, shape in shapes["positional"]]
-        self.keywords = {name: _take_argument(cursor, shape) for name, shape in shapes["keywords"]}
+        cursor.position = self.create_arguments()
         self.results: Dict[str, Tensor] = {}
         self.result_places: List[slice] = []
         for name, shape in shapes["results"]:
@@ -53,6 +53,15 @@ class _Frame:
             self.results[name] = cursor.take(shape)
             self.result_places.append(slice(start, cursor.position))
         self.buffers = cursor.take([shapes["buffers"]])
+
+    def create_arguments(self) -> int:
+        """Create the tensors for user code, which may reshape them or set `requires_grad`. Returns the position after them."""
+        area, dim, shapes = self.key
+        cursor = Cursor(area)
+        cursor.position = 2 * dim
+        self.positional = [_take_argument(cursor, shape) for _, shape in shapes["positional"]]
+        self.keywords = {name: _take_argument(cursor, shape) for name, shape in shapes["keywords"]}
+        return cursor.position
 
 
 class AlgorithmWorker:
@@ -63,6 +72,7 @@ class AlgorithmWorker:
         self._worker = worker
         self._areas = areas
         self._initial: Dict[str, Tensor] = {}
+        self._frame: Optional[_Frame] = None
         self.requests = EngineRequests(connection, worker, areas)
         self.result_places: List[slice] = []
         """The places of the last call's results in `area`."""
@@ -176,6 +186,7 @@ class AlgorithmWorker:
             f = Objective(self._worker, self.requests, self._layout, call)
             with f.watches:
                 result = getattr(self._algorithm, method)(f, *frame.positional, **frame.keywords)
+            f.report_steps()
             f.check_device(place)
             if method == "personal":
                 copy_vector(self._algorithm, method, result, *frame.results.values())
@@ -188,6 +199,9 @@ class AlgorithmWorker:
         return f.count.total
 
     def _open_frame(self, shapes: Dict[str, Any]) -> _Frame:
-        frame = _Frame(self.area, self._dim, shapes)
-        self.result_places = frame.result_places
-        return frame
+        if self._frame is not None and self._frame.key == (self.area, self._dim, shapes):
+            self._frame.create_arguments()
+        else:
+            self._frame = _Frame(self.area, self._dim, shapes)
+        self.result_places = self._frame.result_places
+        return self._frame

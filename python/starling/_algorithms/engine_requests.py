@@ -72,6 +72,11 @@ class EngineRequests:
         """Return the sizes of the first batches of this call. A repeated call gets the same batches without a recording."""
         return self._fetch_integers("sizes", count)[:count].tolist()
 
+    def fetch_crc(self) -> int:
+        """Return the CRC-32 of the module's parameters, which the engine computes faster than zlib does."""
+        self._connection.ask("crc")
+        return int(self._reply.numpy().view("uint32")[0])
+
     def fetch_label_counts(self) -> Tensor:
         """Return the client's number of samples in each class as float32, or an empty tensor if they are not known."""
         return self._fetch_integers("label_counts").float()
@@ -93,6 +98,12 @@ class EngineRequests:
         self._connection.ask(*request)
         return Cursor(self._areas.by_purpose["samples"])
 
+    def train(self, y: Tensor, first_batch: int, mu: float, drift: Optional[Tensor]) -> Tensor:
+        """Return the parameters after the local steps of the engine's solver."""
+        if drift is not None:
+            self._reply.copy_(drift.detach())
+        return self.compute(y, ["train", first_batch, mu, drift is not None])
+
     def compute(self, y: Tensor, request: List[Any]) -> Tensor:
         """Like `send`, for a request that uses the model. The engine may call this worker's module, and change its buffers."""
         # For a small model, the steps below are a noticeable part of each request.
@@ -113,7 +124,7 @@ class EngineRequests:
             reply, buffers = self._rewound.pop(0)
             self._buffers.copy_(buffers)
             return reply
-        self._argument.copy_(v.detach())
+        self._argument.copy_(v.detach() if v.requires_grad else v)
         with self._worker.strict_mode.paused():
             self._connection.ask(*request)
         reply = self._reply.clone()

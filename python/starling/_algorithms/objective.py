@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import numbers
 import sys
 from contextlib import ExitStack, closing, contextmanager
@@ -13,6 +14,7 @@ from torch import Tensor, nn
 from .._common import seeds
 from .._data.task_data import references
 from .._model.device_rules import describe_other_device
+from .._model.network import Network
 from .._model.placement import Placement
 from .._protocol import notes
 from .._task.task_network import TaskNetwork, targets_of
@@ -59,6 +61,7 @@ class Objective(Local):
         self._data = DataBatches(worker, requests, call)
         self._is_in_step = False
         self._has_trained = False
+        self._has_step_gradient = False
         # Only the first gradient of the call and of each step moves the buffers.
         self._moves_buffers = True
         # The argument and the result of the last call of `pack`.
@@ -83,7 +86,8 @@ class Objective(Local):
             self._announce(batches)
             for batch in batches:
                 self.steps += 1
-                self.count.add_step(batch.number, self._sizes[batch.number])
+                if self._call["has_module"]:
+                    self.count.add_step(batch.number, self._sizes[batch.number])
                 self._moves_buffers = True
                 yield self._with_samples(batch)
                 self._is_in_step = False
@@ -96,10 +100,10 @@ class Objective(Local):
 
     def _fetch_groups(self, draw: int) -> Iterable[List[Batch]]:
         wanted = self._locate_draw(draw)
-        if len(self._sizes) < wanted.stop:
+        if self._call["has_module"] and len(self._sizes) < wanted.stop:
             self._sizes = self._requests.fetch_sizes(wanted.stop)
         sizes = self._sizes[wanted.start:wanted.stop]
-        if not self._call["has_module"] or not any(sizes):
+        if not any(sizes):
             return [[Batch(None, None, number) for number in wanted]]
         if draw not in self._samples:
             self._samples[draw] = LocalSamples(self._requests, self._worker.own, sizes, wanted.start)
@@ -136,11 +140,20 @@ class Objective(Local):
         else:
             moves, self._moves_buffers = self._moves_buffers, False
             self._is_in_step = True
+            self._has_step_gradient = True
             request = ["gradient", batch.number, moves]
         if batch.inputs is None:
             return self._requests.compute(y, request)
         with self.count.request(self._count_samples(batch)), self._keeping_module():
-            return self._compute_gradient(y, batch, moves).to(y.device, copy=True)
+            into = torch.empty_like(self._worker.own.memory.grad) if self._can_move_gradients() else None
+            return self._compute_gradient(y, batch, moves, into).to(y.device, copy=into is None)
+
+    # A loop around `model` could see that the parameters have no `grad` afterwards.
+    def _can_move_gradients(self) -> bool:
+        network = self._worker.own
+        if self._worker.gpu.device is not None or self._model_calls or self._call["may_lend_module"]:
+            return False
+        return isinstance(network, Network) and network.traits.leaves_gradients
 
     def _count_samples(self, batch: Batch) -> int:
         if batch.labels is not None and not isinstance(self._worker.own, TaskNetwork):
@@ -164,15 +177,25 @@ class Objective(Local):
             self._worker.own.buffers.train()
         return loss
 
-    def train(self, y: Tensor, *, draw: int = 0) -> Tensor:
+    def train(self, y: Tensor, *, draw: int = 0, mu: float = 0.0, drift: Optional[Tensor] = None) -> Tensor:
         self._require_vector("train", y)
+        mu = float(mu)
+        self._check_terms(mu, drift)
         self._has_trained = True
         if self._call["has_module"] and self._call["is_plain_sgd"]:
             with torch.set_grad_enabled(True), self._keeping_module():
-                return self._take_sgd_steps(y.detach(), draw)
+                return self._take_sgd_steps(y.detach(), draw, mu, drift)
         self.steps += self._call["steps"]
         with self.count.request(0), self._keeping_module():
-            return self._requests.compute(y, ["train", self._locate_draw(draw).start]).to(y.device)
+            return self._requests.train(y, self._locate_draw(draw).start, mu, drift).to(y.device)
+
+    def _check_terms(self, mu: float, drift: Optional[Tensor]) -> None:
+        if not 0 <= mu < math.inf:
+            raise ValueError(f"mu of f.train is {mu}, but must be finite and at least 0")
+        if drift is not None:
+            self._require_vector("train(drift=...)", drift)
+        if self._call["has_own_training"] and (mu > 0 or drift is not None):
+            raise TypeError("f.train cannot add mu or drift to the steps of a task's own fit or optimizer; remove that method, or use f.gradient")
 
     # The other methods compute with the same module that `model` has lent to the algorithm.
     @contextmanager
@@ -192,13 +215,21 @@ class Objective(Local):
             layer.training = is_training
 
     # The engine's solver would need a round trip for each step.
-    def _take_sgd_steps(self, start: Tensor, draw: int) -> Tensor:
+    def _take_sgd_steps(self, start: Tensor, draw: int, mu: float, drift: Optional[Tensor]) -> Tensor:
         memory = self._worker.own.memory
         memory.load(start)
         y = memory.flat if isinstance(memory, Placement) else start.to(memory.grad, copy=True)
+        anchor = y.clone() if mu > 0 else None
+        drift = None if drift is None else drift.detach().to(y)
+        into = memory.grad if self._can_move_gradients() else None
         for batch in self.batches(draw=draw):
             with self.count.request(self._sizes[batch.number]):
-                y.sub_(self._compute_gradient(y, batch, moves=True), alpha=self.rate)
+                gradient = self._compute_gradient(y, batch, moves=True, into=into)
+            if anchor is not None:
+                y.lerp_(anchor, self.rate * mu)
+            if drift is not None:
+                y.sub_(drift, alpha=self.rate)
+            y.sub_(gradient, alpha=self.rate)
         return y.to(start.device, copy=True)
 
     def _require_vector(self, method: str, v: Any) -> None:
@@ -207,7 +238,7 @@ class Objective(Local):
             found = f"shape {tuple(v.shape)}" if isinstance(v, Tensor) else f"a {type(v).__name__}"
             raise TypeError(f"f.{method} takes a flat tensor of shape {shape}, but got {found}")
 
-    def _compute_gradient(self, y: Tensor, batch: Batch, moves: bool) -> Tensor:
+    def _compute_gradient(self, y: Tensor, batch: Batch, moves: bool, into: Optional[Tensor]) -> Tensor:
         network = self._worker.own
         network.memory.load(y)
         before = None if moves else network.buffers.read()
@@ -221,10 +252,11 @@ class Objective(Local):
                 network.gradient(samples, labels, 1 / len(labels), batch=batch.inputs)
         else:
             assert batch.labels is not None
-            network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels))
+            crc = self._requests.fetch_crc() if self._call["asks_for_crc"] and not self._model_calls else None
+            network.gradient(batch.inputs, batch.labels, 1 / len(batch.labels), crc=crc, into=into)
         if before is not None:
             network.buffers.write(before)
-        return network.memory.grad
+        return network.memory.grad if into is None else into
 
     def model(self, x: Tensor, *, copy: bool = False) -> nn.Module:
         if self._worker.own.autocast.is_enabled:
@@ -261,6 +293,11 @@ class Objective(Local):
             notes.add("f.pack is called more than once per client, but only the last result is sent compressed; call it for the first update only.")
         self._packed = [v.detach().to("cpu", copy=True), self._requests.send(v, ["pack"])]
         return self._packed[1].clone()
+
+    def report_steps(self) -> None:
+        """Have the engine draw the batches if no request has done so, because that is when it counts the local steps."""
+        if self.steps and not (self._sizes or self._has_step_gradient or self._has_trained):
+            self._requests.fetch_sizes(self._call["steps"])
 
     def check_packed(self, place: str, name: str, update: Tensor) -> None:
         """Reject a first update that differs by more than rounding from the packed one, which the engine sends in its place."""

@@ -121,6 +121,7 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
     if sys.modules.get("torch") is None:
         return [clients, StateCheck(connection, arena, clients)]
     from .._algorithms.algorithm_worker import AlgorithmWorker
+    from .._model.memory_fill import skip_filling
     from .._worker.module_calls import ModuleCalls
     from .._worker.native_task import NativeTask
     from .._worker.native_worker import NativeWorker
@@ -131,6 +132,8 @@ def _create_handlers(program: Program, connection: Connection, arena: Arena, are
     worker = Worker(program, connection, arena)
     worker.forms = {"module": ModuleCalls(program, worker), "task": TaskCalls(program, connection, worker)}
     arena.on_resize = worker.place
+    # In constructors and checked calls, an uninitialised tensor still gives NaN at once.
+    connection.around_training = lambda: nullcontext() if arena.is_checked else skip_filling()
     algorithms = AlgorithmWorker(program, connection, worker, areas)
     checks = [StateCheck(connection, arena, clients, worker, algorithms), SavedCheck(worker)]
     native = [NativeWorker(program, worker, connection), NativeTask(worker, connection)]

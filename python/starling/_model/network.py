@@ -107,7 +107,7 @@ class Network:
         """
         Return the scaled sum of losses and store its gradient, adding that of the scaled `term(outputs, representation)` if given.
 
-        `crc` is the CRC-32 of the parameters, if it is known. On the CPU, `into` may be `memory.flat` or `memory.grad`, which is then
+        `crc` is the CRC-32 of the parameters, if it is known. On the CPU, `into` may be any vector, even `memory.flat`, and is then
         written after the backward pass. Otherwise, that pass accumulates in `memory.grad`.
         """
         self.buffers.train()

@@ -152,8 +152,8 @@ class Placement:
             p.grad = None
 
     def move_gradients(self, into: Tensor) -> None:
-        """Move the result of that backward pass into `flat` or `grad`, with the bits that `zero_gradient` leads to."""
-        for p, target in zip(self._parameters, self._values if into is self.flat else self._parts):
+        """Move the result of that backward pass into a vector of shape (d), with the bits that `zero_gradient` leads to."""
+        for p, target in zip(self._parameters, self._split_vector(into)):
             if p.grad is None:
                 target.zero_()
             elif p.grad.is_sparse:
@@ -161,6 +161,14 @@ class Placement:
             else:
                 torch.add(p.grad, _ZERO, out=target)       # turns −0 into 0
             p.grad = None
+
+    def _split_vector(self, vector: Tensor) -> List[Tensor]:
+        if vector is self.flat:
+            return self._values
+        if vector is self.grad:
+            return self._parts
+        pieces = vector.split_with_sizes([part.numel() for part in self._parts])
+        return [piece.view_as(part) for piece, part in zip(pieces, self._parts)]
 
     def settle(self, after_backward: bool = False) -> None:
         """Return moved parameters to their places, with their gradients if `after_backward`. Raises TypeError if a buffer has changed."""

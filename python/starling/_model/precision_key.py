@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import functools
-import importlib
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from typing import Any, Callable, Optional, TypeVar, cast
 
 import torch
+
+from .memory_fill import skip_filling
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 
@@ -48,9 +49,7 @@ def set_flags(precision: str, wants_benchmark: bool) -> ExitStack:
         raise ValueError("precision: the plug-in sets PyTorch's fp32_precision itself; remove that line or this key") from None
     getattr(torch, "set_float32_matmul_precision")("high" if precision == "tf32" else "highest")
     _set_attribute(undo, cudnn, "benchmark", cudnn.benchmark or wants_benchmark)
-    # From PyTorch 2.1 on, the deterministic mode would fill the result of every torch.empty.
-    with suppress(ImportError):
-        _set_attribute(undo, importlib.import_module("torch.utils.deterministic"), "fill_uninitialized_memory", False)
+    undo.enter_context(skip_filling())
     return undo
 
 

@@ -7,8 +7,8 @@ At all other times, a worker is in the mode that only warns about operators with
 from __future__ import annotations
 
 import re
-from contextlib import contextmanager
-from typing import Callable, Iterator, Optional, TypeVar
+from contextlib import contextmanager, nullcontext
+from typing import Callable, ContextManager, Iterator, Optional, TypeVar
 
 import torch
 
@@ -54,14 +54,9 @@ class StrictMode:
             )
         return result
 
-    @contextmanager
-    def paused(self) -> Iterator[None]:
+    def paused(self) -> ContextManager[None]:
         """Leave the strict mode while the engine makes nested calls, which choose their own mode."""
-        if not self._is_active:
-            yield
-            return
-        with self._switch(is_strict=False):
-            yield
+        return self._switch(is_strict=False) if self._is_active else nullcontext()
 
     @contextmanager
     def _switch(self, is_strict: bool) -> Iterator[None]:

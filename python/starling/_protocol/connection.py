@@ -10,12 +10,12 @@ import mmap
 import os
 import sys
 import threading
-from contextlib import suppress
-from typing import Any, Callable, Optional, Sequence
+from contextlib import nullcontext, suppress
+from typing import Any, Callable, ContextManager, Optional, Sequence
 
 from .._common import seeds
 from . import notes, terminal
-from .calls import bind_calls, engine_call
+from .calls import TRAINING, bind_calls, engine_call
 from .shared_memory import SharedFile
 
 
@@ -30,6 +30,8 @@ class Connection:
         self._answers = os.fdopen(os.dup(1), "w", encoding="utf-8")
         # An algorithm may prefetch its batches on another thread.
         self._asking = threading.RLock()
+        self.around_training: Callable[[], ContextManager[None]] = nullcontext
+        """Returns the context in which a training call runs."""
         os.dup2(2, 1)
         getattr(sys.stdout, "reconfigure")(line_buffering=True)
         terminal.share_output()
@@ -45,7 +47,8 @@ class Connection:
 
     def dispatch(self, name: str, arguments: Sequence[Any]) -> Any:
         """Return the answer to a call."""
-        return self._methods[name](*arguments)
+        with self.around_training() if name in TRAINING else nullcontext():
+            return self._methods[name](*arguments)
 
     @engine_call
     def sequence(self, *calls: Sequence[Any]) -> Any:
@@ -63,7 +66,7 @@ class Connection:
     def ask(self, *request: Any) -> None:
         """Send a request during one of the engine's calls, and wait for an empty line. Until then, the engine may make nested calls."""
         with self._asking:
-            self._say(request)
+            self._send_request(request)
             line = self._calls.readline()
             if line.strip():
                 with seeds.preserved():
@@ -79,6 +82,13 @@ class Connection:
             self._say(["ok", self.dispatch(name, arguments), notes.take()])
         except (Exception, SystemExit) as failure:
             self._say(["error", self._explain(failure), notes.take(), type(failure).__name__])
+
+    # A gradient is requested in every step, and with a small model, json.dumps would be a noticeable part of it.
+    def _send_request(self, request: Sequence[Any]) -> None:
+        if request[0] == "gradient":
+            os.write(self._answers.fileno(), b'["gradient",%d,%s]\n' % (request[1], b"true" if request[2] else b"false"))
+        else:
+            self._say(request)
 
     def _say(self, line: Any) -> None:
         self._answers.write(json.dumps(line) + "\n")

@@ -10,8 +10,8 @@ from __future__ import annotations
 import gc
 import math
 import os
-from contextlib import ExitStack, contextmanager
-from typing import IO, Any, Dict, Iterator, List, Optional, Protocol, Tuple, Union
+from contextlib import ExitStack, contextmanager, nullcontext
+from typing import IO, Any, ContextManager, Dict, Iterator, List, Optional, Protocol, Tuple, Union
 
 import torch
 from torch import Tensor
@@ -193,13 +193,17 @@ class Worker:
         values = self.own.layers(inputs)[of_representation].reshape(-1)
         self.view_memory(end, len(values)).copy_(values)
 
-    @contextmanager
-    def lent(self, are_frozen: bool, buffers: Optional[Tensor] = None) -> Iterator[None]:
+    def lent(self, are_frozen: bool, buffers: Optional[Tensor] = None) -> ContextManager[None]:
         """Lets user code use the module, if there is one, with the given buffers or else those in the arena."""
-        buffers = self.shared_buffers() if buffers is None else buffers
+        visible_gpu.report_change()
+        if self._network is None:
+            return nullcontext()
+        return self._lend_network(are_frozen, self.shared_buffers() if buffers is None else buffers)
+
+    @contextmanager
+    def _lend_network(self, are_frozen: bool, buffers: Tensor) -> Iterator[None]:
         self.load_buffers(are_frozen, buffers)
         self._is_lent = True
-        visible_gpu.report_change()
         try:
             yield
             self.store_buffers(buffers)

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Starling.Algorithms.Optimizers;
 
@@ -10,6 +12,9 @@ namespace Starling.Python.Algorithms;
 /// <param name="pack">Compresses the first message, or null if there is none to compress.</param>
 internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule rule, Func<Vector, Packet>? pack)
 {
+    // For fewer parameters, a request takes longer than zlib's CRC.
+    private const int MinParametersForCrc = 100_000;
+
     private readonly bool _computesInWorker = rule.Model is not null && f.SamplesOf(new Batch([], 0, 0)) is not null;
     private readonly OptimizerState? _firstOptimizer = ctx.Optimizer;
     private readonly LocalSamples _samples = new(f, ctx);
@@ -52,6 +57,9 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
         may_pack = pack is not null,
         expects_pack = pack is not null && rule.ExpectsPack,
         is_plain_sgd = !f.HasOwnTraining && ctx.Options.IsPlainSgd,
+        has_own_training = f.HasOwnTraining,
+        may_lend_module = rule.Signature.MixesModelAndRequests,
+        asks_for_crc = rule.Model is { TakesCrc: true } && f.Dim >= MinParametersForCrc,
         needs_solver = NeedsSolver,
         momentum = ctx.Options.Momentum,
         weight_decay = ctx.Options.WeightDecay,
@@ -83,13 +91,15 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
         {
             case "sizes":
                 _samples.SendSizes(frame.Process, request[1].GetInt32());
-                ctx.Steps = StepCount;
                 break;
             case "samples":
                 _samples.SendSamples(frame.Process, request[1].GetInt32(), request[2].GetInt32());
                 break;
             case "rows":
                 _samples.SendRows(frame.Process, request[1].GetInt32(), request[2].GetInt32());
+                break;
+            case "crc":
+                reply.Write<uint>([Crc32.HashToUInt32(MemoryMarshal.AsBytes(frame.Process.ViewVector(0)))]);
                 break;
             case "label_counts":
                 _samples.SendLabelCounts(frame.Process);
@@ -105,7 +115,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
                 break;
             case "train":
                 ReceiveBuffers(frame);
-                reply.WriteVector(TakeLocalSteps(ReadArgument(frame), request[1].GetInt32()));
+                reply.WriteVector(TakeLocalSteps(frame, request[1].GetInt32(), request[2].GetDouble(), request[3].GetBoolean()));
                 SendBuffers(frame);
                 break;
             case "loss":
@@ -122,6 +132,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
 
     private void WriteGradient(CallFrame frame, int step, bool isFirstOfStep, AreaCursor reply)
     {
+        var batch = _samples.GetBatch(step);
         using var scope = new VectorScope();
         if (isFirstOfStep || step != _lastStep)
         {
@@ -133,7 +144,7 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
         var y = ReadArgument(frame);
         var g = y.Empty();
         ctx.Buffers?.MovesNext = isFirstOfStep;
-        f.Gradient(y, _samples.GetBatch(step), g);
+        f.Gradient(y, batch, g);
         reply.WriteVector(g);
     }
 
@@ -168,15 +179,20 @@ internal sealed class LocalRequests(IObjective f, LocalContext ctx, PythonRule r
     }
 
     // Every call restores the optimiser state, so that a second model is not trained with the moments of the first.
-    private Vector TakeLocalSteps(Vector y, int firstBatch)
+    private Vector TakeLocalSteps(CallFrame frame, int firstBatch, double mu, bool hasDrift)
     {
+        var y = ReadArgument(frame);
+        var anchor = mu == 0 ? null : y.Clone();
+
+        // The drift arrives in the place of the reply.
+        var drift = hasDrift ? frame.Area.At(f.Dim).ReadVector(f.Dim, ctx.Problem.X0) : null;
         ctx.SkippedBatches = firstBatch;
         ctx.Steps = 0;
         ctx.Optimizer = _firstOptimizer;
         ctx.Reports?.Remove("local_rate");
         var solver = ctx.Solver();
         foreach (var batch in ctx.Batches(f))
-            solver.Descend(f, y, batch);
+            solver.Descend(f, y, batch, mu, anchor, drift);
         return y;
     }
 

@@ -9,13 +9,16 @@ internal sealed class LocalSamples(IObjective f, LocalContext ctx)
     public static Batch SelectRows(int first, int count) => new([.. Enumerable.Range(first, count)], 0, count);
 
     /// <summary>Returns the batch of a step, 0-based.</summary>
-    public Batch GetBatch(int step) => _batches[step];
+    public Batch GetBatch(int step)
+    {
+        DrawAtLeast(step + 1);
+        return _batches[step];
+    }
 
     /// <summary>Draws at least so many batches, and writes their number and the size of each.</summary>
     public void SendSizes(PythonProcess process, int count)
     {
-        while (_batches.Count < count)
-            DrawBatches();
+        DrawAtLeast(count);
         SendIntegers(process, [.. _batches.Select(batch => batch.Count)]);
     }
 
@@ -44,6 +47,15 @@ internal sealed class LocalSamples(IObjective f, LocalContext ctx)
         var cursor = process.Areas.Reserve("samples", parts.Sum(part => (long)part.Inputs.Length + part.Labels.Length));
         foreach (var numbers in parts.Select(part => part.Inputs).Concat(parts.Select(part => part.Labels)))
             cursor.Write<float>(numbers);
+    }
+
+    private void DrawAtLeast(int count)
+    {
+        while (_batches.Count < count && f.SampleCount > 0)
+        {
+            DrawBatches();
+            ctx.Steps = ctx.Options.StepsFor(f.SampleCount);
+        }
     }
 
     // Adds one batch for each local step, without starting a step or reading a sample.

@@ -53,6 +53,9 @@ internal sealed record AlgorithmSignature
 
     public bool CopiesModel { get; init; }
 
+    /// <summary>Whether it is seen to pass <c>mu</c> or <c>drift</c> to <c>f.train</c>. Earlier workers raise an error for them.</summary>
+    public bool TrainsWithTerms { get; init; }
+
     public bool HasSends { get; init; }
 
     public bool HasInit { get; init; }
@@ -89,7 +92,7 @@ internal sealed record AlgorithmSignature
         [
             ("extended signature", !IsBasic), ("init(clients)", InitTakesClients), ("message", Addressed.Length > 0), ("sends", HasSends),
             ("model(copy)", CopiesModel), ("default client", InheritsClient), ("no means", TakesNoMeans),
-            ("no global model", !IsGossip && !SendsModel), ("server state", Kept.Length > 1),
+            ("no global model", !IsGossip && !SendsModel), ("server state", Kept.Length > 1), ("train(terms)", TrainsWithTerms),
         ];
         return
         [
