@@ -90,7 +90,7 @@ sed 's/seed: 7/seed: 8/' "$folder/scaffold.yaml" >"$folder/midway.yaml"
 cat >"$folder/site.yaml" <<EOF
 rounds: 3
 data: { source: external, external_clients: 1, features: 2, classes: 2 }
-model: { kind: linear }
+model: { kind: mlp, hidden: [4] }
 local: { steps: 2, batch_size: 4, learning_rate: 0.05 }
 algorithm: { name: fedavg }
 EOF

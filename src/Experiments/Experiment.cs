@@ -114,6 +114,9 @@ public sealed record Experiment(
 
     /// <summary>Whether a loaded experiment both follows a correction and is affected by it.</summary>
     internal bool Lists(Rule correction) => Corrections?.Contains(RunOrigins.CorrectionNames[correction]) == true;
+
+    /// <inheritdoc cref="RunOrigins.WithMetrics"/>
+    internal Experiment WithMetrics(bool areFloat32) => this with { Origin = RunOrigins.WithMetrics(Origin, areFloat32) };
 }
 
 /// <summary>The <c>evaluation</c> section: which metrics are computed, and how often.</summary>

@@ -46,7 +46,12 @@ public sealed class Simulator(TimeProvider time, ComputeTarget? target = null)
             var catalogue = PlugInSetup.CatalogueOf(earlier.Folder, experiment.Catalogue);
             if (catalogue is not null && !ReferenceEquals(catalogue, experiment.Catalogue))
                 setup = Load(experiment with { Catalogue = catalogue }, target);
-            setup = setup with { Resumed = earlier.Manifest, MixedKernels = earlier.Manifest.MixedKernels };
+            setup = setup with
+            {
+                Experiment = setup.Experiment.WithMetrics(earlier.Manifest.HasFloat32Metrics),
+                Resumed = earlier.Manifest,
+                MixedKernels = earlier.Manifest.MixedKernels,
+            };
         }
 
         var folder = same?.Folder ?? CreateFolder(setup, experiment.Output.Directory, shorter: earlier?.Folder);

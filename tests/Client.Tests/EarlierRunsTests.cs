@@ -120,6 +120,7 @@ public sealed class EarlierRunsTests : IDisposable
         Assert.True(code == ExitCode.Done, error);
         Assert.Equal(File.ReadAllText($"{stored}/studies/finished/table.csv"), File.ReadAllText(Path.Combine(study, "table.csv")));
         Assert.All(runs, manifest => Assert.Equal("complete", Manifest.Read(manifest).Status));
+        Assert.All(runs, manifest => Assert.False(Manifest.Read(manifest).HasFloat32Metrics));
     }
 
     [Slow]

@@ -6,6 +6,8 @@ internal static class TestSubmission
     public static Submission Create(string yaml, Experiment experiment)
     {
         var submission = new Submission(yaml, experiment.Name, experiment.Rounds, DateTimeOffset.UnixEpoch, []);
+        if (experiment is { Model.Kind: "mlp", HasExternalClients: false })
+            submission = submission with { Version = SubmissionVersions.Float32Metrics };
 
         // Without a resolved file, the server uses no corrections. Other experiments are not loaded, because some are meant to fail there.
         var mayBeCorrected = experiment is { Attack: not null } or { Compression.Up.ErrorFeedback: true } or { Schedule.Staleness.Kind: not "none" };

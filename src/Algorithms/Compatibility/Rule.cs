@@ -9,6 +9,7 @@ internal enum Rule
     NotesUnknownInputs,     // No note says what is unknown about the model in model.init.
     NativeResNet,           // resnet18-gn without cpu_backend runs on libtorch.
     CycleGap,               // The spectral gap of a cycle of P graphs is 1 − λ^(1/P).
+    Float32Metrics,         // The reported metrics of an MLP come from a forward pass in float64.
 
     KnownReading,           // The stored hash of the data tells which of the rules in this group the run has.
     ArchiveNames,           // Names in a zip archive that are not UTF-8 stay unreadable.

@@ -14,7 +14,8 @@ internal static class RunOrigins
         .Where(rule => rule >= DownlinkFeedback)
         .ToDictionary(rule => rule, rule => JsonNamingPolicy.KebabCaseLower.ConvertName(rule.ToString()));
 
-    private static RunRules Uncorrected { get; } = RunRules.Current.Without([.. CorrectionNames.Keys, Rule.TaskMethods, CompressorChecks]);
+    private static RunRules Uncorrected { get; } =
+        RunRules.Current.Without([.. CorrectionNames.Keys, Rule.TaskMethods, CompressorChecks, Float32Metrics]);
 
     public static RunRules ForStoredRun() => KeepStoredChoices(Uncorrected);
 
@@ -54,6 +55,10 @@ internal static class RunOrigins
         WithCurrentReading(rules).Without(Rule.ParquetTimes, ExactFeatures, PortableScalars);
 
     public static RunRules WithTestFilesInTraining(RunRules rules) => rules.Without(Rule.HeldOutFiles);
+
+    /// <summary>Applies the precision of the metrics that a run's manifest, or the version of its submission, records.</summary>
+    public static RunRules WithMetrics(RunRules rules, bool areFloat32) =>
+        areFloat32 ? rules.With(Float32Metrics) : rules.Without(Float32Metrics);
 
     /// <summary>Completes the rules of an origin with what the run has recorded.</summary>
     /// <param name="workerVersion">The version of its Python workers, or null if it has none.</param>

@@ -122,6 +122,11 @@ public sealed record Manifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool HasRealTime { get; init; }
 
+    /// <inheritdoc cref="RunSetup.HasFloat32Metrics" path="/summary"/>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool HasFloat32Metrics { get; init; }
+
     /// <summary>Findings and suggested next steps for the user, one sentence each, the most important first.</summary>
     public IReadOnlyList<string> Observations { get; init; } = [];
 

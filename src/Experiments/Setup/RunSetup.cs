@@ -192,6 +192,14 @@ public sealed record RunSetup
     /// <summary>Whether the experiment has external clients.</summary>
     public bool HasExternalClients => SimulatedClients < Clients;
 
+    /// <summary>Whether the rounds of an MLP are evaluated in float32 instead of float64.</summary>
+    /// <remarks>
+    /// An earlier silo would reject the external clients of such a run, and a simulated test bed must report what the real one does.
+    /// Rounding could also move the round at which a run reaches <c>stop_at_accuracy</c>.
+    /// </remarks>
+    internal bool HasFloat32Metrics => Architecture is { IsNativeMlp: true, Levels: null } && !HasExternalClients
+        && Experiment is { SimulatesTestBed: false, Evaluation.StopAtAccuracy: null } && Experiment.Rules.Has(Rule.Float32Metrics);
+
     /// <summary>Whether a client is external, that is, joins over the network.</summary>
     /// <param name="client">Client, 0-based.</param>
     public bool IsExternal(int client) => client >= SimulatedClients;

@@ -137,7 +137,7 @@ internal sealed class ModelEvaluation
     public ModelEvaluation(RunSetup setup, Workers workers)
     {
         _setup = setup;
-        _evaluator = new(workers.Networks) { Cancellation = workers.Cancellation };
+        _evaluator = new(workers.Networks) { Cancellation = workers.Cancellation, UsesFloat32 = setup.HasFloat32Metrics };
         _requested = new(setup.Experiment);
         _personal = setup.Experiment.Evaluation.Personalised ? new PersonalEvaluation(setup, workers) : null;
         var evaluated = new EvaluatedSamples(setup);

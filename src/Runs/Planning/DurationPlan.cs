@@ -82,7 +82,7 @@ internal sealed record DurationPlan(
     {
         var data = setup.Data.Test is { Count: > 0 } test ? test : setup.Data.Train;
         int[] rows = [.. Enumerable.Range(0, Math.Min(data.Count, workers.Networks[0].Capacity))];
-        var evaluator = new Evaluator(workers.Networks);
+        var evaluator = new Evaluator(workers.Networks) { UsesFloat32 = setup.HasFloat32Metrics };
         var results = SampleResults.For(rows.Length);
         evaluator.Evaluate(setup.Start, data, rows, results);
         var clock = Stopwatch.StartNew();

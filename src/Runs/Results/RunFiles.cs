@@ -210,6 +210,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Sites = Sites,
         SiteUpdates = SiteUpdates,
         HasRealTime = setup.HasRealTime && records is [.., { SimulatedSeconds: not null }],
+        HasFloat32Metrics = setup.HasFloat32Metrics,
         Packages = Packages(),
         Classes = setup.Data.ClassNames,
         Normalisation = setup.Data.Normalisation is { Count: <= MostColumns, Section: var by }

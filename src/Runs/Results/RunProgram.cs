@@ -37,9 +37,14 @@ internal static class RunProgram
 
     /// <summary>Reads the experiment of a run as it must be resumed or repeated.</summary>
     /// <exception cref="InputException">The directory or the file is missing, or the file is wrong.</exception>
-    public static Experiment LoadExperiment(RunFolder folder, Catalogue? catalogue) => Directory.Exists(folder.Path)
-        ? GpuRoutes.RestoreBackend(ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue)), folder)
-        : throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
+    public static Experiment LoadExperiment(RunFolder folder, Catalogue? catalogue)
+    {
+        if (!Directory.Exists(folder.Path))
+            throw new InputException($"{folder.Path}: run directory not found; `starling run` prints its path when it finishes.");
+        var experiment = ExperimentFile.LoadStored(folder.Experiment, PlugInSetup.CatalogueOf(folder, catalogue));
+        var hasFloat32Metrics = !RunFolder.Lacks(folder.Manifest) && Manifest.Read(folder.Manifest).HasFloat32Metrics;
+        return GpuRoutes.RestoreBackend(experiment, folder).WithMetrics(hasFloat32Metrics);
+    }
 
     // Only a stored graph can replace a plug-in.
     private static bool IsNeeded(RunFolder folder)

@@ -9,6 +9,9 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <summary>Checked before each piece.</summary>
     internal CancellationToken Cancellation { get; init; }
 
+    /// <summary>Whether fully connected networks compute their logits in float32. The default is float64.</summary>
+    internal bool UsesFloat32 { get; init; }
+
     /// <summary>Evaluates the named samples.</summary>
     /// <param name="x">Parameters, shape (d).</param>
     /// <param name="data">The data set.</param>
@@ -16,7 +19,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
     /// <returns><paramref name="into"/>.</returns>
     public SampleResults Evaluate(Vector x, Dataset data, ReadOnlyMemory<int> rows, SampleResults into) =>
-        InPieces(data, rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start));
+        InPieces(data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start));
 
     /// <summary>Evaluates the named samples with their inputs moved against the model.</summary>
     /// <param name="x">Parameters, shape (d).</param>
@@ -31,7 +34,7 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
         {
             network.Load(data, piece.Span);
             var moved = data.Subset(piece.Span).WithFeatures(network.Perturb(x, how, random: null).ToArray());
-            network.Evaluate(x, moved, Enumerable.Range(0, piece.Length).ToArray(), into, start);
+            EvaluatePiece(network, x, moved, Enumerable.Range(0, piece.Length).ToArray(), into, start);
         });
 
     /// <summary>Evaluates the samples of several clients in pieces that end at the clients' borders.</summary>
@@ -41,7 +44,15 @@ public sealed class Evaluator(IReadOnlyList<INetwork> networks)
     /// <param name="counts">The number of samples of each client.</param>
     /// <param name="into">Receives the results; at least as long as <paramref name="rows"/>.</param>
     internal SampleResults EvaluateClients(Vector x, Dataset data, ReadOnlyMemory<int> rows, int[] counts, SampleResults into) =>
-        InPieces(data, rows, into, (network, piece, start) => network.Evaluate(x, data, piece.Span, into, start), counts);
+        InPieces(data, rows, into, (network, piece, start) => EvaluatePiece(network, x, data, piece.Span, into, start), counts);
+
+    private void EvaluatePiece(INetwork network, Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    {
+        if (UsesFloat32 && network is DenseNetwork dense)
+            dense.EvaluateInFloat32(x, data, rows, into, start);
+        else
+            network.Evaluate(x, data, rows, into, start);
+    }
 
     private SampleResults InPieces(
         Dataset data, ReadOnlyMemory<int> rows, SampleResults into, Action<INetwork, ReadOnlyMemory<int>, int> evaluate,

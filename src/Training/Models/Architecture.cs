@@ -40,6 +40,9 @@ public sealed record Architecture(
     /// </summary>
     internal string? Dependencies { get; init; }
 
+    /// <summary>Whether its networks are <see cref="DenseNetwork"/>s with at least one hidden layer.</summary>
+    internal bool IsNativeMlp { get; init; }
+
     /// <summary>Whether cuDNN computes the convolutions of a built-in model for the engine's libtorch.</summary>
     internal bool UsesCudnn { get; init; }
 

@@ -62,7 +62,7 @@ internal static class GraphModel
     {
         const string Native = "closed form";
         if (graph.Loss is null && GraphRules.FindDenseLayers(graph) is { } layers)
-            return new(graph.Layout, initial, Native, () => new DenseNetwork(layers, task.Loss));
+            return new(graph.Layout, initial, Native, () => new DenseNetwork(layers, task.Loss)) { IsNativeMlp = layers is [_, _, ..] };
         return new(graph.Layout, initial, Native, () => new GraphNetwork(graph, task.Loss, CreateMode(task), NativeProgram.ProcessorLanes))
         {
             ActivationBytes = GraphRules.IsPooledCnn(graph) ? null : batchSize => GraphRules.EstimateBytes(graph, batchSize),

@@ -10,9 +10,12 @@ namespace Starling.Training.Networks;
 /// <param name="targets">The targets of tpSGD, or null for backpropagation.</param>
 internal sealed class DenseNetwork(IReadOnlyList<Dense> layers, LossKind loss, ProjectedTargets? targets = null) : INetwork
 {
+    private const int EvaluationBatch = 256;
+
     private readonly LoadedSamples _samples = new(layers[0].Inputs);
     private readonly DenseStack _dense = new(layers, loss, targets);
     private readonly DenseEvaluation _evaluation = new(layers, loss);
+    private double[]? _logits;
 
     /// <inheritdoc/>
     public int Capacity => 1024;
@@ -73,6 +76,29 @@ internal sealed class DenseNetwork(IReadOnlyList<Dense> layers, LossKind loss, P
     /// <inheritdoc/>
     public void Evaluate(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start) =>
         _evaluation.Evaluate(x, data, rows, into, start);
+
+    /// <summary>Like <see cref="Evaluate"/>, but only the loss of the logits is in float64. It replaces the loaded samples.</summary>
+    public void EvaluateInFloat32(Vector x, Dataset data, ReadOnlySpan<int> rows, SampleResults into, int start)
+    {
+        _logits ??= new double[EvaluationBatch * _dense.Outputs];
+        for (var first = 0; first < rows.Length; first += EvaluationBatch)
+        {
+            var batch = rows.Slice(first, Math.Min(EvaluationBatch, rows.Length - first));
+            Load(data, batch);
+            var outputs = _dense.Forward(x.Values, _samples.Inputs, batch.Length);
+
+            // A loss that is not finite ends the run, and the precision must not decide that.
+            if (!TensorPrimitives.IsFiniteAll<float>(outputs))
+            {
+                Evaluate(x, data, batch, into, start + first);
+                continue;
+            }
+
+            var logits = _logits.AsSpan(0, outputs.Length);
+            TensorPrimitives.ConvertTruncating<float, double>(outputs, logits);
+            Loss.Evaluate(loss, logits, _dense.Outputs, data, batch, into, start + first);
+        }
+    }
 
     private void Backpropagate(ReadOnlySpan<float> parameters, float scale, LayerTerm? term = null)
     {

@@ -13,7 +13,10 @@ namespace Starling.Experiments.Compatibility.Submissions;
 internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, bool hasGpuWorkers = false)
 {
     /// <summary>The newest version that this build reads. Raise it, and add a row, if an earlier silo could misread a feature.</summary>
-    public const int Newest = 22;
+    public const int Newest = 23;
+
+    /// <summary>The first version that has <see cref="Rule.Float32Metrics"/>.</summary>
+    public const int Float32Metrics = 23;
 
     private readonly Experiment _experiment = setup.Experiment;
     private readonly AlgorithmEntry _algorithm = AlgorithmFacts.EntryOf(setup.Experiment);
@@ -74,6 +77,8 @@ internal sealed class SubmissionVersions(RunSetup setup, bool hasCode = false, b
         (22, SetsAny("data.missing_values") || setup.Data.HasLaterLayout),
         (22, setup.Data.ConvertsGrey),
         (22, setup.File.Text.Contains(ProjectPath.Prefix, StringComparison.Ordinal)),
+        (Float32Metrics, setup.HasFloat32Metrics),
+        (23, UsesInPython("train(terms)")),
     ];
 
     private bool SetsAny(params string[] keys) => ExperimentFacts.Collect(_experiment).Keys.Overlaps(keys);

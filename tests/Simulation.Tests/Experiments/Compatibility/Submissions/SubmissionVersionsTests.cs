@@ -91,5 +91,6 @@ public sealed class SubmissionVersionsTests : IDisposable
         Snapshot.Matches("versions-of-corrections", string.Concat(versions));
     }
 
-    private RunSetup Load(params string[] sets) => ExperimentSetup.Load(_bench.Parse(new(FedAvg.Entry, sets)));
+    // The model is an MLP, whose metrics would hide the earlier versions. Float32MetricsTests has that one.
+    private RunSetup Load(params string[] sets) => ExperimentSetup.Load(_bench.Parse(new(FedAvg.Entry, sets)).WithMetrics(areFloat32: false));
 }
