@@ -32,7 +32,7 @@ public record RoundRecord
     /// <summary>Round, 1-based.</summary>
     public int Round { get; init; }
 
-    /// <summary>Global objective over the simulated clients at the parameters after the round, in double precision.</summary>
+    /// <summary>Global objective over the simulated clients at the parameters after the round, summed in float64.</summary>
     public double? TrainLoss { get; init; }
 
     /// <summary>Mean loss over the test samples.</summary>
