@@ -74,7 +74,8 @@ public sealed class ExampleRunTests(ExamplePages pages) : IClassFixture<ExampleP
     private void RepeatFirstTenth(string run)
     {
         var recorded = MetricsCsv.Read(Path.Combine(run, "metrics.csv"));
-        var experiment = ExperimentFile.Load(Path.Combine(run, "experiment.yaml"));
+        var isFloat32 = Manifest.Read(Path.Combine(run, "manifest.json")).HasFloat32Metrics;
+        var experiment = ExperimentFile.Load(Path.Combine(run, "experiment.yaml")).WithMetrics(isFloat32);
         var repeated = new FirstRounds((recorded.Count + 9) / 10);
 
         Assert.Throws<OperationCanceledException>(() => new Simulator(TimeProvider.System).Run(

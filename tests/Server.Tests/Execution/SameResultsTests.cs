@@ -51,7 +51,7 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
 
         await AssertSameFiles(shared.Silo, await shared.Silo.Begin(yaml), yaml);
 
-        Assert.Equal(16, new SubmissionVersions(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host)).Choose());
+        Assert.Equal(16, VersionOf(yaml));
     }
 
     [Fact]
@@ -173,9 +173,11 @@ public sealed class SameResultsTests(SharedSilo shared) : IClassFixture<SharedSi
         Assert.Null(VersionOf(Digits.Of("fedvarp")));
         Assert.All(SixExperiments.Of(rounds: 2), yaml => Assert.Null(VersionOf(yaml)));
         Assert.All(_topologies, yaml => Assert.Equal(6, VersionOf(yaml)));
-
-        static int? VersionOf(string yaml) => new SubmissionVersions(ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml"), ComputeTarget.Host)).Choose();
     }
+
+    // The float32 metrics of these MLPs would hide the versions of the other features.
+    private static int? VersionOf(string yaml) => new SubmissionVersions(
+        ExperimentSetup.Load(ExperimentFile.Parse(yaml, "test.yaml").WithMetrics(areFloat32: false), ComputeTarget.Host)).Choose();
 
     private static string Named(string name, int rounds) =>
         StateReadingExperiments.Names.Zip(StateReadingExperiments.Of(rounds)).Single(one => one.First == name).Second;

@@ -19,7 +19,9 @@ public sealed class RealSiteTests(SiteFixture sites) : IClassFixture<SiteFixture
     [InlineData("algorithm: { name: econtrol }\ncompression: { up: { kind: top_k, k: 2 } }")]
     public async Task Sites_GetTheModelAndTheMetrics_OfASimulationOnTheirData(string algorithm)
     {
-        var expected = Digits.InProcess(WriteExperiment($"source: csv, path: '{sites["simulated"]}', test_path: '{sites["union.csv"]}', {Normalise}", algorithm));
+        // A simulated test bed is evaluated in float64, as sites are.
+        var expected = Digits.InProcess(WriteExperiment(
+            $"source: csv, path: '{sites["simulated"]}', test_path: '{sites["union.csv"]}', {Normalise}", algorithm + "\nfederation: { test_bed: true }\n"));
         var id = await sites.Submit(WriteExperiment($"{Data}, external_clients: 3", algorithm + Sharing));
 
         var ends = await sites.JoinAll(id);

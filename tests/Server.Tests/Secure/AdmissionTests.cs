@@ -63,10 +63,13 @@ public sealed class AdmissionTests : IDisposable
         await using var server = await RunningServer.Start(_folder.Path);
         var rows = new FileRecordStore(_folder["experiments"]);
 
-        string[] ids = [(await server.Submit(_secure)).Id, (await server.Submit(Digits.Of("fedavg"))).Id];
+        string[] ids = [await SubmitLinear(_secure), await SubmitLinear(Digits.Of("fedavg"))];
         await server.Watch(ids[0]);
 
         Assert.Equal([true, false], ids.Select(id => DocumentVersion.IsNewer(rows.Read(new(id, Table.Submission))!.Bytes)));
         Assert.Equal(ExperimentPhase.Complete, new ExperimentStore(rows).Status(ids[0]).Phase);
+
+        // An MLP would need a later version in both cases.
+        async Task<string> SubmitLinear(string yaml) => (await server.Submit(yaml.Replace("mlp, hidden: [16]", "linear"))).Id;
     }
 }
