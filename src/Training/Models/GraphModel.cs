@@ -80,5 +80,6 @@ internal static class GraphModel
         return model with { UsesCudnn = usesCudnn };
     }
 
-    private static BatchNormMode CreateMode(ModelTask task) => new(areAlwaysFrozen: task.Context.Buffers != BufferMode.Moving);
+    /// <summary>Creates the BatchNorm mode of one replica. Statistics are updated only if the run has moving buffers.</summary>
+    public static BatchNormMode CreateMode(ModelTask task) => new(areAlwaysFrozen: task.Context.Buffers != BufferMode.Moving);
 }

@@ -81,7 +81,8 @@ internal static class Libtorch
             return null;
         if (FindLibrary("torch_cpu") is not { } path || !NativeLibrary.TryLoad(path, out var library))
             return null;
-        return NativeLibrary.TryGetExport(library, OperatingSystem.IsWindows() ? windows : linux, out var address) ? address : null;
+        var name = OperatingSystem.IsWindows() ? windows : linux;
+        return NativeLibrary.TryGetExport(library, name, out var address) ? address : null;
     }
 
     private static string? FindLibrary(string name) => NativeFiles.Find(NameFile(name, Platform));

@@ -26,7 +26,7 @@ internal sealed class ModuleReplica : ITrainingModes, IDisposable
         _traits = traits;
         _device = device;
         _module = definition.CreateModule().to(device);
-        _batchNorm = new(areAlwaysFrozen: definition.Task.Context.Buffers != BufferMode.Moving);
+        _batchNorm = GraphModel.CreateMode(definition.Task);
         _norms = [.. _module.modules().Append(_module).OfType<NormBase>().Select(layer => (layer, layer.momentum))];
 
         // The gradients of adapters follow from those of the frozen parameters.
