@@ -36,6 +36,7 @@ function Get-SourceFile([IO.DirectoryInfo] $Directory, [string] $Pattern) {
 # The device, and every file that the build reads with the time of its last change.
 function Get-BuildInput {
   $files = @(Get-SourceFile (Join-Path $root 'src') '*') + @(Get-SourceFile (Join-Path $root 'python/starling') '*.py') +
+    @(Get-SourceFile (Join-Path $root 'examples/python/core') '*.py') +
     @(([IO.DirectoryInfo] $root).GetFiles() | Where-Object Name -Match '\.(props|targets)$|^global\.json$|^\.editorconfig$')
   "$device`n" + (@(foreach ($file in $files) { "$($file.FullName) $($file.LastWriteTimeUtc.Ticks)" }) -join "`n")
 }

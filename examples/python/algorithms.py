@@ -1,4 +1,8 @@
-"""Algorithms of one's own: starling run algorithms.py FILE --set "algorithm={ name: Scaffold }" """
+"""
+Short versions of known algorithms: starling run algorithms.py FILE --set "algorithm={ name: Scaffold }"
+
+Under schedule.staleness, Scaffold and FedSpeed differ from the built-ins, because the weights also scale their server state.
+"""
 
 import torch
 from torch import nn
@@ -15,7 +19,7 @@ class Linear(nn.Sequential):
 
 
 class FedAvg(starling.Algorithm):
-    """What an algorithm without methods is."""
+    """FedAvg. It weights all clients equally, so set weighting: samples to equal the built-in fedavg."""
 
 
 class FedProx(starling.Algorithm):
@@ -34,13 +38,15 @@ class Scaffold(starling.Algorithm):
     """SCAFFOLD with option II (Karimireddy et al., ICML 2020)."""
 
     server_rate: float = 1.0
+    feeds_error_back = True     # ci carries the compression error into the next update
 
     def client(self, f, x, c, *, ci):
         y = x.clone()
         for batch in f.batches():
             y -= f.rate * (f.gradient(y, batch) - ci + c)
-        new = ci - c - (y - x) / (f.steps * f.rate)
-        return dict(dx=y - x, dc=new - ci, ci=new)
+        dx = f.pack(y - x)      # the update as the server receives it
+        new = ci - c - dx / (f.steps * f.rate)
+        return dict(dx=dx, dc=new - ci, ci=new)
 
     def server(self, t, x, c, *, dx, dc):
         return dict(x=x + self.server_rate * dx, c=c + t.participants / t.clients * dc)
@@ -60,7 +66,8 @@ class FedSpeed(starling.Algorithm):
             g = f.gradient(y, batch)
             ascended = f.gradient(y + self.rho / (g.norm() + 1e-7) * g, batch)
             y -= f.rate * ((1 - self.alpha) * g + self.alpha * ascended + (y - x + h) / self.lam)
-        return dict(dx=y - x, h=h + y - x)
+        dx = f.pack(y - x)
+        return dict(dx=dx, h=h + dx)
 
     def server(self, t, x, h, *, dx):
         h = h + t.participants / t.clients * dx
@@ -68,7 +75,7 @@ class FedSpeed(starling.Algorithm):
 
 
 class Adam(starling.Algorithm):
-    """A training loop as PyTorch's users write it."""
+    """FedAvg with a new Adam optimiser on each client. It differs from the built-in adam, whose server takes Adam's steps."""
 
     def client(self, f, x):
         model = f.model(x)

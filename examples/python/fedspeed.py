@@ -18,7 +18,7 @@ class Mlp(nn.Sequential):
 
 
 class FedSpeedLoop(starling.Algorithm):
-    """FedSpeed (Sun et al., ICLR 2023) as a plain training loop."""
+    """FedSpeed (Sun et al., ICLR 2023) as a plain training loop. It equals fedspeed with the same rho, whose default there is 0.1."""
 
     lam: float = 10.0
     rho: float = 0.05
@@ -45,7 +45,7 @@ class FedSpeedLoop(starling.Algorithm):
                     p.sub_(e)
                     p.grad.add_((p - s + d) / self.lam)
             optimizer.step()
-        dx = f.vector() - x
+        dx = f.pack(f.vector() - x)
         return dict(dx=dx, h=h + dx)
 
     def server(self, t, x, h, *, dx):

@@ -78,6 +78,7 @@ def _is_built(root: Path) -> bool:
     listed = {path for path in map(Path, lines) if root / "python" / "starling" not in path.parents}
     sources = {path for path in root.glob("src/**/*") if path.is_file() and not {"bin", "obj"} & set(path.relative_to(root).parts)}
     sources.update(path for pattern in ("*.props", "*.targets", "global.json", ".editorconfig") for path in root.glob(pattern))
+    sources.update(root.glob("examples/python/core/*.py"))
     return device == "cpu" and listed == sources and all(path.stat().st_mtime_ns <= stamp.stat().st_mtime_ns for path in sources)
 
 

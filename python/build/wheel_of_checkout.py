@@ -42,7 +42,7 @@ COMPRESSION = 3
 def engine() -> Iterator[Tuple[str, bytes]]:
     """What ./starling needs to build the command line."""
     entries = "starling", "starling.cmd", "starling.ps1"
-    sources = "src/**/*", "examples/**/*.yaml", "python/starling/**/*.py"
+    sources = "src/**/*", "examples/**/*.yaml", "examples/python/core/*.py", "python/starling/**/*.py"
     for pattern in (*entries, "LICENSE", "global.json", ".editorconfig", "Directory.*", *sources):
         for path in sorted(ROOT.glob(pattern)):
             name = path.relative_to(ROOT).as_posix()

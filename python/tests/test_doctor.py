@@ -71,7 +71,7 @@ def test_the_cpu_passes(tmp_path):
 def test_the_second_device_passes(tmp_path):
     code, checks = run_doctor(tmp_path, "--device", "cuda:1", python=create_python(tmp_path))
     assert code == 0, checks
-    assert list_passed(checks) >= {"vectors", *TRAINING, "Python task", "repeat", "resume", "server", "speed"}
+    assert list_passed(checks) >= {"vectors", *TRAINING, "Python task", "Python algorithm", "repeat", "resume", "server", "speed"}
     assert "Second device" in checks["cuda:1"]["detail"]
     assert "attention and dropout give the same hash" in checks["Python task"]["detail"]
     assert "times a bare PyTorch loop" in checks["speed"]["detail"]

@@ -56,7 +56,7 @@ class EngineRequests:
         self._answered = None
 
     def begin_call(self, argument: Tensor, reply: Tensor, buffers: Tensor, are_frozen: bool) -> None:
-        """Set the places in shared memory that the requests of a call use."""
+        """Set the tensors that the requests of a call use."""
         self._argument = argument
         self._reply = reply
         self._buffers = buffers

@@ -22,6 +22,9 @@ from .construction import BEFORE_INIT, create_with_options
 
 EMPTY = inspect.Parameter.empty
 
+FLAGS = ("device_tensors", "feeds_error_back")
+"""Attributes of the base classes whose names an earlier algorithm may have given to its own options."""
+
 # The engine's names for the types of options.
 _KINDS: Dict[Any, str] = {bool: "Boolean", int: "Integer", float: "Number", str: "Text"}
 _LISTS = {"Integer": "Integers", "Number": "Numbers", "Text": "Words"}
@@ -55,14 +58,14 @@ def of_callable(name: str, target: Any, filled: Iterable[str]) -> List[Option]:
 
 def of_attributes(name: str, kind: type) -> List[Option]:
     """Return the annotated class attributes of an algorithm or task as options. Raises TypeError if one could never be given."""
-    found = (_option(name, key, hint, getattr(kind, key, EMPTY)) for key, hint in _hints(kind).items())
+    found = (_option(name, key, hint, _find_default(kind, key)) for key, hint in _hints(kind).items())
     return [option for option in found if option]
 
 
 def with_attributes(kind: Any, values: Dict[str, Any]) -> Any:
     """Create an object of a class, and set the options that are given, converted to the declared types."""
     hints = _hints(kind)
-    given = {name: _declared(value, hints[name], getattr(kind, name, EMPTY)) for name, value in values.items() if name != BEFORE_INIT}
+    given = {name: _declared(value, hints[name], _find_default(kind, name)) for name, value in values.items() if name != BEFORE_INIT}
     return create_with_options(kind, {**values, **given})
 
 
@@ -92,6 +95,18 @@ def resolve(owner: Any, hint: Any) -> Any:
         kinds = {_kind_of_type(part) for part in parts}
         return float if kinds == {"Integer", "Number"} else str if kinds == {"Text"} else object
     return EMPTY if hint is Any else hint
+
+
+def is_annotated(kind: type, name: str) -> bool:
+    """Return whether a class or one of its bases annotates an attribute."""
+    return any(name in _annotations(base) for base in kind.__mro__)
+
+
+def _find_default(kind: type, name: str) -> Any:
+    if name not in FLAGS:
+        return getattr(kind, name, EMPTY)
+    owners = (base for base in kind.__mro__ if name in vars(base) and not base.__module__.startswith("starling."))
+    return getattr(next(owners, None), name, EMPTY)
 
 
 def _hints(kind: type) -> Dict[str, Any]:

@@ -55,6 +55,8 @@ class ModelForm(Protocol):
     def take_back(self, model: Dict[str, Any]) -> None:
         """Ends the use of the worker's model by user code."""
 
+NO_USER_MODULE = "this experiment's model is computed by the engine: use f.gradient, or select a module defined in this file"
+
 
 class Worker:
     """Holds one model at a time, and reads and writes its vectors in shared memory or on the GPU."""
@@ -73,7 +75,7 @@ class Worker:
     def own(self) -> Union[Network, TaskNetwork]:
         """The user's module."""
         if self._network is None:
-            raise RuntimeError("this experiment's model is computed by the engine: use f.gradient, or select a module defined in this file")
+            raise RuntimeError(NO_USER_MODULE)
         return self._network
 
     @engine_call

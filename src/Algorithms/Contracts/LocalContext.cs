@@ -45,6 +45,12 @@ public sealed class LocalContext(int round, Problem problem, RandomKey key, Loca
     /// <summary>Number of local steps started so far. After the training loop, this is the client's step count K.</summary>
     public int Steps { get; internal set; }
 
+    /// <summary>False for a loop in Python, for which <see cref="Steps"/> is the round's total from the start.</summary>
+    internal bool CountsEachStep { get; set; } = true;
+
+    /// <summary>The step that an error names, or null if it is not known.</summary>
+    internal int? KnownStep => CountsEachStep ? Steps : null;
+
     /// <summary>Signals that the round has been cancelled.</summary>
     internal CancellationToken Cancellation => cancellation;
 

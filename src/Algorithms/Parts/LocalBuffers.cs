@@ -90,5 +90,5 @@ internal sealed class LocalBuffers(ModelBuffers layout, Vector model, int round)
     /// <exception cref="DivergedException">One of them is not finite.</exception>
     public float[] Result(BufferGroup group, LocalContext ctx) => group.Extract(Values) is var values && values.All(float.IsFinite)
         ? values
-        : throw new DivergedException("buffer state", ctx.Client, ctx.Round, ctx.Steps);
+        : throw new DivergedException("buffer state", ctx.Client, ctx.Round, ctx.KnownStep);
 }

@@ -98,7 +98,7 @@ internal sealed class PersonalPart
     public float[] Result()
     {
         EndStep();
-        return V.IsFinite() ? V.ToArray() : throw new DivergedException("personal part", _ctx.Client, _ctx.Round, _ctx.Steps);
+        return V.IsFinite() ? V.ToArray() : throw new DivergedException("personal part", _ctx.Client, _ctx.Round, _ctx.KnownStep);
     }
 
     private void FollowGradient()

@@ -236,7 +236,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         }
         catch (NotFiniteNumberException)
         {
-            throw new DivergedException("loss", client, ctx.Round, ctx.Steps, Remedy(ctx.Round));
+            throw new DivergedException("loss", client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round));
         }
         finally
         {
@@ -295,7 +295,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         var slots = _slots.Save(before.Slots, ctx);
         _up.Messages.Replace(up, leaf => (leaf as Vector ?? ((Packet)leaf).Value).IsFinite()
             ? leaf
-            : throw new DivergedException("message", ctx.Client, ctx.Round, ctx.Steps, Remedy(ctx.Round)));
+            : throw new DivergedException("message", ctx.Client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round)));
         var held = Settings.Down.Compressor is null ? null : model;
         var next = KeepsClientState ? _clients.Keep(new(state, slots, upload.Error, held, heldRound), scope) : null;
         var message = _up.Messages.Encode(up, scope);

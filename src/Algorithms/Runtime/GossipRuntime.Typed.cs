@@ -102,7 +102,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     private object RequireFinite(object leaf, string what, LocalContext ctx)
     {
         var vector = leaf as Vector ?? ((Packet)leaf).Value;
-        return vector.IsFinite() ? leaf : throw new DivergedException(what, ctx.Client, ctx.Round, ctx.Steps, Remedy(ctx.Round));
+        return vector.IsFinite() ? leaf : throw new DivergedException(what, ctx.Client, ctx.Round, ctx.KnownStep, Remedy(ctx.Round));
     }
 
     private RandomKey KeyOf(NodeTask task) => new(Settings.Seed, task.Round, task.Phase, task.Node);
@@ -121,7 +121,7 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
         }
         catch (NotFiniteNumberException)
         {
-            throw new DivergedException("loss", task.Node, task.Round, ctx.Steps, Remedy(task.Round));
+            throw new DivergedException("loss", task.Node, task.Round, ctx.KnownStep, Remedy(task.Round));
         }
     }
 }

@@ -5,20 +5,6 @@ internal static class NewCommand
 {
     public static Command Create(Terminal terminal)
     {
-        var name = new Argument<string>("name")
-        {
-            Description = "The algorithm's name in experiment files: a-z, 0-9 and _. Use NAME.py for Python, and NAME.cs for C#.",
-        };
-        var algorithm = new ExampleCommand(
-            "algorithm",
-            "Create a federated algorithm plug-in in C# or Python, and an experiment file NAME.yaml that uses it.",
-            "starling new algorithm fedmine.py",
-            "starling run fedmine.py fedmine.yaml",
-            "starling new algorithm fedmine.cs",
-            "starling run fedmine.cs fedmine.yaml")
-        {
-            name,
-        }.Does((parsed, _) => Task.FromResult(WriteAlgorithm(parsed.GetValue(name)!, terminal)));
         var file = new Argument<string>("name")
         {
             Description = "Name of the file, without .yaml.",
@@ -34,7 +20,7 @@ internal static class NewCommand
         }.Does((parsed, _) => Task.FromResult(WriteExperiment(parsed.GetValue(file)!, terminal)));
         return new Command("new", "Create an experiment file, a PyTorch task or a plug-in from a template.")
         {
-            experiment, CreateTaskCommand(terminal), algorithm,
+            experiment, CreateTaskCommand(terminal), CreateAlgorithmCommand(terminal),
             CreateClassCommand(terminal, "gossip", "a decentralised algorithm", "algorithm: { name: TITLE }\ntopology: { kind: ring }"),
             CreateClassCommand(terminal, "topology", "a communication graph", "algorithm: { name: dfedavg }\ntopology: { kind: TITLE }"),
             CreateClassCommand(
@@ -43,6 +29,32 @@ internal static class NewCommand
             CreateClassCommand(
                 terminal, "participation", "a client sampling scheme", "algorithm: { name: fedavg }\nparticipation: { kind: TITLE }"),
         };
+    }
+
+    private static Command CreateAlgorithmCommand(Terminal terminal)
+    {
+        var name = new Argument<string>("name")
+        {
+            Description = "The algorithm's name in experiment files: a-z, 0-9 and _. Use NAME.py for Python, and NAME.cs for C#.",
+        };
+        var from = new Option<string?>("--from")
+        {
+            Description = $"Start from a Python copy of a core algorithm: {CoreTemplate.Names}. NAME-baseline.yaml runs the original.",
+            HelpName = "ALGORITHM",
+        };
+        return new ExampleCommand(
+            "algorithm",
+            "Create a federated algorithm plug-in in C# or Python, and an experiment file NAME.yaml that uses it.",
+            "starling new algorithm fedmine.py",
+            "starling run fedmine.py fedmine.yaml",
+            "starling new algorithm variant.py --from fedspeed",
+            "starling new algorithm fedmine.cs",
+            "starling run fedmine.cs fedmine.yaml")
+        {
+            name, from,
+        }.Does((parsed, _) => Task.FromResult(parsed.GetValue(from) is { } original
+            ? WriteCoreCopy(parsed.GetValue(name)!, original, terminal)
+            : WriteAlgorithm(parsed.GetValue(name)!, terminal)));
     }
 
     private static Command CreateTaskCommand(Terminal terminal)
@@ -79,12 +91,35 @@ internal static class NewCommand
             Task.FromResult(WritePython(parsed.GetValue(name)!, kind, $"{Template.Read("component.yaml")}{sections}\n", terminal)));
     }
 
-    private static int WritePython(string name, string kind, string experiment, Terminal terminal)
+    private static string ParseModuleName(string name)
     {
         name = name.EndsWith(".py", StringComparison.Ordinal) ? name[..^3] : name;
         RequireIdentifier(name);
         if (name is "torch" or "numpy" or "starling" or "random" or "none" or "null" or "true" or "false" or "tensor_dataset")
             throw new InputException($"name: '{name}' already has a meaning in the generated files; choose another name");
+        return name;
+    }
+
+    private static int WriteCoreCopy(string name, string original, Terminal terminal)
+    {
+        var template = CoreTemplate.Find(original)
+            ?? throw new InputException($"--from: '{original}' has no template; allowed: {CoreTemplate.Names}");
+        if (Path.GetExtension(name) == ".cs")
+            throw new InputException($"--from: the templates are in Python; use the name {Path.ChangeExtension(name, ".py")}");
+        name = ParseModuleName(name);
+        RequireNewAlgorithm(name);
+        var study = $"starling run {name}.py {name}-baseline.yaml {name}.yaml --seeds 5";
+        Write(
+            ($"{name}.py", template.CreateCode(TitleOf(name))),
+            ($"{name}.yaml", $"# {study}\n{template.CreateExperiment(TitleOf(name))}"),
+            ($"{name}-baseline.yaml", $"# {study}\n{template.CreateBaseline()}"));
+        terminal.Out.WriteCommand($"Created {name}.py, {name}.yaml and {name}-baseline.yaml. Compare with {template.Name}: ", study);
+        return ExitCode.Done;
+    }
+
+    private static int WritePython(string name, string kind, string experiment, Terminal terminal)
+    {
+        name = ParseModuleName(name);
         Write(($"{name}.py", Text($"{kind}.py.txt", name)), ($"{name}.yaml", FillNames(experiment, name)));
         terminal.Out.WriteCommand($"Created {name}.py and {name}.yaml. Run them with: ", $"starling run {name}.py {name}.yaml");
         return ExitCode.Done;
@@ -105,8 +140,7 @@ internal static class NewCommand
         var isPython = Path.GetExtension(name) == ".py";
         name = Path.GetExtension(name) is ".py" or ".cs" ? Path.GetFileNameWithoutExtension(name) : name;
         RequireIdentifier(name);
-        if (Catalogue.BuiltIn.Algorithms.Any(entry => entry.Name == name))
-            throw new InputException($"name: an algorithm named '{name}' already exists; choose another name");
+        RequireNewAlgorithm(name);
         var file = isPython ? $"{name}.py" : $"{name}.cs";
         var experiment = Text("algorithm.yaml", name);
         if (isPython)
@@ -114,6 +148,12 @@ internal static class NewCommand
         Write((file, Text(isPython ? "algorithm.py.txt" : "algorithm.cs.txt", name)), ($"{name}.yaml", experiment));
         terminal.Out.WriteCommand($"Created {file} and {name}.yaml. Run them with: ", $"starling run {file} {name}.yaml");
         return ExitCode.Done;
+    }
+
+    private static void RequireNewAlgorithm(string name)
+    {
+        if (Catalogue.BuiltIn.Algorithms.Any(entry => entry.Name == name))
+            throw new InputException($"name: an algorithm named '{name}' already exists; choose another name");
     }
 
     private static void RequireIdentifier(string name)

@@ -14,6 +14,7 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
     private const string Reinstall = "Reinstall Starling. If that does not help, report this output.";
     private const string ReinstallPyTorch = "Reinstall PyTorch, or set STARLING_PYTHON to another interpreter.";
     private const string AvoidGpu = "Do not train on this GPU. Try another driver or PyTorch version, and report this output.";
+    private const string AvoidDeviceTensors = "Remove device_tensors from your algorithms, and report this output.";
     private const string ChooseFolder = "Set TMPDIR to a writable directory with free space.";
 
     private readonly PythonChecks _python = new(workspace);
@@ -64,6 +65,8 @@ internal sealed class DoctorChecks(Workspace workspace, DoctorReport report)
         workspace.Catalogue.GraphWorkers?.TryReleaseGpus();
         var runsTasks = installation.HasPyTorch
             && report.Run("Python task", AvoidGpu, () => _python.CheckTask(gpu, isOptional: storage is not WorkerStorage));
+        if (runsTasks)
+            report.Run("Python algorithm", AvoidDeviceTensors, () => _python.CheckAlgorithm(gpu));
         var speed = new SpeedCheck(workspace, gpu, keys);
         report.Run("speed", "Check with nvidia-smi that 4 GB of the GPU's memory are free.", () => speed.Run(runsTasks));
     }

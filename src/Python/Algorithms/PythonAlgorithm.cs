@@ -130,7 +130,7 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
         }
         catch (NotFiniteNumberException)
         {
-            throw new DivergedException("personal model", ctx.Client, ctx.Round, null);
+            throw new DivergedException("personal model", ctx.Client, ctx.Round, null, rule.FindRemedy?.Invoke());
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
         AdaptsPersonalModels = _names.AdaptsPersonal,
         TakesRowStochastic = _names is { IsGossip: true, IsPushSum: false, HasFixedGraph: false },
         NeedsFixedTopology = _names.HasFixedGraph,
-        BookkeepingOf = _ => _names.HasFixedGraph ? Bookkeeping.SumsMessages : Bookkeeping.None,
+        BookkeepingOf = _ => FindBookkeeping(),
         IsPushSum = _names.IsPushSum,
         SummedVectors = _names.Up.Length,
         Passes = _names.Passes,
@@ -47,6 +47,13 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
             return GlobalObjective.Undeclared;
         return isGossip ? GlobalObjective.Clients : GlobalObjective.ByWeighting;
     }
+
+    private Bookkeeping FindBookkeeping() => _names switch
+    {
+        { HasFixedGraph: true } => Bookkeeping.SumsMessages,
+        { FeedsErrorBack: true } => Bookkeeping.FeedsErrorBack,
+        _ => Bookkeeping.None,
+    };
 
     private CompressionUse FindCompressionUse()
     {
@@ -130,6 +137,7 @@ internal sealed class PythonAlgorithmKind(PythonProgram program, PythonDefinitio
         {
             Signature = _names,
             Run = run,
+            FindRemedy = settings.FindRemedy,
             UsesSolver = (hasOwnTraining || !settings.Local.IsPlainSgd) && FollowsSolverKeys(run.Rules),
             ExpectsPack = settings.Up.Compressor is not null && _names.Members.Contains("pack"),
         };

@@ -49,7 +49,9 @@ internal sealed class PythonGossip<TNode, TMessage>(
             Details = requests.DescribeObjective(inbox.Select(inbound => inbound.From), inbox.Select(inbound => inbound.Weight)),
             Requests = requests,
         });
-        return results[0].IsFinite() ? states.Create(null, results) : throw new DivergedException("model", ctx.Client, ctx.Round, null);
+        if (!results[0].IsFinite())
+            throw new DivergedException("model", ctx.Client, ctx.Round, null, rule.FindRemedy?.Invoke());
+        return states.Create(null, results);
     }
 
     public Vector Model(TNode node) => states.ListTensors(node)[0];

@@ -59,7 +59,7 @@ internal static class CostObservations
             ? $"The GPU was idle for {Percent(idle)} of the time, waiting for samples or for the engine. Make samples cheaper to read, "
                 + "evaluate less often, or use larger batches."
             : $"The GPUs were idle for {Percent(idle)} of the time, waiting for each other or for the engine, which keeps the vectors on "
-                + "the host. With one GPU and a built-in algorithm, they stay on the GPU.";
+                + "the host. With one GPU, they stay on it for a built-in algorithm, and for a Python one with device_tensors = True.";
     });
 
     /// <summary>Messages take longer than the clients' work.</summary>

@@ -23,9 +23,12 @@ internal static class Instabilities
             ?? DescribeStrongDecay(experiment, local);
         if (cause is not null)
             return $"Check {cause}.";
+        var ofPython = PlugInChecks.HasPythonAlgorithm(experiment)
+            ? $"Check the arithmetic of {experiment.Algorithm.Name}, such as a division by 0, or try a smaller local.learning_rate."
+            : null;
         if (simulated is not null && DescribeShortBatches(experiment, simulated.Partition) is { } batches)
-            return $"{DivergedException.GeneralRemedy} Also check {batches}.";
-        return null;
+            return $"{ofPython ?? DivergedException.GeneralRemedy} Also check {batches}.";
+        return ofPython;
     }
 
     /// <summary>Returns a note if the steps of some clients reach a very short last batch, or null.</summary>
@@ -89,7 +92,10 @@ internal static class Instabilities
         {
             if (section.Kind == "qsgd" && section.Options.Integer("levels") < levels)
                 yield return $"compression.{direction}.levels: {problem}; use at least {2 * levels} levels for this model";
-            if (section.Kind == "sign" && section.Options["scale"] is "l2")
+
+            // Error feedback in Python may be designed for this scale, as that of 1-bit Adam is.
+            var mayNeedScale = direction == "up" && PlugInChecks.UsesInPython(experiment, "feeds_error_back");
+            if (section.Kind == "sign" && section.Options["scale"] is "l2" && !mayNeedScale)
                 yield return $"compression.{direction}.scale: {problem}; use l1";
             if (section.Kind == "rand_k" && section.Options["unbiased"] is true)
                 yield return $"compression.{direction}.unbiased: {problem}; use false";

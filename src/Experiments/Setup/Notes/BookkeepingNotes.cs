@@ -10,11 +10,8 @@ internal static class BookkeepingNotes
     {
         var experiment = setup.Experiment;
         var name = experiment.Algorithm.Name;
-        if (experiment.Lists(Rule.DownlinkFeedback))
-            yield return "compression.down.error_feedback: has no effect, because downlink compression always feeds its error back";
-        if (experiment.Lists(Rule.UplinkFeedback))
-            yield return $"compression.up.error_feedback: has no effect, because {name} always feeds the compression error back";
-        foreach (var note in ListBiases(setup).Concat(Instabilities.DescribeGrowingErrors(experiment, setup.Problem.Layout.Dim)))
+        var growingErrors = Instabilities.DescribeGrowingErrors(experiment, setup.Problem.Layout.Dim);
+        foreach (var note in ListIgnoredFeedback(experiment).Concat(ListBiases(setup)).Concat(growingErrors))
             yield return note;
         var isPlugIn = AlgorithmFacts.IsPlugIn(AlgorithmFacts.EntryOf(experiment));
         if (isPlugIn && WeighsStaleUpdates(experiment) && setup.Runtime.HasClientState)
@@ -22,6 +19,16 @@ internal static class BookkeepingNotes
             yield return $"schedule.staleness: the weights scale every vector that {name} uploads; remove them if its server keeps a sum "
                 + "or mean of the clients' states";
         }
+    }
+
+    /// <summary>Returns notes on an <c>error_feedback</c> without an effect. It may have one in another arm of a study.</summary>
+    public static IEnumerable<string> ListIgnoredFeedback(Experiment experiment)
+    {
+        var name = experiment.Algorithm.Name;
+        if (experiment.Lists(Rule.DownlinkFeedback))
+            yield return "compression.down.error_feedback: has no effect, because downlink compression always feeds its error back";
+        if (experiment.Lists(Rule.UplinkFeedback))
+            yield return $"compression.up.error_feedback: has no effect, because {name} always feeds the compression error back";
     }
 
     /// <summary>Returns the notes that also hold for a run that looks healthy.</summary>

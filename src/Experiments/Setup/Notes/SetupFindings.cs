@@ -16,6 +16,7 @@ internal static class SetupFindings
         .. RunFinding.CreateAll(Severities.Warning, Topics.PlugIn, setup.Architecture.Module?.Findings ?? []),
         .. RunFinding.CreateAll(Severities.Warning, "warm_up", KeyNotes.DescribeWarmUp(setup.Experiment)),
         .. RunFinding.CreateAll(Severities.Warning, "aggregation", AggregationNotes.Collect(setup)),
+        .. RunFinding.CreateAll(Severities.Warning, "error_feedback", BookkeepingNotes.ListIgnoredFeedback(setup.Experiment)),
         .. RunFinding.CreateAll(Severities.Warning, "bias", ConvergenceNotes.ListBiases(setup).Concat(BookkeepingNotes.ListBiases(setup))),
     ]);
 }
