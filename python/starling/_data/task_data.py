@@ -55,6 +55,8 @@ class TaskData:
         self._datasets: Dict[int, Any] = {}
         self._is_repeatable = True
         self._absence: Optional[str] = None
+        # By dataset and row, the classes of the samples in the fingerprints.
+        self._seen_classes: Dict[int, Dict[int, Optional[int]]] = {}
         self._vision = VisionReader()
         self.read_by_batch: Set[int] = set()
         """The datasets whose last samples were read as an `ImageBatch`."""
@@ -150,13 +152,16 @@ class TaskData:
         for part in unlabelled:
             part["labels"] = self._read_labels(part["dataset"])
         findings = list(self._list_findings(parts))
-        notes = [*findings, *self._note_test_sets(parts)]
+        warnings = list(self._note_transformed_labels(parts))
+        notes = [*findings, *warnings, *self._note_test_sets(parts)]
         if self._absence:
             notes.append(f"{self._absence}, so the server runs without these samples. Clients that join with --evaluate report test metrics.")
         if any(loader.epoch_length != len(loader.dataset) for loader in self.loaders.values()):
             notes.append(f"{self._name}.data: the sampler's num_samples is ignored; set local.steps to choose the length of a round.")
         class_names = self._number_classes(parts)
-        return dict(parts=parts, class_names=class_names, notes=notes, findings=findings, is_later=bool(unlabelled or self.loaders))
+        return dict(
+            parts=parts, class_names=class_names, notes=notes, findings=findings, warnings=warnings, has_read_labels=bool(unlabelled),
+            is_later=bool(unlabelled or self.loaders))
 
     def _unwrap_loader(self, number: int, data: Any) -> Any:
         is_loader = isinstance(self._task, Task) and is_instance(data, "torch.utils.data", "DataLoader")
@@ -189,12 +194,21 @@ class TaskData:
     def _read_labels(self, number: int) -> Optional[List[int]]:
         labels = []
         for row in range(len(self.dataset(number))):
-            label = find_target(self._read(Reference(number, row, row)), ("labels", "label"))
-            label = label.tolist() if hasattr(label, "tolist") else label
-            if not isinstance(label, int):
+            label = _find_class(self._read(Reference(number, row, row)))
+            if label is None:
                 return None
-            labels.append(int(label))
+            labels.append(label)
         return labels
+
+    def _note_transformed_labels(self, parts: List[Dict[str, Any]]) -> Iterator[str]:
+        if type(self._task).labels is not Workload.labels:
+            return
+        pairs = ((part["labels"][row], seen) for part in parts if part["labels"] for row, seen in self._seen_classes[part["dataset"]].items())
+        if self._is_repeatable and any(seen not in (None, listed) for listed, seen in pairs):
+            yield (
+                f"{self._name}.data: the partition and the class counts use .targets without target_transform, but the samples have other "
+                "classes; to use those, return them from labels(self, data)."
+            )
 
     def _note_test_sets(self, parts: List[Dict[str, Any]]) -> Iterator[str]:
         tests = [part for part in parts if part["dataset"] % 2 == 1 and part["count"] > 0]
@@ -264,7 +278,12 @@ class TaskData:
     def _fingerprint(self, number: int, samples: int, as_numpy2: bool) -> str:
         count = len(self.dataset(number))
         rows = sorted({i * count // samples for i in range(samples)}) if count else []
-        digests = [_digest([self._read(Reference(number, row, row))], as_numpy2) for row in rows]
+        digests = []
+        classes = self._seen_classes.setdefault(number, {})
+        for row in rows:
+            sample = self._read(Reference(number, row, row))
+            digests.append(_digest([sample], as_numpy2))
+            classes[row] = _find_class(sample)
         # A few second readings reveal a generator that the task creates itself.
         if digests[:8] != [_digest([self._read(Reference(number, row, row))], as_numpy2) for row in rows[:8]]:
             self._is_repeatable, digests = False, []
@@ -307,6 +326,13 @@ def find_target(value: Any, keys: Sequence[str]) -> Any:
     if isinstance(value, Mapping):
         return next((value[key] for key in keys if key in value), None)
     return value[1] if isinstance(value, (tuple, list)) and len(value) == 2 else None
+
+
+def _find_class(sample: Any) -> Optional[int]:
+    label = find_target(sample, ("labels", "label"))
+    if getattr(label, "ndim", None) == 0 and hasattr(label, "item"):
+        label = label.item()
+    return int(label) if isinstance(label, int) else None
 
 
 def feed(digest: Any, value: Any, as_numpy2: bool = False) -> None:

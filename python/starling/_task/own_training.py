@@ -99,5 +99,5 @@ def _note_other_length(network: TaskNetwork, loader: Loader) -> None:
     if loader.batches_taken != len(loader):
         notes.add(
             f"{network.name}.fit does not make exactly one pass over its loader, but step counts, gradient counts and simulated time assume "
-            "that. One pass already has all of local.epochs or local.steps."
+            "that. One pass already has all of local.epochs or local.steps. To give clients unequal work, set local.partial_work."
         )

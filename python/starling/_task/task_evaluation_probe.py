@@ -30,6 +30,7 @@ class EvaluationProbe:
         self.notes: List[str] = []
         self.returns_probabilities = False
         self.needs_correction = False
+        self.has_scores_only_in_loss = False
         """Whether the results differ from those of a run without the correction `task-evaluation`."""
 
     def complete_traits(self, has_plain_inputs: bool) -> None:
@@ -136,6 +137,11 @@ class EvaluationProbe:
         self.needs_correction = corrected != earlier
         is_corrected = self._description["task"]["corrects_evaluation"]
         self._set_traits(**(corrected if is_corrected else earlier))
+        if not earlier and "accuracy" not in list_metrics(network.traits):
+            in_loss = probe.find_scores_in_loss()
+            self.has_scores_only_in_loss = bool(in_loss)
+            if self._description["task"].get("takes_scores_from_loss"):
+                self._set_traits(**in_loss)
         if is_corrected and "accuracy" not in list_metrics(network.traits):
             self.notes.extend(probe.notes)
         self.returns_probabilities = probe.returns_probabilities()

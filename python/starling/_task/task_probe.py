@@ -59,6 +59,7 @@ class TaskProbe:
         self._notes = methods.notes + self._state.notes
         network.traits = TaskTraits(methods=methods.names, evaluation_size=self._local["batch_size"] if is_recent else None)
         self._needs_correction = False
+        self._has_scores_only_in_loss = False
         self._returns_probabilities = False
         if has_trial_samples(network.data, description):
             self._run_trials(description)
@@ -101,6 +102,7 @@ class TaskProbe:
         self._note_device()
         self._notes += evaluation.notes
         self._needs_correction = evaluation.needs_correction
+        self._has_scores_only_in_loss = evaluation.has_scores_only_in_loss
         self._returns_probabilities = evaluation.returns_probabilities
 
     def report(self) -> Dict[str, Any]:
@@ -115,6 +117,7 @@ class TaskProbe:
             notes=self._notes + ties, whole_batch=True, whole_evaluation="evaluate" in network.methods,
             metrics=list_metrics(network.traits), has_loss=network.traits.evaluates_loss or "loss" in network.traits.evaluated,
             needs_correction=self._needs_correction, has_state=bool(self._state.names), returns_probabilities=self._returns_probabilities,
+            has_scores_only_in_loss=self._has_scores_only_in_loss,
             has_gradient="fit" not in network.methods or network.defines("loss") or network.traits.evaluates_loss,
         )
 

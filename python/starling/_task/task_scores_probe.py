@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Dict, List, Optional
+from typing import Any, Callable, Dict, List, Optional, Tuple
 
 import torch
 from torch import Tensor
@@ -14,6 +14,20 @@ from .index_checks import checking_embeddings
 from .task_hooks import LayerCall, record_calls, record_results
 from .task_network import Piece, TaskNetwork, split_outputs, targets_of
 from .task_trial import draws_random_numbers
+
+_OUTPUTS_REMEDY = "define outputs(self, model, batch) to say how the scores are computed"
+
+
+class _ClassLosses(torch.overrides.TorchFunctionMode):
+    """Collects the scores and the targets that are passed to a classification loss."""
+
+    def __init__(self) -> None:
+        self.calls: List[Tuple[Tensor, Tensor]] = []
+
+    def __torch_function__(self, function: Any, types: Any, args: Any = (), kwargs: Any = None) -> Any:
+        if function in (torch.nn.functional.cross_entropy, torch.nn.functional.nll_loss):
+            self.calls.append((args[0], args[1]))
+        return function(*args, **(kwargs or {}))
 
 
 class ScoresProbe:
@@ -43,7 +57,7 @@ class ScoresProbe:
     def correct_traits(self, traits: Dict[str, Any]) -> Dict[str, Any]:
         """Return the result of `try_outputs`, corrected for a loss that transforms the inputs, and for classes under the key `label`."""
         network = self._network
-        if traits and network.defines("loss") and not network.defines("outputs") and network.traits.evaluates_loss:
+        if traits and self._has_only_loss():
             traits = self._compare_with_loss(traits)
         if not traits or traits["has_targets"] or not self._is_classifier(traits["outputs"]):
             return traits
@@ -55,6 +69,25 @@ class ScoresProbe:
                 "in the batch as the second element of a pair or under the key label."
             )
         return traits
+
+    def find_scores_in_loss(self) -> Dict[str, Any]:
+        """Return the traits of the module's result if the task's loss treats it as the scores of the batch's classes, or none."""
+        targets = self._find_targets_in_loss() if self._has_only_loss() else None
+        if targets is None:
+            return {}
+        name = self._network.name
+        traits = self._observe_scores(are_scores=True)
+        if not traits:
+            self.notes.append(f"{name} has no test_accuracy, because its loss does not make one plain call of the module; {_OUTPUTS_REMEDY}.")
+            return {}
+        for key in "labels", "label":
+            classes = targets_of(self._piece, key)
+            if classes is not None and classes.tolist() == targets.tolist():
+                return {**traits, "has_targets": True, "target_key": key}
+        self.notes.append(
+            f"{name} has no test_accuracy, because the targets of its loss are neither the second element of a pair nor the entry label; "
+            "return an accuracy from metrics(self, model, batch).")
+        return {}
 
     def returns_probabilities(self) -> bool:
         """Return whether the task's single score is a probability. The network must already have the traits of its scores."""
@@ -71,7 +104,29 @@ class ScoresProbe:
         finally:
             self._reset()
 
-    def _describe_outputs(self, outputs: Any) -> Dict[str, Any]:
+    def _has_only_loss(self) -> bool:
+        network = self._network
+        return network.defines("loss") and not network.defines("outputs") and network.traits.evaluates_loss
+
+    def _find_targets_in_loss(self) -> Optional[Tensor]:
+        network = self._network
+        piece = network.piece(self._piece.samples)
+        losses: Any = _ClassLosses()
+        try:
+            with record_results(network.module) as results, losses:
+                network.compute(piece)
+        except Exception:
+            # The loss has worked before, but compiled code may not run under a function mode.
+            return None
+        finally:
+            self._reset()
+        outputs = [default_outputs(result) for result in results]
+        # The scores may be followed by a representation.
+        returned = [output[0] if isinstance(output, (tuple, list)) and output else output for output in outputs]
+        per_sample = [(scores, targets) for scores, targets in losses.calls if scores.shape[:-1] == (len(piece.samples),)]
+        return next((targets for scores, targets in per_sample if any(scores is output for output in returned)), None)
+
+    def _describe_outputs(self, outputs: Any, are_scores: bool = False) -> Dict[str, Any]:
         network = self._network
         is_own = network.defines("outputs")
         if outputs is None:
@@ -82,7 +137,7 @@ class ScoresProbe:
                 raise TypeError(f"{network.name}.outputs must return scores of shape (n, classes), optionally with a representation (n, width)")
             return {}
         # With a loss of the task's own, the module's result may be a reconstruction or an embedding.
-        if not parts or (not is_own and network.defines("loss") and parts[0].shape[1] != self._classes):
+        if not parts or (not (is_own or are_scores) and network.defines("loss") and parts[0].shape[1] != self._classes):
             return {}
         has_targets = self._is_classifier(parts[0].shape[1]) and (targets_of(self._piece) is not None or self._has_label_indices)
         return dict(outputs=parts[0].shape[1], width=parts[1].shape[1] if len(parts) == 2 else 0, has_targets=has_targets)
@@ -106,7 +161,7 @@ class ScoresProbe:
             return traits
         if observed := self._observe_scores():
             return observed
-        remedy = "define outputs(self, model, batch) to say how the scores are computed"
+        remedy = _OUTPUTS_REMEDY
         if all(_has_similar_scale(call.input, direct[0].input) for call in calls):
             self.notes.append(f"{network.name}.loss changes the inputs, but test_accuracy is that of model(batch[0]). If that is wrong, {remedy}.")
             return traits
@@ -114,7 +169,7 @@ class ScoresProbe:
         return {}
 
     # The module's result within the loss is a prediction only if the transform is no augmentation, and the module is not given the labels.
-    def _observe_scores(self) -> Optional[Dict[str, Any]]:
+    def _observe_scores(self, are_scores: bool = False) -> Optional[Dict[str, Any]]:
         network = self._network
         samples = self._piece.samples
         with record_results(network.module) as results, record_calls([network.module]) as calls:
@@ -122,7 +177,7 @@ class ScoresProbe:
         self._reset()
         if is_random or len(results) != 1 or len(calls) != 1 or calls[0].is_training or calls[0].arguments > 1 or self._mixes_samples(calls[0]):
             return None
-        traits = self._describe_outputs(default_outputs(results[0]))
+        traits = self._describe_outputs(default_outputs(results[0]), are_scores)
         return {**traits, "observes_scores": True} if traits else None
 
     def _mixes_samples(self, call: LayerCall) -> bool:

@@ -58,4 +58,6 @@ internal enum Rule
     AbsentNodes,            // The mean model includes external nodes that were dropped.
     ProbabilityOutputs,     // Metrics take a model's probabilities for logits.
     PersonalData,           // A Python algorithm's method `personal` is ignored if it takes f.
+    LossScores,             // Some classifiers with their own loss have no accuracy.
+    LossSampling,           // data.loss_samples takes a fixed stride from each client's first sample.
 }

@@ -57,7 +57,14 @@ internal sealed class FedCm(double alpha) : IFederatedAlgorithm<FedCm.Server, No
     public Part Contribute(Upload<DeltaMessage> upload, RoundContext ctx)
     {
         var delta = upload.Message.Delta.Value;
-        return new(delta, delta / ctx.Local.LengthOf(ctx.Local.StepsFor(upload.Samples)));
+        return new(delta, delta / CountEffectiveSteps(upload, ctx));
+    }
+
+    /// <summary>Returns the K of an upload: the steps that its client took in the round of its dispatch, adjusted for momentum.</summary>
+    internal static double CountEffectiveSteps<TMessage>(Upload<TMessage> upload, RoundContext ctx)
+    {
+        var local = ctx.Local.ForClient(ctx.Key.Seed, upload.SentRound, upload.Client);
+        return local.LengthOf(local.StepsFor(upload.Samples));
     }
 
     public Server Finish(Server server, Part sum, RoundContext ctx) => new(

@@ -90,7 +90,7 @@ internal sealed class FedWmSam(double alpha, double rho, bool isReleased)
         if (q is not (>= 0 and <= 2))
             throw new CodecException(
                 $"A fedwmsam message must contain 1 plus a cosine, which is a number from 0 to 2, but it contains {q}.");
-        return new(delta, delta / ctx.Local.LengthOf(ctx.Local.StepsFor(upload.Samples)), q);
+        return new(delta, delta / FedCm.CountEffectiveSteps(upload, ctx), q);
     }
 
     public Server Finish(Server server, Part sum, RoundContext ctx)

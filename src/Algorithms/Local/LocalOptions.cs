@@ -45,6 +45,9 @@ public sealed record LocalOptions
     /// <summary>The section <c>privacy</c>; null: gradients are not made private.</summary>
     public OptionValues? Privacy { get; init; }
 
+    /// <summary>The section <c>partial_work</c>; null: every client completes all epochs or steps. See <see cref="ForClient"/>.</summary>
+    public OptionValues? PartialWork { get; init; }
+
     /// <summary>The items of <c>groups</c>, which give some tensors their own weight decay or learning rate, or null for none.</summary>
     public ValueList<OptionValues>? Groups { get; init; }
 
@@ -105,6 +108,19 @@ public sealed record LocalOptions
             Rates = RateSchedule.Create(
                 Schedule, new(LearningRate, CountsSteps ? checked(rounds * Steps!.Value) : rounds, optimizer?.HasMomentum == true)),
         };
+    }
+
+    /// <summary>Returns the options with the epochs or steps that one client completes in one round.</summary>
+    /// <param name="seed">The experiment's seed.</param>
+    /// <param name="round">The round whose broadcast the client trains on, 1-based.</param>
+    /// <param name="client">Client or node, 0-based.</param>
+    /// <remarks>A server that recomputes a client's steps needs this. <see cref="LocalContext.Options"/> is already the result.</remarks>
+    public LocalOptions ForClient(ulong seed, int round, int client)
+    {
+        if (PartialWork is null)
+            return this;
+        var count = WorkDraw.DrawCount(PartialWork, Steps ?? Epochs!.Value, seed, round, client);
+        return Steps is null ? this with { Epochs = count, PartialWork = null } : this with { Steps = count, PartialWork = null };
     }
 
     /// <summary>η_t, formed in double; where local steps are counted, that of the first one.</summary>

@@ -134,4 +134,7 @@ public enum Purpose
 
     /// <summary>The order in which <c>evaluation.node_samples</c> assigns the test samples to nodes.</summary>
     NodeSamples = 54,
+
+    /// <summary>How many of its epochs or steps a client completes.</summary>
+    PartialWork = 55,
 }

@@ -83,6 +83,9 @@ public sealed record RuntimeSettings(Problem Problem, ulong Seed, LocalOptions L
     /// <summary>Returns advice if a setting of the experiment is known to cause divergence, and otherwise null.</summary>
     internal Func<string?>? FindRemedy { get; init; }
 
+    /// <summary>Returns the options with the work of the client and round of a key.</summary>
+    internal LocalOptions ResolveLocal(RandomKey key) => Local.ForClient(Seed, key.Round, key.Client);
+
     /// <summary>The rules and findings of the experiment's Python workers, or null if it has none.</summary>
     internal PlugInRun? PlugInRun { get; init; }
 

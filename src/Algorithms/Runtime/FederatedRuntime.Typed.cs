@@ -220,7 +220,7 @@ internal sealed class FederatedRuntime<TServer, TClient, TDown, TUp, TPart> : Fe
         cancellation.ThrowIfCancellationRequested();
         var (before, key) = (RowOf(row, client), Settings.KeyOf(broadcast.Round, client));
         var upload = new UploadPipeline(this, key, f.SampleCount, before.UpError);
-        var ctx = new LocalContext(broadcast.Round, Settings.Problem, key, Settings.Local, cancellation)
+        var ctx = new LocalContext(broadcast.Round, Settings.Problem, key, Settings.ResolveLocal(key), cancellation)
         {
             InStep = IsInStep(before, broadcast),
             Pack = upload.Pack,

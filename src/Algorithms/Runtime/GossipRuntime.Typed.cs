@@ -110,7 +110,8 @@ internal sealed class GossipRuntime<TNode, TMessage> : GossipRuntime
     private TResult Guard<TResult>(NodeTask task, IObjective f, Func<LocalContext, VectorScope, TResult> work)
     {
         using var scope = new VectorScope();
-        var ctx = new LocalContext(task.Round, Settings.Problem, KeyOf(task), Settings.Local, task.Cancellation)
+        var key = KeyOf(task);
+        var ctx = new LocalContext(task.Round, Settings.Problem, key, Settings.ResolveLocal(key), task.Cancellation)
         {
             Time = task.Time,
             KeptShare = task.KeptShare,

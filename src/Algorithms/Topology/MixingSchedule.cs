@@ -40,6 +40,9 @@ public sealed class MixingSchedule
     /// <summary>Notes on how the graph's file was adapted, if it is more than a list of client numbers.</summary>
     internal IReadOnlyList<string> Conversions { get; set; } = [];
 
+    /// <summary>Whether its file is a list of client numbers with self-loops, which earlier silos reject.</summary>
+    internal bool HadPlainLoops { get; set; }
+
     /// <summary>The name of each node in the topology's file, or null.</summary>
     internal IReadOnlyList<string>? NodeNames { get; set; }
 

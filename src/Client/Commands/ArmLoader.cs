@@ -148,7 +148,8 @@ internal sealed class ArmLoader(StudyRequest request, Catalogue catalogue, Study
         var file = CheckedFile.Load("run", [path], [.. sets, .. tuned], catalogue, read: ReadFile).Single();
         if (!validator.IsRemote)
             file = file.ToSimulation();
-        var origin = RunOrigins.ForStudy(file.Experiment.Origin, former?.TranslatesModules, former?.TranslatesAllModules);
+        var origin = RunOrigins.ForStudy(
+            file.Experiment.Origin, former?.TranslatesModules, former?.TranslatesAllModules, former?.CorrectsMetrics);
         return file with { Experiment = file.Experiment with { Recent = _recent, Origin = origin } };
     }
 

@@ -191,12 +191,8 @@ internal static class AlgorithmPages
         text.Append($"{Citation(entry)}. The implementation is in {(isOurs ? $"[{source}](../../{source})" : source)}.\n\n");
         text.Append("```\n./starling run examples/quickstart.yaml");
         text.Append(string.Concat(Sets(entry).Select(set => $" \\\n  --set \"{set}\""))).Append("\n```\n\n");
-        if (isOurs && CoreTemplate.Find(entry.Name) is not null)
-        {
-            text.Append($"To change it, start from its [Python version](../../examples/python/core/{entry.Name}.py): ");
-            text.Append($"`./starling new algorithm mine.py --from {entry.Name}`.\n\n");
-        }
-
+        if (isOurs && CoreTemplate.Find(entry.Name) is { } template)
+            text.Append($"{template.Introduction}\n\n");
         text.Append("## Options\n\n");
         Append(text, entry.Options);
         text.Append(entry.Options.Count > 0 ? "\n" : "None.\n\n").Append("## State and messages\n\n");

@@ -1,3 +1,5 @@
+using Starling.Experiments.Compatibility.Corrections;
+
 namespace Starling.Client.Remote;
 
 /// <summary>
@@ -23,8 +25,15 @@ internal sealed class FittedFiles(ServerConnection server) : IDisposable
     }
 
     /// <summary>The same for an experiment that is adapted to the server and loaded. Nothing is read or translated again.</summary>
-    public Task<ResolvedFile> Resolve(RunSetup setup, CancellationToken cancellation) =>
-        CreateSubmission(setup.Requested! with { Data = setup.AlignedData! }, setup.Architecture, cancellation);
+    public Task<ResolvedFile> Resolve(RunSetup setup, CancellationToken cancellation)
+    {
+        var experiment = setup.Requested! with { Data = setup.AlignedData! };
+
+        // The hash of the data marks the file as resolved, so that the server adds no correction of metrics to an earlier study.
+        if (CorrectionRecord.FindMissing(setup).Any())
+            experiment = experiment with { Data = experiment.Data with { Sha256 = ExperimentSetup.DataHash(setup.Data) } };
+        return CreateSubmission(experiment, setup.Architecture, cancellation);
+    }
 
     /// <summary>The same for several.</summary>
     public async Task<IReadOnlyList<ResolvedFile>> Resolve(IEnumerable<Experiment> experiments, CancellationToken cancellation)

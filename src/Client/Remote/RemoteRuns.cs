@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Starling.Experiments.Compatibility.Corrections;
 using Api = Starling.Protos.V1;
 
 namespace Starling.Client.Remote;
@@ -127,7 +128,8 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
 
     // A server would also record the spectral gap of a cycle by another definition.
     private static bool NeedsEarlierRules(RunSetup setup) =>
-        EarlierStudyNotes.DescribeRun(setup).Any() || (setup.Mixing?.Period.Count > 1 && !setup.Experiment.Rules.Has(Rule.CycleGap));
+        setup.Experiment.Rules.Notes.Count > 0 || CorrectionRecord.DiffersOnServer(setup)
+        || (setup.Mixing?.Period.Count > 1 && !setup.Experiment.Rules.Has(Rule.CycleGap));
 
     // Returns the fetched directory, or null if the run has diverged and the server cannot send it.
     private async Task<string?> FollowAsync(FollowedRun run, RemoteRunDisplay display, CancellationToken cancellation)

@@ -14,6 +14,9 @@ internal static class RunOrigins
         .Where(rule => rule >= DownlinkFeedback)
         .ToDictionary(rule => rule, rule => JsonNamingPolicy.KebabCaseLower.ConvertName(rule.ToString()));
 
+    /// <summary>The corrections that change the metrics of very many runs, but no training. Stored studies must keep their runs.</summary>
+    public static Rule[] MetricCorrections { get; } = [LossScores, LossSampling];
+
     private static RunRules Uncorrected { get; } =
         RunRules.Current.Without([.. CorrectionNames.Keys, Rule.TaskMethods, CompressorChecks, Float32Metrics]);
 
@@ -22,11 +25,16 @@ internal static class RunOrigins
     /// <summary>A server must run the text as it is, because it stores only that text.</summary>
     public static RunRules ForSubmission(RunRules rules) => rules.Without(AlignsInputs, ChoosesBackend, CreatesGraphs, TranslatesModules);
 
+    /// <summary>A resolved file may belong to an earlier study, so it gets the corrections of metrics only if it lists them.</summary>
+    public static RunRules ForResolvedSubmission(RunRules rules) => rules.Without(MetricCorrections);
+
     public static RunRules ForStudyBeforeFormat4() => Uncorrected.Without(LaterChecks, CycleGap, CurrentWorkers);
 
-    /// <summary>Applies the two flags of study.json, which are null for a new study.</summary>
-    public static RunRules ForStudy(RunRules rules, bool? translatesModules, bool? translatesAllModules)
+    /// <summary>Applies what study.json records. The flags are null for a new study.</summary>
+    public static RunRules ForStudy(RunRules rules, bool? translatesModules, bool? translatesAllModules, bool? correctsMetrics)
     {
+        if (correctsMetrics == false)
+            rules = rules.Without(MetricCorrections);
         if (translatesModules == false)
             rules = WithoutGraphs(rules);
         return translatesAllModules == false ? WithFirstGraphs(rules) : rules;

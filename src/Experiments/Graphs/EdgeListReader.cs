@@ -103,7 +103,13 @@ internal sealed class EdgeListReader(ParsedGraph graph, bool isSequence)
     private void CheckUnnamedColumns(List<EdgeRow> rows)
     {
         if (rows[0].Cells.Length > 3 && rows.All(row => row.Cells.Length == rows.Count) && rows[0].Cells.Contains("0"))
-            throw graph.CreateError(rows[0].Line, $"this may be an adjacency matrix; save numpy.argwhere(matrix) instead, or {AddHeader}");
+        {
+            throw graph.CreateError(
+                rows[0].Line,
+                "this may be an adjacency matrix; save numpy.argwhere(matrix) instead, with topology.directed: true if it is asymmetric, "
+                + $"or {AddHeader}");
+        }
+
         if (!isSequence && IsAdjacencyList(rows))
             throw graph.CreateError(rows[0].Line, $"this may be an adjacency list; write one edge per line, or {AddHeader}");
         foreach (var row in rows)

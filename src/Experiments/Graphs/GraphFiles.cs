@@ -79,11 +79,13 @@ internal static class GraphFiles
 
     private static MixingSchedule ReadGraphs(string path, Nodes nodes, bool isSequence, bool isDirected)
     {
-        if (PlainEdgeList.Read(path, nodes, isSequence) is { } plain)
+        var plain = PlainEdgeList.Read(path, nodes, isSequence);
+        if (plain is not null && plain.TrueForAll(edge => edge.Source != edge.Target))
             return CreateSchedule(path, plain, nodes, isSequence, isDirected);
         var numbering = new NodeNumbering(GraphFormats.Read(path, isSequence));
         var schedule = CreateSchedule(path, numbering.NumberEdges(nodes.Count, isDirected), nodes, isSequence, isDirected);
         schedule.Conversions = [numbering.Describe()];
+        schedule.HadPlainLoops = plain is not null;
         schedule.NodeNames = numbering.ListNames();
         return schedule;
     }
@@ -92,15 +94,10 @@ internal static class GraphFiles
     {
         nodes.Require(edges.Count);
         var most = GraphSequence.MostGraphs(nodes.Count);
-        foreach (var (line, graph, source, target) in edges)
+        foreach (var (line, graph, _, _) in edges)
         {
             if (graph >= most)
                 throw new InputException($"{path}:{line}: the graph number is {graph}; number at most {most} graphs consecutively from 0.");
-            if (source == target)
-            {
-                throw new InputException(
-                    $"{path}:{line}: the edge connects node {source} to itself; remove it, as every node already mixes its own model.");
-            }
         }
 
         var graphs = edges.ToLookup(edge => edge.Graph, edge => (edge.Source, edge.Target));

@@ -64,6 +64,7 @@ internal sealed class RunInputs
         new(setup.File.Hash, ExperimentSetup.DataHash(setup.Data), setup.Data.Partition.Sha256, HashParameters(setup.Start), Final: null)
         {
             Test = setup.Data.Test?.Sha256,
+            TestWithoutReadLabels = setup.Data.Test?.HashWithoutReadLabels(),
         };
 
     /// <summary>Returns the SHA-256 of parameters as float32, little-endian, in lower-case hexadecimal.</summary>

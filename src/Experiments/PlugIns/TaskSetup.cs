@@ -66,7 +66,7 @@ internal static class TaskSetup
         {
             throw new InputException(
                 $"evaluation.metrics: {impossible.Name} needs labels and one output per class from {name}; define them, or compute the "
-                + "metric in its metrics method.");
+                + "metric in its metrics method. With a target_transform, return the transformed classes from labels(self, data).");
         }
     }
 

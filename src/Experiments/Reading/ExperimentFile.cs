@@ -99,11 +99,13 @@ public static class ExperimentFile
             : throw new InputException(faults.Messages);
     }
 
+    private static bool IsResolved(MapNode map) =>
+        map.Find("data", "sha256") is ScalarNode { IsNull: false } && map.Find("output", "checkpoint_seconds") is not null;
+
     // A run records its own choice of the native kernels. A new run from its resolved file chooses again.
     private static MapNode WithoutRecordedBackend(MapNode map, Catalogue catalogue)
     {
-        var isResolved = map.Find("data", "sha256") is ScalarNode { IsNull: false } && map.Find("output", "checkpoint_seconds") is not null;
-        if (!isResolved || map.Find("model") is not MapNode model || model.Find("kind") is not ScalarNode kind)
+        if (!IsResolved(map) || map.Find("model") is not MapNode model || model.Find("kind") is not ScalarNode kind)
             return map;
         var key = ModuleKeys.CpuBackend.Name;
         var isModule = catalogue.Models.Any(entry => entry.Name == kind.Text && ModuleKeys.HasBackend(entry));
@@ -144,7 +146,7 @@ public static class ExperimentFile
         var experiment = (Experiment)RecordBinder.Bind(typeof(Experiment), file) with
         {
             Catalogue = catalogue,
-            Origin = faults.Rules,
+            Origin = values.TakesInputsOnly && IsResolved(map) ? RunOrigins.ForResolvedSubmission(faults.Rules) : faults.Rules,
         };
         if (catalogue.Models.Named(experiment.Model.Kind).HasOwnStart && !file.Has("model.init"))
             experiment = experiment with { Model = experiment.Model with { Init = new(ModelSection.Stored, null) } };

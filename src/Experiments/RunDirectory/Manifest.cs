@@ -222,6 +222,11 @@ public sealed record ManifestHashes(string Experiment, string Data, string Parti
     /// <summary>The test samples alone. Null if there are none, or if an earlier version wrote the manifest.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Test { get; init; }
+
+    /// <summary>For a task, the same without labels that were read from the samples. Earlier versions did not record it.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? TestWithoutReadLabels { get; init; }
 }
 
 /// <summary>

@@ -52,6 +52,7 @@ internal static class LocalSchema
             "Whether an epoch's last batch is left out if it is shorter. With steps, a client that has less than one batch uses all its "
                 + "samples in each step.") with { IsLater = true },
         Option.Flag("shuffle", true, "Whether each epoch has a new random order; false: file order.") with { IsLater = true },
+        WorkDraw.Key,
     ])
     {
         ExactlyOne = [["steps"], ["epochs"]],

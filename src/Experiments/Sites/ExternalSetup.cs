@@ -54,7 +54,11 @@ public sealed record ExternalSetup(
 
         // The configuration omits these corrections, because training does not need them.
         if (test?.Task is not null)
+        {
             experiment = AddCorrection(experiment, Rule.TaskEvaluation);
+            experiment = AddCorrection(experiment, Rule.LossScores);
+        }
+
         if (test is not null)
             experiment = AddCorrection(experiment, Rule.ProbabilityOutputs);
 

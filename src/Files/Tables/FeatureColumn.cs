@@ -55,6 +55,9 @@ internal sealed class FeatureColumn
 
     public TableFinding? FirstGap { get; set; }
 
+    /// <summary>Whether a number in it is a gap because of <c>data.missing_values</c>.</summary>
+    public bool HasNumericMarker { get; set; }
+
     /// <summary>The first cell that is meant as a number, but cannot be used as one.</summary>
     public TableFinding? FirstInvalid { get; set; }
 

@@ -169,6 +169,7 @@ internal sealed class TableRows(string path, TableReader reader, string label, c
 
     private double ReadGap(FeatureColumn column, ReadOnlySpan<char> cell)
     {
+        column.HasNumericMarker |= cell is [.., >= '0' and <= '9'];
         if (_rules.Missing is TableRules.Drop || (IsForPrediction && column is { IsDeclared: false, DeclaredFill: null }))
             DropRow(column.Name, DescribeGap(cell));
         else

@@ -140,7 +140,7 @@ internal sealed class PythonAlgorithm<TState, TDown, TUp, TSum>(
         participants = ctx.Participants,
         clients = ctx.Clients,
         rate = ctx.LearningRate,
-        steps = ctx.Local.Steps,
+        steps = ctx.Local.PartialWork is null ? ctx.Local.Steps : null,
         senders,
     };
 

@@ -106,6 +106,7 @@ internal sealed class TaskModel(PythonProgram program, PythonDefinition definiti
             HasGradient = found.GetProperty("has_gradient").GetBoolean(),
             HasState = found.GetProperty("has_state").GetBoolean(),
             NeedsCorrection = found.GetProperty("needs_correction").GetBoolean(),
+            HasScoresOnlyInLoss = found.GetProperty("has_scores_only_in_loss").GetBoolean(),
         };
     }
 

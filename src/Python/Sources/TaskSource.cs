@@ -67,6 +67,7 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
         {
             Weights = parts.Where(part => part.Weights is not null).ToDictionary(part => part.Dataset, part => part.Weights!),
             Loaders = [.. parts.Select(part => part.Loader).OfType<LoaderSettings>().Distinct()],
+            HasReadLabels = found.GetProperty("has_read_labels").GetBoolean(),
             IsLater = found.GetProperty("is_later").GetBoolean(),
         };
         Part[] train = Array.FindAll(parts, part => part.Dataset % 2 == 0), test = Array.FindAll(parts, part => part.Dataset % 2 == 1);
@@ -80,7 +81,11 @@ internal sealed class TaskSource(PythonProgram program, PythonDefinition definit
         {
             ClassNames = names,
             Notes = PythonDefinition.Texts(found.GetProperty("notes")),
-            Findings = [.. RunFinding.CreateAll(Severities.Misleading, "task_data", PythonDefinition.Texts(found.GetProperty("findings")))],
+            Findings =
+            [
+                .. RunFinding.CreateAll(Severities.Misleading, "task_data", PythonDefinition.Texts(found.GetProperty("findings"))),
+                .. RunFinding.CreateAll(Severities.Warning, "task_labels", PythonDefinition.Texts(found.GetProperty("warnings"))),
+            ],
         };
         if (HasClientDatasets && train is [{ Dataset: 0 }, ..])
         {

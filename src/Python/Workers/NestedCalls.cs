@@ -9,7 +9,7 @@ internal static class NestedCalls
     [ThreadStatic]
     private static PythonProcess? _waiting;
 
-    /// <summary>Runs code that holds a worker, such as the answer to its request, and offers that worker to this thread meanwhile.</summary>
+    /// <summary>Runs code that holds a worker, and offers that worker to this thread meanwhile.</summary>
     public static void Allow(PythonProcess process, Action serve)
     {
         var outer = _waiting;

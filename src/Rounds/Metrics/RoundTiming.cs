@@ -29,7 +29,7 @@ public sealed record RoundTiming(long? Nanoseconds, IReadOnlyDictionary<string, 
     public IReadOnlyList<int> Staleness { get; private init; } = [];
 
     /// <inheritdoc cref="Aggregation.Discarded"/>
-    internal (int Client, double Progress)[] Discarded { get; private init; } = [];
+    internal (int Client, int Round, double Progress)[] Discarded { get; private init; } = [];
 
     /// <summary>Exact time since the start, in seconds.</summary>
     public decimal? Seconds => Nanoseconds / PerSecond;

@@ -70,6 +70,7 @@ internal sealed record AdviceTask(Experiment File, RunSetup Setup, IReadOnlyList
         [
             ("participation", file.Participation.Kind != "full"),
             (file.Schedule is null ? "availability" : "schedule", !TimeSetup.TakesAllOf(file)),
+            ("local.partial_work", file.Local.PartialWork is not null),
             ("hierarchy", file.Hierarchy is not null),
             ("aggregation", file.Aggregation is not null),
             ("secure_aggregation", file.SecureAggregation is not null),

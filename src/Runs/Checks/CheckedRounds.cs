@@ -28,7 +28,7 @@ internal sealed class CheckedRounds
     {
         var outcome = RunUntil(round, int.MaxValue)!;
         Gradients += outcome.Gradients.Sum();
-        ExpectedGradients += GradientColumns.CountDeclared(_setup, outcome);
+        ExpectedGradients += GradientColumns.CountDeclared(_setup, outcome, round);
         return outcome.StateHash;
     }
 

@@ -31,7 +31,7 @@ internal static class ClientObservations
         // The server has its own finding on sites that were selected.
         var sites = run.SiteUpdates.Select(site => site.Client).ToHashSet();
         int[] absent = [.. Enumerable.Range(0, run.Clients).Where(client => run.Totals.Of(client).Rounds == 0 && !sites.Contains(client))];
-        return absent.Length == 0 ? null
+        return absent.All(run.IsSampledAtRandom) ? null
             : $"{Names(absent, run.Clients)} never participated, so the model learned nothing from "
                 + $"{(absent.Length == 1 ? "its" : "their")} data."
                 + ToReachAll(run.Experiment);
@@ -44,12 +44,7 @@ internal static class ClientObservations
         var empty = run.Records.Count(r => r.Participants == 0 && !SecureObservations.IsVoid(r));
         return empty == 0 || 20 * empty < run.Records.Count ? null
             : $"{empty} of {run.Records.Count} rounds had no participants and left the model unchanged."
-                + run.Experiment switch
-                {
-                    { Schedule.Kind: "periodic" } => " Increase schedule.every to give clients more time.",
-                    { Participation.Kind: "full" or "uniform" } => "",
-                    _ => " Set participation: { kind: uniform, count: … } so that every round has participants.",
-                };
+                + (run.Experiment.Schedule is { Kind: "periodic" } ? " Increase schedule.every to give clients more time." : "");
     });
 
     /// <summary>A fifth of the clients, or fewer, sent half of all updates.</summary>

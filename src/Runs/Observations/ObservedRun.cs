@@ -33,6 +33,9 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
     /// <summary>The test loss of predicting the mean target. Null unless the targets are large, and the loss is Starling's.</summary>
     public double? LossOfMean { get; init; }
 
+    /// <summary>Whether a client can take part, and only random sampling decides when it does.</summary>
+    public Func<int, bool> IsSampledAtRandom { get; init; } = _ => false;
+
     /// <summary>Returns advice if a setting is known to make the loss grow.</summary>
     public Func<string?>? FindRemedy { get; init; }
 
@@ -98,13 +101,17 @@ internal sealed record ObservedRun(Experiment Experiment, int Clients, IReadOnly
             LargestClass = ChanceLevel.FindLargestShare(setup),
             LossOfMean = DataObservations.ComputeLossOfMean(setup),
             Inspection = setup.Data.Inspection,
+            IsSampledAtRandom = client => setup.Experiment.Participation.Kind is "uniform" or "bernoulli" or "markov"
+                && !setup.HasExternalClients && setup.DeclaredShare(client) > 0,
             Mixing = setup.Mixing,
             SelectsByReports = setup.SelectsByReports,
             HasPersonalPart = setup.HasPersonalPart,
             GrowingError = Instabilities.DescribeGrowingErrors(setup.Experiment, setup.Problem.Layout.Dim).FirstOrDefault(),
             FindRemedy = setup.Runtime.Settings.FindRemedy,
             SampledGossip = ConvergenceNotes.CheckSampledGossip(setup),
-            DeclaredGradients = CorrectionScope.Find(Rule.CountedGradients).Affects(setup) ? CountDeclared(setup, totals) : null,
+            DeclaredGradients = setup.Local.PartialWork is null && CorrectionScope.Find(Rule.CountedGradients).Affects(setup)
+                ? CountDeclared(setup, totals)
+                : null,
         };
 
     private static long CountDeclared(RunSetup setup, ClientTotals totals)

@@ -45,7 +45,8 @@ internal sealed class ClientTrial
     /// <summary>Returns the time of a round of a client with so many samples.</summary>
     public double EstimateSeconds(int samples) => _secondsPerRound + (_secondsPerSample * _setup.Local.SamplesFor(samples));
 
-    private LocalOptions Shorten(int steps) => _setup.Local with { Steps = steps, Epochs = null, LearningRate = LearningRate };
+    private LocalOptions Shorten(int steps) =>
+        _setup.Local with { Steps = steps, Epochs = null, PartialWork = null, LearningRate = LearningRate };
 
     private RoundTime TimeLastCycle(IEnumerable<int> rounds, int steps)
     {

@@ -97,11 +97,24 @@ public sealed record StepPlan(int Min, int Max, double Mean)
     /// <summary>Over simulated clients; null where there are none and the steps follow from samples.</summary>
     internal static StepPlan? FromSetup(RunSetup setup)
     {
-        if (setup.Local.Steps is { } fixedSteps)
-            return new(fixedSteps, fixedSteps, fixedSteps);
-        var samples = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count);
-        var steps = samples.Select(setup.Local.StepsFor).ToArray();
-        return steps.Length == 0 ? null : new(steps.Min(), steps.Max(), steps.Average());
+        var local = setup.Local;
+        if (local is { Steps: { } steps, PartialWork: null })
+            return new(steps, steps, steps);
+        var clients = local.Steps is null ? setup.ClientsWithData : setup.Clients;
+        var each = Enumerable.Range(0, clients).Select(client => CountSteps(setup, client)).ToArray();
+        return clients == 0 ? null : new(each.Min(one => one.Min), each.Max(one => one.Max), each.Average(one => one.Mean));
+    }
+
+    private static (int Min, int Max, double Mean) CountSteps(RunSetup setup, int client)
+    {
+        var local = setup.Local;
+        var steps = local.Steps ?? local.StepsFor(setup.Data.Partition.Count(client));
+        if (local.PartialWork is not { } section)
+            return (steps, steps, steps);
+        var full = local.Steps ?? local.Epochs!.Value;
+        var stepsPerCount = steps / full;
+        var (min, max, mean) = WorkDraw.DescribeCounts(section, full, setup.Seed, client);
+        return (stepsPerCount * min, stepsPerCount * max, stepsPerCount * mean);
     }
 }
 

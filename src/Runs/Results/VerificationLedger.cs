@@ -18,7 +18,7 @@ internal sealed class VerificationLedger(RunSetup setup, IReadOnlyList<RoundReco
 
     // Earlier versions recorded the declared gradients of a plug-in, not the counted ones.
     public void Commit(RoundRecord record, double[]? details, RoundOutcome outcome, RoundEngine rounds, bool last) =>
-        _declaredGradients.Add(GradientColumns.CountDeclared(setup, outcome));
+        _declaredGradients.Add(GradientColumns.CountDeclared(setup, outcome, record.Round));
 
     public void Record(RoundRecord record) => _records.Add(record);
 

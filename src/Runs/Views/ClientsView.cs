@@ -69,6 +69,6 @@ public sealed record BusyClient(
     internal static long? StepsOf(int client, RunSetup setup, ClientTotals totals)
     {
         var perRound = setup.Local.Steps ?? (setup.Samples(client) is { } samples ? setup.Local.StepsFor(samples) : null);
-        return (long)totals.Of(client).Rounds * perRound;
+        return setup.Local.PartialWork is null ? (long)totals.Of(client).Rounds * perRound : null;
     }
 }

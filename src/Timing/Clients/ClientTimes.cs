@@ -39,6 +39,7 @@ public sealed class ClientTimes
     {
         (Devices, _key, _work, Clients) = (work.Devices, work._key, work._work, work.Clients);
         (Overhead, Jitter, EarlyGradients) = (work.Overhead, work.Jitter, work.EarlyGradients);
+        PartialGradients = work.PartialGradients;
         (Network, LatencyJitter) = (links.Network, links.LatencyJitter);
     }
 
@@ -64,6 +65,9 @@ public sealed class ClientTimes
     /// Gradients of single samples before the instant at which an update is cut, shape (N); null: it is cut at the end.
     /// </summary>
     internal IReadOnlyList<long>? EarlyGradients { get; init; }
+
+    /// <summary>Returns the gradients of a client in a round (1-based). Null if every client completes its work.</summary>
+    internal Func<int, int, double>? PartialGradients { get; init; }
 
     /// <summary>The clients' computation times.</summary>
     public DeviceTimes Devices { get; }
@@ -108,8 +112,13 @@ public sealed class ClientTimes
     /// <summary>The same in a later exchange of the round, from 1 on.</summary>
     internal (long Down, long Up) OfLatency(int client, int version, int phase) => DrawLatency(client, version, phase);
 
-    private long DrawWork(int client, int version) =>
-        Devices.AreDurations ? Devices.OfDispatch(client, version) : DrawWork(client, version, _work[client]);
+    private long DrawWork(int client, int version)
+    {
+        if (Devices.AreDurations)
+            return Devices.OfDispatch(client, version);
+        var work = PartialGradients is null ? _work[client] : PartialGradients(client, version + 1) * Devices.OfSample(client);
+        return DrawWork(client, version, work);
+    }
 
     private long DrawWork(int client, int version, double work)
     {
@@ -129,7 +138,7 @@ public sealed class ClientTimes
     }
 
     /// <summary>Whether every dispatch of a client takes the same time, as long as messages have the same length.</summary>
-    internal bool IsRegular => Devices.IsRegular && Jitter == 0 && LatencyJitter == 0;
+    internal bool IsRegular => Devices.IsRegular && Jitter == 0 && LatencyJitter == 0 && PartialGradients is null;
 
     /// <summary>Nanoseconds of a dispatch over links without other messages, where <see cref="IsRegular"/>.</summary>
     internal long OfDispatch(int client, long bytesDown, long bytesUp)

@@ -37,7 +37,7 @@ public sealed record Aggregation(int Version, Arrival[] Updates)
     public long? WastedUp { get; init; }
 
     /// <summary>The dispatches that were discarded, each with the fraction of its computation time that had passed.</summary>
-    internal (int Client, double Progress)[] Discarded { get; init; } = [];
+    internal (int Client, int Round, double Progress)[] Discarded { get; init; } = [];
 
     /// <summary>How its secure sum went; null where updates were sent as they are.</summary>
     internal SecureSimulation? Course { get; init; }

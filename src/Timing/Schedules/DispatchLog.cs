@@ -17,7 +17,7 @@ internal sealed class DispatchLog(int clients)
 
     // Since the last aggregation.
     private readonly HashSet<int> _leftClients = [];
-    private readonly List<(int Client, double Progress)> _discarded = [];
+    private readonly List<(int Client, int Round, double Progress)> _discarded = [];
     private Int128 _busy;
     private long _wastedDown, _wastedUp;
     private int _lost;
@@ -63,7 +63,7 @@ internal sealed class DispatchLog(int clients)
         _wastedUp += dispatch.Stage == DispatchStage.Sending && dispatch.SendStart <= now ? dispatch.BytesUp : 0;
         double duration = dispatch.Trained - dispatch.Received;
         if (dispatch.Stage != DispatchStage.Receiving && dispatch.Received <= now)
-            _discarded.Add((client, now >= dispatch.Trained ? 1 : (now - dispatch.Received) / duration));
+            _discarded.Add((client, dispatch.Version + 1, now >= dispatch.Trained ? 1 : (now - dispatch.Received) / duration));
         if (Math.Max(start, dispatch.Dispatched) < now)
             _leftClients.Add(client);
         if (!isLost)

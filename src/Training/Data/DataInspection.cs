@@ -9,6 +9,7 @@ internal sealed class DataInspection
     private const int MinSamples = 30;
 
     private const double LargeShare = 0.1;
+    private const double AmbiguousShare = 1.0 / 3;
 
     // The root mean square from which usual learning rates diverge.
     private const double LargeScale = 30;
@@ -71,23 +72,6 @@ internal sealed class DataInspection
 
     private int SampledRows => Math.Min(Train.Count, Math.Max(MinSamples, MaxValues / Train.Features));
 
-    /// <summary>Returns up to <paramref name="limit"/> ascending positions below <paramref name="count"/>, the same each time.</summary>
-    public static int[] SampleRows(int count, int limit)
-    {
-        var rows = new int[Math.Min(count, limit)];
-        for (var i = 0; i < rows.Length; i++)
-        {
-            var start = (long)i * count / rows.Length;
-            var end = (i + 1L) * count / rows.Length;
-
-            // A fixed stride could meet only one class of a table whose classes alternate.
-            var offset = XxHash3.HashToUInt64([], seed: i) % (ulong)(end - start);
-            rows[i] = (int)start + (int)offset;
-        }
-
-        return rows;
-    }
-
     /// <summary>Returns a note if the test set lacks classes on which clients train, and that matters; otherwise null.</summary>
     /// <param name="data">The samples, with the test set that is evaluated.</param>
     /// <param name="needsAll">Whether a metric needs every class. Otherwise, half of them must be missing.</param>
@@ -115,7 +99,7 @@ internal sealed class DataInspection
     private static string FormatShare(int part, int all) =>
         FormattableString.Invariant($"{part} of {all} test samples ({100.0 * part / all:0.#} %)");
 
-    private static IEnumerable<ulong> HashSamples(Dataset samples)
+    private static IEnumerable<(ulong Features, float Label)> HashSamples(Dataset samples)
     {
         var singles = new float[samples.Features];
         var doubles = new double[samples.IsDouble ? samples.Features : 0];
@@ -126,7 +110,7 @@ internal sealed class DataInspection
             else
                 samples.Gather([row], singles);
             var bytes = samples.IsDouble ? MemoryMarshal.AsBytes<double>(doubles) : MemoryMarshal.AsBytes<float>(singles);
-            yield return XxHash3.HashToUInt64(bytes) + BitConverter.SingleToUInt32Bits(samples.AnswerOf(row).Target);
+            yield return (XxHash3.HashToUInt64(bytes), samples.AnswerOf(row).Target);
         }
     }
 
@@ -170,7 +154,7 @@ internal sealed class DataInspection
     {
         if (Train.Classes > 0)
             return null;
-        var scale = Math.Sqrt(SampleRows(Train.Count, 5000).Average(row => (double)Train.Targets[row] * Train.Targets[row]));
+        var scale = Math.Sqrt(Strata.SampleRows(Train.Count, 5000).Average(row => (double)Train.Targets[row] * Train.Targets[row]));
         if (scale < LargeTargetScale)
             return null;
         return FormattableString.Invariant($"The targets have values of magnitude {scale:g3}, and data.normalise does not scale them; ")
@@ -192,6 +176,12 @@ internal sealed class DataInspection
         // One common sample, such as a row of zeros, will be as common in new data.
         var repeated = test.Count - unseen.Values.Sum();
         if (repeated - mostCommon + 1 < Math.Max(5, LargeShare * test.Count))
+            return null;
+
+        // Independent rows with few categories repeat by nature. Unlike copies, they then also occur with other labels.
+        var labelCounts = HashSamples(Train).Distinct().CountBy(sample => sample.Features).ToDictionary();
+        var ambiguous = HashSamples(test).Count(sample => !unseen.ContainsKey(sample) && labelCounts[sample.Features] > 1);
+        if (ambiguous >= AmbiguousShare * repeated)
             return null;
         return $"data: {FormatShare(repeated, test.Count)} are also training samples, so the test metrics may be too good. Remove "
             + "duplicate rows, or hold the test set out before you oversample.";

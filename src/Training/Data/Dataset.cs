@@ -226,6 +226,14 @@ public sealed class Dataset
         ClassWeights = ClassWeights,
     };
 
+    /// <summary>Returns the hash that a task's samples have in an experiment that needs no labels, or null for other data.</summary>
+    internal string? HashWithoutReadLabels() => Task switch
+    {
+        null => null,
+        { HasReadLabels: true } => From(_features, Features, new float[Count], image: null).Sha256,
+        _ => Sha256,
+    };
+
     private static T[] Pick<T>(T[] items, ReadOnlySpan<int> rows)
     {
         var picked = new T[rows.Length];

@@ -74,6 +74,9 @@ public sealed record FederatedData(Dataset Train, Dataset? Test, ClientPartition
     /// <summary>The training loss is measured on every n-th sample of each client, where n is this value. The default is 1.</summary>
     internal int LossSpacing { get; init; } = 1;
 
+    /// <summary>Whether <see cref="LossSpacing"/> leaves any sample out. Each client keeps at least one.</summary>
+    internal bool OmitsLossSamples => LossSpacing > 1 && Enumerable.Range(0, Partition.Clients).Any(client => Partition.Count(client) > 1);
+
     /// <summary>The normalisation that <see cref="Normalised"/> applied, or null if the features are unchanged.</summary>
     internal Normalisation? Normalisation { get; private init; }
 

@@ -16,7 +16,7 @@ internal static class LabelLeaks
     /// <param name="encoding">Says which features belong to one category. With null, each feature is a column.</param>
     public static List<int> FindFeatures(Dataset samples, TableEncoding? encoding)
     {
-        var rows = DataInspection.SampleRows(samples.Count, Math.Min(MaxRows, MaxValues / samples.Features));
+        var rows = Strata.SampleRows(samples.Count, Math.Min(MaxRows, MaxValues / samples.Features));
         var constantErrors = rows.Length - samples.CountLabels(rows).Max();
         if (constantErrors < MinErrors)
             return [];

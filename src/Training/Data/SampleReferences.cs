@@ -69,6 +69,9 @@ internal sealed record TaskDatasets(IReadOnlyDictionary<int, string> Fingerprint
     /// <summary>The distinct settings of the training loaders that the task has returned in place of datasets.</summary>
     public IReadOnlyList<LoaderSettings> Loaders { get; init; } = [];
 
+    /// <summary>Whether labels were read from the samples, which happens only if the experiment needs them.</summary>
+    public bool HasReadLabels { get; init; }
+
     /// <summary>Whether it has loaders, or labels that were read from the samples. Earlier silos cannot load it then.</summary>
     public bool IsLater { get; init; }
 }

@@ -75,7 +75,7 @@ internal static class UnitCheck
         var own = data.Partition.Samples(client).Span;
         var statistics = new ColumnStatistics[columns.Length];
         var values = new double[columns.Length];
-        foreach (var position in DataInspection.SampleRows(own.Length, maxRows))
+        foreach (var position in Strata.SampleRows(own.Length, maxRows))
         {
             data.Train.GatherDouble(own.Slice(position, 1), values);
             for (var i = 0; i < values.Length; i++)

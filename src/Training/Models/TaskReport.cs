@@ -18,6 +18,9 @@ internal sealed record TaskReport(bool HasScores, bool ScoresClasses, bool HasOw
     /// <summary>Whether the correction <c>task-evaluation</c> changes its results.</summary>
     public bool NeedsCorrection { get; init; }
 
+    /// <summary>Whether the correction <c>loss-scores</c> changes its results.</summary>
+    public bool HasScoresOnlyInLoss { get; init; }
+
     /// <summary>Whether the task lists tensors in its <c>state</c>.</summary>
     public bool HasState { get; init; }
 

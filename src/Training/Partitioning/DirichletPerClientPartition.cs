@@ -1,7 +1,7 @@
 namespace Starling.Training.Partitioning;
 
 /// <summary>
-/// Every client draws a class mix from Dir(α) and room for an equal share of the samples. Then one sample at a time goes to a random client
+/// Every client draws a class mix from Dir(α) and room for its share of the samples. Then one sample at a time goes to a random client
 /// that has room: its class is drawn
 /// from the client's mix over the classes that are not used up (by what is left of them, where the mix gives them no weight), the sample
 /// from that class at random.
@@ -14,28 +14,29 @@ internal static class DirichletPerClientPartition
 {
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         "dirichlet-per-client",
-        "Non-IID label skew with equal-sized clients: each client draws its class proportions from Dir(alpha).",
+        "Non-IID label skew: each client draws its class proportions from Dir(alpha). Sizes are equal unless sigma is set.",
         [
             DirichletPartition.Alpha,
             Option.Flag(
                 "refill", false,
                 "Whether to reuse the samples of an exhausted class. Some samples are then assigned more than once, and others not at all.")
                 with { IsLater = true, Validate = CheckRefill },
+            Shares.Sigma,
         ],
-        (o, pool) => Deal(pool, o.Number("alpha"), o["refill"] is true))
+        (o, pool) => Deal(pool, o.Number("alpha"), o["refill"] is true, o.NumberOrNull("sigma") ?? 0))
     { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 
-    private static ClientPartition Deal(Pool pool, double alpha, bool refills)
+    private static ClientPartition Deal(Pool pool, double alpha, bool refills, double sigma)
     {
         if (refills)
-            return ClientPartition.FromPairs([.. Draws(pool, alpha, refills).Order()], pool.Clients);
+            return ClientPartition.FromPairs([.. Draws(pool, alpha, refills, sigma).Order()], pool.Clients);
         var owners = new int[pool.Samples];
-        foreach (var (sample, client) in Draws(pool, alpha, refills))
+        foreach (var (sample, client) in Draws(pool, alpha, refills, sigma))
             owners[sample] = client;
         return pool.Deal(owners);
     }
 
-    private static IEnumerable<(int Sample, int Client)> Draws(Pool pool, double alpha, bool refills)
+    private static IEnumerable<(int Sample, int Client)> Draws(Pool pool, double alpha, bool refills, double sigma)
     {
         var (groups, random) = (pool.ByClass("dirichlet-per-client"), pool.Key.Stream(Purpose.Partition));
         var left = Array.ConvertAll(groups, group => group.Length);
@@ -44,6 +45,8 @@ internal static class DirichletPerClientPartition
         var (mixes, room, open) = (new double[pool.Clients][], new int[pool.Clients], new int[pool.Clients]);
         for (var i = 0; i < pool.Clients; i++)
             (mixes[i], room[i], open[i]) = (random.NextDirichlet(alpha, pool.Classes), pool.EqualShare(i), i);
+        if (sigma > 0)
+            room = Shares.CutLogNormal(pool.Clients, pool.Samples, sigma, random);
 
         var weights = new double[pool.Classes];
         for (var (dealt, last) = (0, pool.Clients - 1); dealt < pool.Samples; dealt++)

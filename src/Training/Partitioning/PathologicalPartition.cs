@@ -16,11 +16,11 @@ internal static class PathologicalPartition
     public static Kind<ClientPartition, Pool> Kind { get; } = new(
         Name,
         "Non-IID label skew: each client has the same small number of classes.",
-        [Option.Count("classes_per_client", 2, "Number of classes per client, k.")],
-        (o, pool) => pool.Deal(Owners(pool, o.Integer("classes_per_client"))))
+        [Option.Count("classes_per_client", 2, "Number of classes per client, k."), Shares.Sigma],
+        (o, pool) => pool.Deal(Owners(pool, o.Integer("classes_per_client"), o.NumberOrNull("sigma") ?? 0)))
     { Traits = [Trait.ClassLabels.Needed.WithRemedy("use a kind that ignores labels, such as iid")] };
 
-    private static int[] Owners(Pool pool, int perClient)
+    private static int[] Owners(Pool pool, int perClient, double sigma)
     {
         // A class may be empty: the data then have gaps among their labels.
         var classes = pool.ByClass(Name).Index().Where(c => c.Item.Length > 0).ToArray();
@@ -36,8 +36,15 @@ internal static class PathologicalPartition
             }
 
             random.Shuffle<int>(samples);
+            var turns = held;
+            if (sigma > 0)
+            {
+                var sizes = Shares.CutLogNormal(held.Count, samples.Length, sigma, random);
+                turns = [.. held.Zip(sizes, Enumerable.Repeat).SelectMany(repeated => repeated)];
+            }
+
             for (var i = 0; i < samples.Length; i++)
-                owners[samples[i]] = held[i % held.Count];
+                owners[samples[i]] = turns[i % turns.Count];
         }
 
         return owners;

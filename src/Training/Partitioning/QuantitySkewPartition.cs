@@ -14,12 +14,7 @@ internal static class QuantitySkewPartition
     private static int[] Owners(Pool pool, double sigma)
     {
         var random = pool.Key.Stream(Purpose.Partition);
-        var weights = new double[pool.Clients];
-        for (var i = 0; i < weights.Length; i++)
-            weights[i] = PortableMath.Exp(sigma * random.NextNormal());
-        var sizes = Shares.Cut(weights, pool.Samples - pool.Clients);
-        for (var i = 0; i < sizes.Length; i++)
-            sizes[i]++;
+        var sizes = Shares.CutLogNormal(pool.Clients, pool.Samples, sigma, random);
         return IidPartition.Deal(random.NextPermutation(pool.Samples), sizes);
     }
 }

@@ -1,7 +1,8 @@
 namespace Starling.Training.Partitioning;
 
-/// <summary>One of every so many samples of each client, from its first on.</summary>
-internal sealed class ThinnedHoldings(IHoldings all, int every) : IHoldings
+/// <summary>One of every so many samples of each client.</summary>
+/// <param name="isStratified">Whether each is drawn from its own stratum. Otherwise, they have a fixed stride from the first on.</param>
+internal sealed class ThinnedHoldings(IHoldings all, int every, bool isStratified) : IHoldings
 {
     public int Clients => all.Clients;
 
@@ -14,7 +15,10 @@ internal sealed class ThinnedHoldings(IHoldings all, int every) : IHoldings
     public ReadOnlyMemory<int> Samples(int client)
     {
         var samples = all.Samples(client);
-        return Enumerable.Range(0, Count(client)).Select(i => samples.Span[i * every]).ToArray();
+        var positions = isStratified
+            ? Strata.SampleRows(samples.Length, Count(client), stream: client)
+            : Enumerable.Range(0, Count(client)).Select(i => i * every);
+        return positions.Select(position => samples.Span[position]).ToArray();
     }
 
     public void AddTo(IncrementalHash hash)

@@ -79,20 +79,22 @@ public sealed class HostileClientTests : IAsyncLifetime
         Assert.Equal("complete", (await finished).State);
     }
 
-    [Fact(Timeout = 60_000)]
-    public async Task AClientThatDoesNotKnowWhatChangesItsWork_IsToldToUpdate()
+    [Theory(Timeout = 60_000)]
+    [InlineData("optimizer", "{ kind: adam }")]
+    [InlineData("partial_work", "{ per_client: [1, 1] }")]
+    public async Task AClientThatDoesNotKnowWhatChangesItsWork_IsToldToUpdate(string key, string value)
     {
-        _host.Submit(Yaml().Replace("learning_rate: 0.1", "learning_rate: 0.1, optimizer: { kind: adam }", StringComparison.Ordinal));
+        _host.Submit(Yaml().Replace("learning_rate: 0.1", $"learning_rate: 0.1, {key}: {value}", StringComparison.Ordinal));
         using (var older = await FakeClient.Join(_host, 0))
         {
             var refusal = await older.Refusal();
             Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-            Assert.Contains("requires local.optimizer, which this client does not support", refusal.Status.Detail, StringComparison.Ordinal);
+            Assert.Contains($"requires local.{key}, which this client does not support", refusal.Status.Detail, StringComparison.Ordinal);
             Assert.EndsWith("update the client.", refusal.Status.Detail, StringComparison.Ordinal);
         }
 
-        using var client = await FakeClient.Join(_host, 0, laterKeys: ["local.optimizer"]);
-        using var other = await FakeClient.Join(_host, 1, laterKeys: ["local.optimizer"]);
+        using var client = await FakeClient.Join(_host, 0, laterKeys: [$"local.{key}"]);
+        using var other = await FakeClient.Join(_host, 1, laterKeys: [$"local.{key}"]);
         var finished = other.TakePart();
         Assert.Equal("complete", (await client.TakePart()).State);
         Assert.Equal("complete", (await finished).State);

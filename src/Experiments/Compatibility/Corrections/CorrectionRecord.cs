@@ -26,9 +26,15 @@ internal static class CorrectionRecord
     }
 
     /// <summary>Returns one note for each correction that a run would need, but started without.</summary>
-    public static IEnumerable<string> DescribeMissing(RunSetup setup) => CorrectionScope.All
-        .Where(scope => !setup.Experiment.Rules.Has(scope.Correction) && scope.Affects(setup))
+    public static IEnumerable<string> DescribeMissing(RunSetup setup) => FindMissing(setup)
         .Select(scope => $"{scope.Fault}. This run keeps the rule that it started with; start a new run to correct it.");
+
+    /// <summary>Whether a run goes without a correction that a server would add to its resolved file.</summary>
+    public static bool DiffersOnServer(RunSetup setup) =>
+        FindMissing(setup).Any(scope => RunOrigins.ForResolvedSubmission(RunRules.Current).Has(scope.Correction));
+
+    public static IEnumerable<CorrectionScope> FindMissing(RunSetup setup) =>
+        CorrectionScope.All.Where(scope => !setup.Experiment.Rules.Has(scope.Correction) && scope.Affects(setup));
 
     private static IEnumerable<Rule> FindAffecting(RunSetup setup) =>
         CorrectionScope.All.Where(scope => scope.Affects(setup)).Select(scope => scope.Correction);

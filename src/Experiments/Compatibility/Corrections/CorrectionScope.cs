@@ -75,6 +75,12 @@ internal sealed record CorrectionScope(Rule Correction, string Fault, Func<RunSe
             "algorithm.name: the method personal is ignored because it takes f, and an inherited client takes plain SGD steps",
             setup => AlgorithmFacts.EntryOf(setup.Experiment).AdaptsPersonalModels
                 && (setup.Experiment.Evaluation.Personalised || setup.Architecture.HasOwnTraining || !setup.Local.IsPlainSgd)),
+        new(Rule.LossScores,
+            "model.kind: the task has no test_accuracy, although its loss is that of a classifier",
+            setup => setup.Architecture.Task is { HasScoresOnlyInLoss: true }),
+        new(Rule.LossSampling,
+            "data.loss_samples: the samples are taken at a fixed stride, so train_loss is biased if the data is sorted by class",
+            setup => setup.Architecture.Task is not { HasLoss: false } && setup.Data.OmitsLossSamples),
     ];
 
     public static CorrectionScope Find(Rule correction) => All.First(scope => scope.Correction == correction);

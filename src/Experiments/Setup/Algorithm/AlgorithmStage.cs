@@ -9,6 +9,7 @@ internal sealed record AlgorithmStage(Experiment Experiment, Problem Problem, Al
 {
     public static AlgorithmStage Run(ModelStage model, InitialisationStage initial, ClientStage clients)
     {
+        WorkDraw.CheckClients(model.Experiment.Local.PartialWork, model.Clients);
         var data = initial.Data;
         var problem = DescribeProblem(model, initial, clients);
         var experiment = PrivacyAccount.WithNoise(model.Experiment, problem.SamplingRate, data);

@@ -15,10 +15,15 @@ internal sealed class LocalWork(Experiment experiment)
     /// <summary>Whether the algorithm is a plug-in whose gradients are counted. DP-SGD is exempt: its batch sizes are random.</summary>
     public bool IsCounted => IsPredictable && AlgorithmFacts.IsPlugIn(_entry) && experiment.Local.Privacy is null;
 
-    /// <summary>Returns the declared gradients of a client with this many training samples.</summary>
-    public long PredictGradients(int samples)
+    /// <summary>Returns the declared gradients of a client with this many training samples, if it completes its work.</summary>
+    public long PredictGradients(int samples) => CountGradients(samples, experiment.Local);
+
+    /// <summary>Returns the declared gradients of a client that trains on the broadcast of a round.</summary>
+    public long PredictInRound(int samples, int round, int client) =>
+        CountGradients(samples, experiment.Local.ForClient(experiment.Seed, round, client));
+
+    private long CountGradients(int samples, LocalOptions local)
     {
-        var local = experiment.Local;
         var passes = _entry.PassesOf(experiment.Algorithm.Options);
         var moreSteps = _entry.MoreStepsOption is { } name ? experiment.Algorithm.Options.Integer(name) : 0;
         var shared = _entry.TakesBatchPerPass
@@ -30,9 +35,8 @@ internal sealed class LocalWork(Experiment experiment)
 
     /// <summary>Returns the gradients to record for a client, given those that were observed.</summary>
     /// <exception cref="InputException">They exceed the declaration, on which the simulated time of a new run relies.</exception>
-    public long CheckGradients(int samples, long observed)
+    public long CheckGradients(long declared, long observed)
     {
-        var declared = PredictGradients(samples);
         if (observed == 0 || !IsCounted)
             return declared;
 

@@ -197,10 +197,12 @@ public sealed class TimeSetup
                 .Create(links.Options, new(clients, devices, section.Options.Section("shares")))
             : null;
         var choices = (double)AlgorithmFacts.ModelCount(experiment);
-        var work = GradientsOfAll(experiment).Select((count, client) =>
-            (count * (subModels?[client].Cost ?? 1)) + (choices * samples(client) / ClientTimes.ForwardPassesPerGradient));
-        return new(devices, network, clients.Key, work.ToArray())
+        var work = new LocalWork(experiment);
+        return new(devices, network, clients.Key, GradientsOfAll(experiment).Select(ComputeCost).ToArray())
         {
+            PartialGradients = experiment.Local.PartialWork is null
+                ? null
+                : (client, round) => ComputeCost(work.PredictInRound(samples(client), round, client), client),
             EarlyGradients = AlgorithmFacts.LateSteps(experiment) is > 0 and var late
                 ? GradientsOfAll(experiment with { Local = experiment.Local with { Steps = experiment.Local.Steps - late } })
                 : null,
@@ -208,6 +210,9 @@ public sealed class TimeSetup
             Jitter = section.Jitter,
             LatencyJitter = experiment.Network?.Jitter ?? 0,
         };
+
+        double ComputeCost(long count, int client) =>
+            (count * (subModels?[client].Cost ?? 1)) + (choices * samples(client) / ClientTimes.ForwardPassesPerGradient);
 
         long[] GradientsOfAll(Experiment with) =>
             [.. Enumerable.Range(0, clients.Clients).Select(samples).Select(new LocalWork(with).PredictGradients)];

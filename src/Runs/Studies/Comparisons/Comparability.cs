@@ -63,6 +63,8 @@ internal static class Comparability
             return new("different test data", "their adversarial examples differ; use the same evaluation.adversarial in all arms");
         if (OtherSamples(measure, run, baseline) is { } samples)
             return samples;
+        if (measure.IsOnTrainingData && run.Lists(Rule.LossSampling) != baseline.Lists(Rule.LossSampling))
+            return new("different loss", "only one of them has the correction loss-sampling; run both again with one data.loss_samples");
         return IsUntrained(measure, run) || IsUntrained(measure, baseline)
             ? new("untrained model", "the table scores a global model whose personal part is untrained")
             : null;
@@ -123,15 +125,24 @@ internal static class Comparability
         }
 
         if (!HaveSameTestSet(run, baseline))
-            return new("different test data", "their test sets differ; use the same one in all arms");
+            return new("different test data", ExplainOtherTestSet(run, baseline));
         return !isOfClients || isSameData ? null : new(
             "different test data", "their clients have different test samples; use the same data, partition and client_test_fraction");
     }
 
+    private static string ExplainOtherTestSet(StudyRun run, StudyRun baseline)
+    {
+        var lacksHash = run.Manifest.Hashes.TestWithoutReadLabels is null || baseline.Manifest.Hashes.TestWithoutReadLabels is null;
+        if (!run.IsTask || !lacksHash || HaveOtherTestKeys(run, baseline))
+            return "their test sets differ; use the same one in all arms";
+        return "it is unknown whether their test sets are equal, because an earlier version hashed a task's labels only in some "
+            + "experiments; run them in a new directory";
+    }
+
     // Runs of earlier versions have only one hash for training and test samples together, so their keys decide.
     private static bool HaveSameTestSet(StudyRun run, StudyRun baseline) =>
-        run.Manifest.Hashes.Test is { } one && baseline.Manifest.Hashes.Test is { } other
-            ? one == other || OnlyNormalisationDiffers(run, baseline)
+        run.Manifest.Hashes.Test is not null && baseline.Manifest.Hashes.Test is not null
+            ? TestSetHashes.FromRun(run).Matches(TestSetHashes.FromRun(baseline)) || OnlyNormalisationDiffers(run, baseline)
             : run.Manifest.Hashes.Data == baseline.Manifest.Hashes.Data || !HaveOtherTestKeys(run, baseline);
 
     private static bool HaveOtherTestKeys(StudyRun run, StudyRun baseline) => Configuration.Differing([run.Keys, baseline.Keys]).Any(key =>

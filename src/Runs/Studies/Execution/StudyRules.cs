@@ -117,8 +117,9 @@ internal static class StudyRules
         var seed = arms[0].Experiment.Seed;
         var tests = arms.Select(arm => arm.Experiment)
             .Select(experiment => experiment with { Seed = seed, Data = experiment.Data with { Normalise = null, Sha256 = null } })
-            .Select(experiment => ExperimentSetup.LoadData(experiment).Test?.Sha256).ToArray();
-        return arms.Zip(tests).Where(arm => arm.Second != tests[0])
+            .Select(experiment => ExperimentSetup.LoadData(experiment).Test)
+            .Select(test => new TestSetHashes(test?.Sha256, test?.HashWithoutReadLabels())).ToArray();
+        return arms.Zip(tests).Where(arm => !arm.Second.Matches(tests[0]))
             .Select(arm => $"{arm.First.File}: data: the test set differs from that of {arms[0].File}, so they will not be compared; "
                 + "use the same one in both.");
     }

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Starling.Experiments.Compatibility;
 
 namespace Starling.Runs.Studies.Records;
 
@@ -20,7 +21,10 @@ internal sealed record StudyFile
     /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
     /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
     /// </summary>
-    public const int NewestFormat = 7;
+    public const int NewestFormat = 8;
+
+    /// <summary>The last format whose runs lack the <see cref="RunOrigins.MetricCorrections"/>.</summary>
+    public const int FormatWithoutMetricCorrections = 7;
 
     /// <summary>The last format whose table.csv has no columns for the tuned values.</summary>
     public const int FormatWithoutTunedColumns = 6;
@@ -93,9 +97,12 @@ internal sealed record StudyFile
     [JsonIgnore]
     public bool IsUncorrected => Format <= LastUncorrectedFormat;
 
+    [JsonIgnore]
+    public bool CorrectsMetrics => Format > FormatWithoutMetricCorrections;
+
     /// <summary>Whether its stored tables can differ from those that this version makes of the same runs.</summary>
     [JsonIgnore]
-    public bool HasEarlierTables => Format < NewestFormat;
+    public bool HasEarlierTables => Format <= FormatWithoutTunedColumns;
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>

@@ -1,3 +1,5 @@
+using Starling.Experiments.Compatibility;
+
 namespace Starling.Runs.Studies.Records;
 
 /// <summary>The value of a measure after a round.</summary>
@@ -99,6 +101,13 @@ internal sealed class StudyRun
 
     /// <summary>Whether the run has come to its end, good or bad.</summary>
     public bool HasEnded => IsDiverged || Manifest.Hashes.Final is not null;
+
+    /// <summary>Whether it trains a Python task, which is both its model and its data source.</summary>
+    public bool IsTask => Manifest.Program is not null && Keys.GetValueOrDefault("data.source") == Keys.GetValueOrDefault("model.kind");
+
+    /// <summary>Whether its resolved file lists a correction.</summary>
+    public bool Lists(Rule correction) =>
+        Keys.GetValueOrDefault("corrections", "").Split('[', ']', ',', ' ', '"').Contains(RunOrigins.CorrectionNames[correction]);
 
     /// <summary>Reads a run directory.</summary>
     /// <exception cref="InputException">It holds no run, or a damaged one.</exception>

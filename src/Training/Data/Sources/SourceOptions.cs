@@ -48,7 +48,7 @@ public static class SourceOptions
     /// <summary>Limits the samples on which the training loss is computed. The experiment file offers it for every local source.</summary>
     internal static Option LossSamples { get; } = new(
         "loss_samples", OptionKind.Integer,
-        "If there are more training samples than this, train_loss is estimated from about this many, evenly spaced.")
+        "If there are more training samples than this, train_loss is estimated from a fixed random sample of about this many.")
     {
         Min = 1,
         IsLater = true,

@@ -26,13 +26,23 @@ internal static class TableSamples
         var source = ClientFiles.Load(rules, [.. samples], tests.Count == 0 ? null : ClientFiles.Join("data.test_path", testSamples));
         var renamed = files.Concat(tests).Select(file => file.Table.Renamed).OfType<string>().Take(1);
         string[] marked = [.. DescribeMarkedClass(rules, reader)];
+        string[] erased = [.. DescribeErasedColumns(reader, files)];
         source = source with
         {
             Columns = reader.ColumnNames,
             Table = reader,
             Notes = [.. DescribeFormat(rules.Path, [.. files.Select(file => file.Table)]), .. renamed, .. source.Notes],
-            Findings = [.. source.Findings, .. RunFinding.CreateAll(Severities.Warning, "dropped_class", marked)],
-            Conversions = [.. DescribeDropped(reader.Rules, files, tests), .. marked, .. DescribeUnused(reader.Relabelling)],
+            Findings =
+            [
+                .. source.Findings,
+                .. RunFinding.CreateAll(Severities.Warning, "dropped_class", marked),
+                .. RunFinding.CreateAll(Severities.Warning, "erased_column", erased),
+            ],
+            Conversions =
+            [
+                .. DescribeDropped(reader.Rules, files, tests), .. marked, .. DescribeMarkedColumns(reader), .. erased,
+                .. DescribeUnused(reader.Relabelling),
+            ],
         };
         if (files.Any(file => file.Table.Dropped.Count > 0))
             source = source with { SourceRows = [.. ListPositions(files)], DroppedRows = files.Sum(file => file.Table.Dropped.Count) };
@@ -76,6 +86,33 @@ internal static class TableSamples
         var quoted = Names.List([label], "labels");
         yield return $"data.missing_values: rows with the label {quoted} are dropped. If it is a class, keep it with "
             + $"data.relabel: {{ {quoted}: {quoted} }}.";
+    }
+
+    // A single such column is the one that the user has meant.
+    private static IEnumerable<string> DescribeMarkedColumns(TableReader reader)
+    {
+        string[] names = [.. reader.Columns.Where(column => column.HasNumericMarker).Select(column => column.Name)];
+        if (names.Length > 1)
+            yield return $"data.missing_values: numbers are read as gaps in the columns {Names.List(names, "columns")}.";
+    }
+
+    private static IEnumerable<string> DescribeErasedColumns(TableReader reader, IReadOnlyList<OwnedTable> files)
+    {
+        var erased = reader.Columns.Where((column, feature) =>
+            column is { HasNumericMarker: true, IsCategorical: false } && HasOneValue(files, feature));
+        string[] names = [.. erased.Select(column => column.Name)];
+        if (names.Length == 0)
+            yield break;
+        yield return $"data.missing_values: a numeric marker leaves only one value in {Names.List(names, "columns")}. If the number is a "
+            + "value there, remove it from this key, and empty the cells that are really missing.";
+    }
+
+    private static bool HasOneValue(IReadOnlyList<OwnedTable> files, int feature)
+    {
+        var values = from table in files.Select(file => file.Table)
+                     from row in Enumerable.Range(0, table.Rows)
+                     select table.Features[(row * table.Columns.Count) + feature];
+        return !values.Where(value => !float.IsNaN(value)).Distinct().Skip(1).Any();
     }
 
     private static IEnumerable<int> ListPositions(IReadOnlyList<OwnedTable> files)

@@ -68,9 +68,10 @@ public sealed class RunOriginsTests : IDisposable
 
         yield return ("A stored submission with sites and listed corrections", Start(ExperimentFile.ParseStored(External + Listed, _folder.Path, _python)));
         var study = ExperimentFile.LoadForEarlierStudy(Write(Simulated), [], _python);
-        yield return ("A study of format 1 to 3", Start(study with { Origin = RunOrigins.ForStudy(study.Origin, false, false) }));
-        yield return ("A later study without translation", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, false, false) }));
-        yield return ("A later study with limited translation", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, true, false) }));
+        yield return ("A study of format 1 to 3", Start(study with { Origin = RunOrigins.ForStudy(study.Origin, false, false, false) }));
+        yield return ("A later study without translation", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, false, false, false) }));
+        yield return ("A later study with limited translation", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, true, false, false) }));
+        yield return ("A study of format 7", Start(fresh with { Origin = RunOrigins.ForStudy(fresh.Origin, true, true, false) }));
         yield return ("An experiment for a server without graphs", Start(fresh with { Origin = RunOrigins.WithoutGraphs(fresh.Origin) }));
         yield return ("An experiment for a server with graph format 1", Start(fresh with { Origin = RunOrigins.WithFirstGraphs(fresh.Origin) }));
         var site = PlugInChecks.StartRun(ExternalSetup.Read(External + "corrections: [python-options]", _python));

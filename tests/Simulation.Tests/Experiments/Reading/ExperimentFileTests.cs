@@ -52,7 +52,7 @@ public sealed class ExperimentFileTests
             "exp.yaml:7: model.kind: 'mpl' is unknown; allowed: linear, mlp, cnn, lenet5, resnet18, resnet18-gn, char-lstm, gpt, torchscript, game, subspace, external; did you mean mlp?",
             "exp.yaml:9: local.learning_rate: missing; allowed: a number > 0",
             "exp.yaml:10: local.epochs: given together with steps; give exactly one of steps, epochs",
-            "exp.yaml:12: local.learning_rte: unknown key; allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy, groups, drop_last, shuffle; did you mean learning_rate?",
+            "exp.yaml:12: local.learning_rte: unknown key; allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy, groups, drop_last, shuffle, partial_work; did you mean learning_rate?",
             "exp.yaml:13: algorithm.mu: not a key of fedavg (it belongs to fedprox, fedacg, moon, fedasync, fedzo, dadao); keys of fedavg: name, weighting, server_learning_rate",
         ],
         faults);

@@ -131,7 +131,7 @@ public sealed class ObservationTests
         ["gpus_wait"] = (
             Run(_ => _round) with { GpuIdleShare = 0.34 },
             "The GPUs were idle for 34.0 % of the time, waiting for each other or for the engine, which keeps the vectors on the host. "
-                + "With one GPU and a built-in algorithm, they stay on the GPU.",
+                + "With one GPU, they stay on it for a built-in algorithm, and for a Python one with device_tensors = True.",
             Run(_ => _round) with { GpuIdleShare = 0.33 }),
         ["one_direction_compressed"] = (
             Run(_ => _round with { BytesDown = 400 }, sets: "compression.up={ kind: top_k, fraction: 0.1 }"),
