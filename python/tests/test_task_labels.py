@@ -122,7 +122,7 @@ def test_other_losses_give_no_accuracy(runs):
 def test_a_target_transform_gets_a_finding_unless_the_labels_agree(runs):
     topics = {name: [finding["topic"] for finding in runs[name].findings] for name in ("Parity", "same", "Labelled")}
     assert [found.count("task_labels") for found in topics.values()] == [1, 0, 0]
-    assert runs["Labelled"]["f1"][-1] == 1
+    assert runs["Labelled"]["f1_macro"][-1] == 1
 
 
 def test_iid_and_dirichlet_runs_share_their_test_set(home):

@@ -98,8 +98,8 @@ internal static partial class CommandLine
 
     // For an unknown command the parser reports several errors: a missing command, and each further word.
     private static IEnumerable<string> Faults(ParseResult parsed) =>
-        parsed.CommandResult.Command is { Subcommands.Count: > 0 } && parsed.UnmatchedTokens is [var word, ..]
-        ? [$"Unknown command '{word}'."]
+        parsed.CommandResult.Command is { Subcommands: [_, ..] commands } && parsed.UnmatchedTokens is [var word, ..]
+        ? [$"Unknown command '{word}'{Spelling.Suggest(word, commands.Where(one => !one.Hidden).Select(one => one.Name))}."]
         : parsed.Errors.Select(fault => WrongNumber().Replace(fault.Message, found =>
             $"{found.Groups[2].Value}: '{found.Groups[1].Value}' is not "
                 + $"{(found.Groups[3].Value == "Double" ? "a number" : "an integer")}."));

@@ -112,6 +112,10 @@ public sealed record Experiment(
     /// <summary>The metrics listed in <c>evaluation.metrics</c>, in catalogue order.</summary>
     public IEnumerable<Metric> Metrics => Catalogue.Metrics.Where(metric => Evaluation.Metrics?.Contains(metric.Name) == true);
 
+    /// <summary>Returns the requested <see cref="UploadMetrics"/>. A plug-in's test metric keeps such a name.</summary>
+    internal string[] ListUploadMetrics() =>
+        Evaluation.Metrics is { } names ? [.. UploadMetrics.Names.Intersect(names).Except(Metrics.Select(metric => metric.Name))] : [];
+
     /// <summary>Whether a loaded experiment both follows a correction and is affected by it.</summary>
     internal bool Lists(Rule correction) => Corrections?.Contains(RunOrigins.CorrectionNames[correction]) == true;
 

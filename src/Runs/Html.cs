@@ -45,7 +45,7 @@ internal static class Html
     /// <summary>A table of numbers, its first column a name.</summary>
     public static string Table(IEnumerable<string> head, IEnumerable<IEnumerable<string>> rows)
     {
-        var html = new StringBuilder("<div class=\"wide\"><table class=\"numbers\">\n<thead><tr>");
+        var html = new StringBuilder("<div class=\"wide\" tabindex=\"0\"><table class=\"numbers\">\n<thead><tr>");
         html.Append(string.Concat(head.Select(cell => $"<th scope=\"col\">{Escape(cell)}</th>"))).Append("</tr></thead>\n<tbody>\n");
         foreach (var row in rows)
             html.Append("<tr>").Append(string.Concat(row.Select(cell => $"<td>{Escape(cell)}</td>"))).Append("</tr>\n");

@@ -47,7 +47,7 @@ internal sealed class RunReport(
             Static = Html.Charts(charts) + RenderTimeline(),
             Below = string.Concat(
                 Html.Section("Metrics", MetricsTable.Render(records, requested)),
-                Html.Section("Participation", ParticipationTables.Render(records, views)),
+                Html.Section("Participation", ParticipationSummary.Render(records, views)),
                 Html.Section("Reproduction", Html.Facts(Reproduction())),
                 Html.Section("Configuration", ConfigurationOf(text))),
         }.Write(folder.In("report.html"));
@@ -188,21 +188,10 @@ internal static class MetricsTable
     }
 }
 
-/// <summary>Who took part how often, and whose work took longest.</summary>
-internal static class ParticipationTables
+/// <summary>How many clients took part, and how large they are.</summary>
+internal static class ParticipationSummary
 {
-    /// <summary>A summary, and the clients with the most local steps: a synchronous round waits for them.</summary>
-    public static string Render(IReadOnlyList<RoundRecord> records, RunViews views)
-    {
-        var busiest = views.Data.Busiest;
-        var isDeclared = busiest.Any(client => client.Declared is not null);
-        string[] rates = isDeclared ? ["declared rate", "measured rate"] : ["measured rate"];
-        return Html.Facts(Summary(records, views))
-            + Html.Paragraph($"The {busiest.Count} {views.Member}s with the most local steps (a synchronous round waits for them):")
-            + Html.Table(
-                [views.Member, "samples", "rounds", "local steps", .. rates, "bytes up", "bytes down"],
-                busiest.Select(client => Row(client, isDeclared)));
-    }
+    public static string Render(IReadOnlyList<RoundRecord> records, RunViews views) => Html.Facts(Summary(records, views));
 
     private static IEnumerable<(string Name, string Value)> Summary(IReadOnlyList<RoundRecord> records, RunViews views)
     {
@@ -217,16 +206,4 @@ internal static class ParticipationTables
         if (data.External > 0)
             yield return ($"external {member}s", $"{data.External} of {views.Clients}, with their own data");
     }
-
-    private static string[] Row(BusyClient client, bool isDeclared) =>
-    [
-        $"{client.Client}",
-        NumberFormat.Count(client.Samples),
-        NumberFormat.Count(client.Rounds),
-        NumberFormat.Count(client.Steps),
-        .. isDeclared ? [NumberFormat.Number(client.Declared, 5)] : (string[])[],
-        NumberFormat.Number(client.Measured, 5),
-        NumberFormat.Bytes(client.BytesUp, 2),
-        NumberFormat.Bytes(client.BytesDown, 2),
-    ];
 }

@@ -28,14 +28,14 @@ public sealed class CommandLineTests
     }
 
     [Theory]
-    [InlineData("bogus", "bogus", "starling")]
-    [InlineData("runn a.yaml --set b=1", "runn", "starling")]
-    [InlineData("token creat", "creat", "starling token")]
+    [InlineData("bogus", "'bogus'", "starling")]
+    [InlineData("runn a.yaml --set b=1", "'runn' (did you mean run?)", "starling")]
+    [InlineData("token creat", "'creat' (did you mean create?)", "starling token")]
     public async Task AnUnknownCommand_IsNamedAlone(string line, string word, string help)
     {
         var (code, _, error) = await Captured.RunAsync(line.Split(' '));
 
-        Assert.Equal((ExitCode.BadInput, $"error: Unknown command '{word}'.\nTry: {help} --help\n"), (code, error.ReplaceLineEndings("\n")));
+        Assert.Equal((ExitCode.BadInput, $"error: Unknown command {word}.\nTry: {help} --help\n"), (code, error.ReplaceLineEndings("\n")));
     }
 
     [Theory]

@@ -11,9 +11,8 @@ public sealed class PagePictureTests : IDisposable
     [
         ("participation", "asynchrony/fedbuff"),
         ("labels", "fedau-vs-fedavg/fedau"),
-        ("accuracy", "personal-models/ditto"),
+        ("clients", "personal-models/ditto"),
         ("graph", "slow-edge/ring-slow-edge"),
-        ("consensus", "slow-edge/ring-slow-edge"),
         ("timeline", "asynchrony/fedbuff"),
         ("traffic", "asynchrony/fedbuff"),
     ];
@@ -26,9 +25,12 @@ public sealed class PagePictureTests : IDisposable
     public async Task Pictures_OfThePageAndOfEachView_AreSmall()
     {
         if (Environment.GetEnvironmentVariable("UPDATE_SNAPSHOTS") == "1")
+        {
             await DrawAsync();
+            await DrawNodesAsync();
+        }
 
-        string[] expected = ["list", "curves", "phone", "sites", "sweep", .. _views.SelectMany(view => new[] { $"{view.View}-light", $"{view.View}-dark" })];
+        string[] expected = ["list", "curves", "nodes", "phone", "sites", "sweep", .. _views.SelectMany(view => new[] { $"{view.View}-light", $"{view.View}-dark" })];
         var pictures = new DirectoryInfo(Path.Combine(SourceTree.Root, "docs/page")).GetFiles("*.png");
         Assert.Equal(expected.Order(StringComparer.Ordinal), pictures.Select(picture => Path.GetFileNameWithoutExtension(picture.Name)).Order(StringComparer.Ordinal));
         Assert.All(pictures, picture => Assert.InRange(picture.Length, 1, MaxBytes));
@@ -70,6 +72,25 @@ public sealed class PagePictureTests : IDisposable
                     await WriteAsync($"{view}-{(isDark ? "dark" : "light")}", await browser.PictureAsync($"[data-view={view}]"));
             }
         }
+    }
+
+    private async Task DrawNodesAsync()
+    {
+        var file = _folder.Write(
+            "dfedsam.yaml",
+            """
+            rounds: 40
+            data: { source: digits, clients: 16, partition: { kind: dirichlet, alpha: 0.1 } }
+            model: { kind: mlp, hidden: [64] }
+            local: { steps: 5, batch_size: 16, learning_rate: 0.1 }
+            algorithm: { name: dfedsam }
+            topology: { kind: grid }
+            evaluation: { per_client: true }
+            """);
+        await Captured.RunAsync("run", file, "--out", _folder["nodes"], "--quiet");
+        await using var server = await PageServer.StartAsync(_folder["nodes"], 0);
+        await using var browser = await OpenAsync(server, 1700, 740);
+        await WriteAsync("nodes", await browser.PictureAsync());
     }
 
     private static async Task<Browser> OpenAsync(PageServer server, int width, int height)

@@ -18,10 +18,13 @@ public sealed class PageTopologyTests : IDisposable
 
         var graphs = Reports.Views.RunViews.Read(run)!.Graph!.Cycle!.Graphs;
         Assert.Equal([(1, 2, 0.5), (3, 4, 0.5)], graphs[1].Select(edge => (edge.From, edge.To, edge.Weight)));
+        const string Places = "[...document.querySelectorAll('.graph circle')].map(node => node.outerHTML).join()";
+        var places = (string?)await browser.EvaluateAsync(Places);
         for (var graph = 1; graph <= 3; graph++)
         {
             await browser.EvaluateAsync($"choose(document, 'graph', {graph})");
             Assert.Equal(graph, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view=graph] line').length"));
+            Assert.Equal(places, (string?)await browser.EvaluateAsync(Places));
         }
 
         Assert.InRange((int)(await browser.EvaluateAsync("document.querySelector('#runs tr').offsetHeight"))!, 20, 35);
@@ -46,16 +49,94 @@ public sealed class PageTopologyTests : IDisposable
         Assert.Empty(browser.Errors);
     }
 
+    [BrowserFact]
+    public async Task AGraph_IsDrawnByItsStructure_AboveTheCurves_InBothThemesAndOnAPhone()
+    {
+        const string Crossings =
+            """
+            (() => {
+              const lines = [...document.querySelectorAll(".graph line")].map(line => ["x1", "y1", "x2", "y2"].map(key => Number(line.getAttribute(key))));
+              const side = ([x1, y1, x2, y2], x, y) => (x2 - x1) * (y - y1) - (y2 - y1) * (x - x1);
+              const parts = (a, b) => side(a, b[0], b[1]) * side(a, b[2], b[3]) < 0;
+              return lines.flatMap(a => lines.filter(b => parts(a, b) && parts(b, a))).length / 2;
+            })()
+            """;
+        var cliques = from a in Enumerable.Range(0, 16) from b in Enumerable.Range(0, a) where a % 4 == b % 4 select $"{a},{b}\n";
+        _folder.Write("cliques.csv", string.Concat(cliques) + "12,1\n13,2\n14,3\n");
+        _folder.Write("graphs.csv", string.Concat(Enumerable.Range(1, 15).Select(node => $"{node % 2},{node},{(node - 1) / 2}\n")));
+        foreach (var (kind, crossings) in new[] { ("grid", 0), ("edges, path: cliques.csv", 4), ("sequence, path: graphs.csv", 0) })
+        {
+            var run = await RunAsync($"topology: {{ kind: {kind} }}\nevaluation: {{ per_client: true }}", "dfedsam", clients: 16);
+            await using var browser = await OpenReportAsync(run);
+
+            Assert.Equal(crossings, (int?)await browser.EvaluateAsync(Crossings));
+            Assert.Contains("own model on own training data", await ReadTextAsync(browser, "clients"));
+            Assert.True((bool?)await browser.EvaluateAsync("document.querySelector('[data-view=clients]').offsetTop < document.getElementById('curves').offsetTop"));
+            foreach (var (width, isDark) in new[] { (1280, false), (1280, true), (390, false) })
+            {
+                await browser.ResizeAsync(width, 1300, isDark);
+                Assert.Empty(await browser.FaultsAsync());
+                Assert.Equal(width, (int)(await browser.EvaluateAsync("document.documentElement.scrollWidth"))!, tolerance: 16.0);
+            }
+
+            Assert.Empty(browser.Errors);
+        }
+    }
+
+    [BrowserFact]
+    public async Task TheTableOfNodes_HasTheLowestAccuracies_AndKeepsNamesAsText()
+    {
+        _folder.Write("named.csv", string.Concat(Enumerable.Range(0, 210).Select(node => $"<b>{node},<b>{(node + 1) % 210}\n")));
+        var run = await RunAsync("topology: { kind: edges, path: named.csv }\nevaluation: { node_samples: 50 }", "dfedavg", clients: 210);
+        await using var browser = await OpenReportAsync(run);
+        var lowest = File.ReadLines(run.In("clients.csv")).Skip(1).Select(line => double.Parse(line.Split(',')[^1])).Order().Take(200).ToArray();
+
+        Assert.Equal(lowest, await ReadAccuraciesAsync());
+        await browser.EvaluateAsync("document.querySelector('[data-view=clients] [aria-sort] button').click()");
+        Assert.Equal(lowest.OrderDescending(), await ReadAccuraciesAsync());
+        Assert.Matches("<b>.*200 of 210 nodes with the lowest .*estimated test accuracy", await ReadTextAsync(browser, "clients"));
+
+        await browser.EvaluateAsync("give = (name, content) => window.saved = content; document.querySelector('.save').click()");
+        var saved = System.Xml.Linq.XDocument.Parse((string)(await browser.EvaluateAsync("window.saved"))!);
+        Assert.Equal(210, saved.Descendants().Count(shape => shape.Name.LocalName == "line" && shape.Attribute("stroke") is not null));
+
+        async Task<IEnumerable<double>> ReadAccuraciesAsync() =>
+            (await browser.EvaluateAsync("[...document.querySelectorAll('[data-view=clients] td:nth-child(3) data')].map(cell => Number(cell.value))"))!
+                .AsArray().Select(value => (double)value!);
+    }
+
+    [BrowserFact]
+    public async Task TheViewsOfAnEarlierVersion_KeepTheirHistogram_WithTheRightModel()
+    {
+        var run = await RunAsync("topology: { kind: ring }\nevaluation: { per_client: true }", "dfedavg");
+        var views = Reports.Views.RunViews.Read(run)!;
+        (views with { ClientTable = null, Graph = views.Graph! with { Accuracies = null } }).Write(run);
+        await Captured.RunAsync("report", run.Path);
+        await using var browser = await OpenReportAsync(run);
+
+        Assert.Contains("own model, training data of each node", await ReadTextAsync(browser, "accuracy"));
+        Assert.Contains("coloured by distance", await ReadTextAsync(browser, "graph"));
+        Assert.Equal(6, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view=clients] canvas').length"));
+        Assert.Empty(browser.Errors);
+    }
+
+    private static async Task<Browser> OpenReportAsync(RunFolder run)
+    {
+        var browser = await Browser.OpenAsync(new(run.In("report.html")));
+        await browser.WaitAsync("document.querySelector('[data-view=clients]')");
+        return browser;
+    }
+
     private static async Task<string?> ReadTextAsync(Browser browser, string view) =>
         (string?)await browser.EvaluateAsync($"document.querySelector('[data-view={view}]').textContent");
 
-    private async Task<RunFolder> RunAsync(string section, string algorithm)
+    private async Task<RunFolder> RunAsync(string section, string algorithm, int clients = 6)
     {
         var file = _folder.Write("topology.yaml",
             $$"""
             name: an-experiment-whose-name-is-too-long-for-its-column
             rounds: 4
-            data: { source: digits, clients: 6, train_samples: 300, partition: { kind: dirichlet, alpha: 1 } }
+            data: { source: digits, clients: {{clients}}, train_samples: 300, partition: { kind: {{(clients > 100 ? "iid" : "dirichlet, alpha: 1")}} } }
             model: { kind: linear }
             local: { steps: 2, batch_size: 16, learning_rate: 0.1 }
             algorithm: { name: {{algorithm}} }

@@ -40,7 +40,7 @@ public sealed class PageViewTests : IDisposable
 
         var clients = File.ReadAllLines(run.In("clients.csv")).Select(line => line.Split(',')).ToArray();
         var measured = Column(clients, "measured_participation");
-        Assert.Equal(measured, (await NumbersAsync(browser, "participation")).Where((_, i) => i % 2 == 0));
+        Assert.Equal(measured, await ClientColumnAsync(browser, "participation"));
 
         // Labels: shares of the training samples, to the 254th part of the largest.
         var shares = clients[1..].SelectMany(row => row[2..12].Select(count => double.Parse(count) / double.Parse(row[1]))).ToArray();
@@ -49,7 +49,7 @@ public sealed class PageViewTests : IDisposable
 
         using var evaluation = NpzReader.Open(run.In("evaluation.npz"));
         var accuracies = evaluation.Read<double>("client_accuracy").Data[^6..];
-        Assert.Equal(Enumerable.Range(0, 20).Select(bar => (double)accuracies.Count(share => Math.Min(19, (int)(20 * share)) == bar)), await NumbersAsync(browser, "accuracy"));
+        Assert.Equal(accuracies, await ClientColumnAsync(browser, "global model on own training data"));
 
         using var events = NpzReader.Open(run.In("events.npz"));
         var arrived = events.Read<long>("arrived_ns").Data[..3];
@@ -93,15 +93,13 @@ public sealed class PageViewTests : IDisposable
         using var model = NpzReader.Open(run.Model);
         var (nodes, mean) = (model.Read<float>("params"), model.Read<float>("mean_params").Data);
         var distances = nodes.Data.Chunk(mean.Length).Select(node => Math.Sqrt(node.Zip(mean, (x, average) => Math.Pow(x - average, 2)).Sum()));
-        Assert.All(distances.Zip(await NumbersAsync(browser, "graph")), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
+        Assert.All(distances.Zip(await ClientColumnAsync(browser, "distance from mean")), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
         Assert.Equal(6, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view=graph] circle').length"));
         Assert.Equal(6, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view=graph] line').length"));
 
-        // Beside it, what mixing alone would leave: λ² of the first distance after each round.
-        var consensus = MetricsCsv.Read(run.Metrics).Select(r => r.ConsensusDistance!.Value).ToArray();
-        var shown = await NumbersAsync(browser, "consensus");
-        Assert.Equal(consensus, shown.Where((_, i) => i % 2 == 0));
-        Assert.Equal(consensus[0] * Math.Pow((1 + (2 * Math.Cos(2 * Math.PI / 6))) / 3, 2), shown[3], 1e-6);
+        await browser.EvaluateAsync("document.querySelector('[data-chart=consensus_distance] details').open = true");
+        await browser.WaitAsync("document.querySelector('[data-chart=consensus_distance] details data')");
+        Assert.Equal(MetricsCsv.Read(run.Metrics).Select(r => r.ConsensusDistance!.Value), await ChartAsync(browser, "consensus_distance"));
         Assert.Contains("Only runs with a server", await TextAsync(browser, "timeline"));
         Assert.Empty(browser.Errors);
     }
@@ -215,7 +213,7 @@ public sealed class PageViewTests : IDisposable
         await browser.EvaluateAsync("document.querySelectorAll('#charts details').forEach(table => table.open = true)");
 
         Assert.Equal(MetricsCsv.Read(run.Metrics).Select(r => r.TestAccuracy!.Value), await ChartAsync(browser, "test_accuracy"));
-        Assert.Equal(6, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view]').length"));
+        Assert.Equal(7, (int?)await browser.EvaluateAsync("document.querySelectorAll('[data-view]').length"));
         Assert.DoesNotContain("hit", (string?)await browser.EvaluateAsync("document.title"));
         Assert.Equal(0, (int?)await browser.EvaluateAsync("document.querySelectorAll('img').length"));
         Assert.InRange(new FileInfo(path).Length, 1, 400_000);
@@ -289,6 +287,14 @@ public sealed class PageViewTests : IDisposable
         await browser.EvaluateAsync($"document.querySelectorAll('[data-view={view}] details').forEach(table => table.open = true)");
         await browser.WaitAsync($"document.querySelector('[data-view={view}] details data')");
         return await ReadAsync(browser, $"[data-view={view}] details data");
+    }
+
+    // A column of the table of clients, in the order of their numbers.
+    private static async Task<double[]> ClientColumnAsync(Browser browser, string heading)
+    {
+        await browser.EvaluateAsync("document.querySelector('[data-view=clients] thead th:first-child:not([aria-sort]) button')?.click()");
+        var place = await browser.EvaluateAsync($"[...document.querySelectorAll('[data-view=clients] thead th')].findIndex(th => th.textContent === '{heading}')");
+        return await ReadAsync(browser, $"[data-view=clients] td:nth-child({(int)place! + 1}) data");
     }
 
     private static Task<double[]> ChartAsync(Browser browser, string chart) => ReadAsync(browser, $"[data-chart={chart}] details data");

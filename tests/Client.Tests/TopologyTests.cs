@@ -34,7 +34,7 @@ public sealed class TopologyTests
     }
 
     [Theory]
-    [InlineData("rng", "error: topology: kind: 'rng' is unknown; ")]
+    [InlineData("rng", "error: topology: kind: 'rng' is unknown (did you mean ring?); ")]
     [InlineData("random-regular", "error: topology: degree: missing; ")]
     public async Task Topology_ThatIsWrong_IsBadInput(string kind, string fault)
     {

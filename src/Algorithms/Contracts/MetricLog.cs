@@ -15,6 +15,9 @@ internal sealed class MetricLog
     [field: ThreadStatic]
     public static MetricLog? Current { get; private set; }
 
+    /// <summary>The <see cref="UploadMetrics"/> that the engine adds to this log.</summary>
+    public string[] Requested { get; init; } = [];
+
     /// <summary>Makes this the <see cref="Current"/> log until the result is disposed.</summary>
     public Scope Collect()
     {
@@ -25,6 +28,8 @@ internal sealed class MetricLog
 
     public void Add(LoggedValue logged)
     {
+        if (logged.Place != UploadMetrics.Key && Requested.Contains(logged.Name))
+            throw new StarlingException($"{logged.Place}: the logged name '{logged.Name}' is in {UploadMetrics.Key}; use another one.");
         _totals ??= [];
         var (sum, count, place) = _totals.GetValueOrDefault(logged.Name, (0, 0, logged.Place));
         _totals[logged.Name] = (sum + logged.Value, count + 1, place);

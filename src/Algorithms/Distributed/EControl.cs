@@ -24,7 +24,8 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
             },
             EstimateState.StartOption("gradient", "zero", "compressed"),
         ],
-        (o, s) => FederatedRuntime.Of(new EControl(o.NumberOrNull("eta"), o.Choice<EstimateStart>("start"), s.Up.Compressor), s))
+        (o, s) => FederatedRuntime.Of(
+            new EControl(o.NumberOrNull("eta"), o.Choice<EstimateStart>("start"), s.Up.Compressor) { Dim = s.Problem.Layout.Dim }, s))
     {
         FillDefaults = (o, s) => o.With("eta", o.NumberOrNull("eta") ?? ComputeDefaultEta(s.Up.Compressor, s.Problem.Layout.Dim)),
         BookkeepingOf = _ => Bookkeeping.TracksMean,
@@ -52,6 +53,8 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
                 + "`sign`, it is 1/d with the L1 scale and otherwise 0.",
         ],
     };
+
+    private int Dim { get; init; }
 
     public EstimateState Init(Problem problem) => EstimateState.Start(problem);
 
@@ -81,6 +84,10 @@ internal sealed class EControl(double? eta, EstimateStart start, ICompressor? co
     public EstimateState Finish(EstimateState server, VectorSum sum, RoundContext ctx) => server.Step(sum, ctx);
 
     public Vector Model(EstimateState server) => server.X;
+
+    public string? Remedy(int round) => compressor is not null && eta > ComputeDefaultEta(compressor, Dim)
+        ? "algorithm.eta may be too large for this compressor; lower it, or remove it to use the default."
+        : null;
 
     public static double ComputeDefaultEta(ICompressor? compressor, int d) => Math.Min(0.1, compressor?.Contraction(d) ?? 1);
 

@@ -106,6 +106,7 @@ internal sealed class OneBitAdam(AdamRule rule, OneBitOptions options)
         var p = new Padded(sum, state.PaddingE);                                    // p = β₁ m + (1 − β₁) g_i + e_i
         var sent = OneBit.Compress(p, segments);                                    // m̂_i = C(p)
         var e = OneBit.TakeError(p, sent, segments);                                // e_i ← p − m̂_i
+        UploadMetrics.LogNorm(UploadMetrics.Error, e.Value);
         return (new(adam, e.Value, e.Padding), new(new Packet(sent.Value, new OneBitEncoding(segments, sent.Padding))));
     }
 

@@ -11,7 +11,13 @@ internal sealed class Uplink(Link link, Vector? error, RandomKey key) : IUploadS
 
     public CompressorState CompressorState { get; } = new();
 
-    public Packet Apply(Packet update) => link.Compressor is null ? update : Pack(update.Value);
+    public Packet Apply(Packet update)
+    {
+        if (link.Compressor is not null)
+            return Pack(update.Value);
+        UploadMetrics.LogNorm(UploadMetrics.Error, vector: null);
+        return update;
+    }
 
     /// <summary>The vector compressed, or dense where there is no compressor.</summary>
     public Packet Pack(Vector u)
@@ -21,6 +27,10 @@ internal sealed class Uplink(Link link, Vector? error, RandomKey key) : IUploadS
         var wanted = Error is null ? u : u + Error;
         var packet = Sized(CompressorState.Pack(compressor, wanted, key));
         Error = link.ErrorFeedback ? wanted - packet.Value : null;
+
+        // The downlink uses this class too, but nothing is requested on the server.
+        if (UploadMetrics.IsRequested(UploadMetrics.Error))
+            UploadMetrics.LogNorm(UploadMetrics.Error, Error ?? wanted - packet.Value);
         return packet;
     }
 

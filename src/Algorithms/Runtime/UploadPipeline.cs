@@ -38,6 +38,7 @@ internal sealed class UploadPipeline
 
     public Packet Pack(Vector update)
     {
+        UploadMetrics.LogNorm(UploadMetrics.Norm, update);
         var packet = Packet.Dense(update);
         foreach (var stage in _stages)
             packet = stage?.Apply(packet) ?? packet;

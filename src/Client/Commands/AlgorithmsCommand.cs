@@ -51,8 +51,8 @@ internal static class AlgorithmsCommand
     private static void Describe(string name, Terminal terminal, Catalogue catalogue)
     {
         var entry = catalogue.Algorithms.FirstOrDefault(entry => entry.Name == name) ?? throw new InputException(
-            $"name: unknown algorithm '{name}'; `starling algorithms` lists all algorithms"
-            + Spelling.Suggest(name, catalogue.Algorithms.Select(entry => entry.Name)));
+            $"name: unknown algorithm '{name}'{Spelling.Suggest(name, catalogue.Algorithms.Select(entry => entry.Name))}; "
+            + "`starling algorithms` lists all algorithms");
         foreach (var line in AlgorithmText.Describe(entry, catalogue.Program))
             terminal.Out.WriteVerbatim(line);
     }

@@ -7,7 +7,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
 {
     private readonly Argument<string[]> _directories = new("run-dir")
     {
-        Description = "Run directories, or study directories written by `run --seeds`.",
+        Description = "Run directories, directories of runs, or study directories written by `run --seeds`.",
         Arity = ArgumentArity.OneOrMore,
     };
     private readonly Option<string?> _baseline = new("--baseline")
@@ -29,7 +29,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
     };
     private readonly MeasureOption _measure = new("The column of metrics.csv to compare by");
     private readonly Option<string> _at = WordOf(
-        "--at", "The budget that is held equal across arms.", "rounds", "bytes", "gradients", "seconds");
+        "--at", "The budget that is held equal across arms.", "rounds", "bytes", "bytes_up", "gradients", "seconds");
     private readonly Option<string> _result = WordOf(
         "--result", "How a run is scored: the mean of its last quarter, its last evaluation or its best evaluation.",
         "quarter", "last", "best");
@@ -73,7 +73,7 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             Baseline = parsed.GetValue(_baseline),
             Labels = parsed.GetValue(_labels) is [_, ..] labels ? new(labels) : null,
             Measure = _measure.Read(parsed),
-            At = Enum.Parse<Budget>(parsed.GetValue(_at)!, ignoreCase: true),
+            At = Enum.Parse<Budget>(parsed.GetValue(_at)!.Replace("_", "", StringComparison.Ordinal), ignoreCase: true),
             Result = Enum.Parse<RunResultKind>(parsed.GetValue(_result)!, ignoreCase: true),
             Target = parsed.GetValue(_target),
         };
@@ -232,9 +232,14 @@ internal sealed class CompareCommand(Terminal terminal, Catalogue catalogue)
             return;
         }
 
-        Tables.Write(terminal, runs.Columns, runs.Table);
-        if (runs.BoundNote is { } note)
-            terminal.Out.WriteLine(note);
+        // This table counts rounds by another rule than that of the arms, but scripts read it.
+        if (table is null || !terminal.IsInteractive || parsed.GetValue(_allNotes))
+        {
+            Tables.Write(terminal, runs.Columns, runs.Table);
+            if (runs.BoundNote is { } note)
+                terminal.Out.WriteLine(note);
+        }
+
         terminal.Out.WritePath("curves: ", Path.GetFullPath(Path.Combine(parsed.GetValue(_output)!, "comparison.html")));
     }
 

@@ -15,7 +15,7 @@ internal sealed class ComparedDirectories
             if (StudyFile.Read(path) is { } study)
                 AddStudy(study, Path.GetFullPath(path));
             else
-                Runs.Add(path);
+                Runs.AddRange(RunFolder.ExpandDirectory(path));
         }
     }
 

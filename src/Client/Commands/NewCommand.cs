@@ -131,7 +131,7 @@ internal static class NewCommand
         if (!Regex.IsMatch(name, @"^[A-Za-z0-9][A-Za-z0-9._-]*\z"))
             throw new InputException($"name: '{name}' is not allowed; allowed: letters, digits, dots, hyphens and underscores");
         Write(($"{name}.yaml", Template.Read("experiment.yaml").Replace("NAME", name)));
-        terminal.Out.WriteCommand($"Created {name}.yaml. Run it with: ", $"starling run {name}.yaml");
+        terminal.Out.WriteCommand($"Created {name}.yaml, which uses FedAvg. Run it with: ", $"starling run {name}.yaml");
         return ExitCode.Done;
     }
 

@@ -25,7 +25,7 @@ internal sealed class ReportCommand(Terminal terminal, Catalogue catalogue)
 
     private string Write(ParseResult parsed)
     {
-        var directories = parsed.GetValue(_directories)!;
+        string[] directories = [.. parsed.GetValue(_directories)!.SelectMany(RunFolder.ExpandDirectory)];
         if (directories is [var directory])
         {
             RunReport.Read(directory, catalogue).Write();

@@ -19,7 +19,7 @@ internal static class StudyText
     public static IEnumerable<IEnumerable<string>> RenderMain(IStudyTable table, int width, bool isBrief)
     {
         if (table is SweepTable sweep)
-            return RenderSweep(isBrief ? sweep.ListBriefBlocks() : sweep.Blocks, width);
+            return RenderSweep(isBrief ? sweep.ListBriefBlocks() : sweep.ShownBlocks, width);
         return [RenderStudy((StudyTable)table, width, isBrief)];
     }
 
@@ -46,7 +46,7 @@ internal static class StudyText
 
     private static List<string> RenderStudy(StudyTable table, int width, bool isBrief)
     {
-        var rows = table.Comparison.Rows.Select(row => table.Cells(row).ToArray()).ToArray();
+        var rows = table.Comparison.Rows.Select(table.ListShownCells).ToArray();
         var columns = table.Headings.Select((heading, i) => new TableColumn(heading, Array.ConvertAll(rows, row => row[i]))
         {
             AlignsRight = heading != "",
@@ -57,7 +57,7 @@ internal static class StudyText
 
     private static IEnumerable<IEnumerable<string>> RenderSweep(IEnumerable<SweepBlock> blocks, int width)
     {
-        foreach (var block in blocks)
+        foreach (var block in blocks.Select(block => block.GroupByKind()))
         {
             var names = CreateColumn(block, row => row.IsDetail ? $"  {row.Name}" : row.Name);
             var values = block.Head[0].Cells.Select((_, i) => CreateColumn(block, row => row.Cells[i]) with { AlignsRight = true });

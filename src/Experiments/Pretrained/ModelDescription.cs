@@ -129,10 +129,10 @@ internal sealed record ModelDescription
 
     // The keys directly below a section that have their value on the same line.
     private static IEnumerable<(string Key, string Value)> Keys(string text, string section) =>
-        from line in text.Split('\n').SkipWhile(line => line != $"{section}:").Skip(1).TakeWhile(line => line.StartsWith(' '))
-        let parts = line.Split(": ", 2)
-        where parts is [[' ', ' ', not ' ', ..], _]
-        select (parts[0].Trim(), parts[1]);
+        from key in ResolvedKeys.List(text)
+        let path = key.Name.Split('.')
+        where path.Length == 2 && path[0] == section
+        select (path[1], key.Value);
 }
 
 /// <summary>Generated serialisation code, which avoids the start-up time of reflection.</summary>

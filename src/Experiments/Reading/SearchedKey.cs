@@ -37,6 +37,12 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
     public static string LabelOf(string value) =>
         value is ['{' or '"' or '\'', ..] && YamlReader.Read(value, _ => new Place(value, 0), new()) is { } node ? LabelOf(node) : value;
 
+    /// <summary>Returns the parts of a section's label. Any other value has its whole label in place of the kind.</summary>
+    public static (string Kind, string[] Options) SplitLabel(string value) =>
+        YamlReader.Read(value, _ => new Place(value, 0), new()) is MapNode map && SplitSection(map) is ({ } kind, var options)
+            ? (kind, options)
+            : (LabelOf(value), []);
+
     /// <summary>Names an option in a fault as it was typed: a value that is tried is set like any other.</summary>
     /// <param name="fault">The message.</param>
     /// <param name="keys">What the command line tries.</param>
@@ -78,9 +84,18 @@ internal sealed record SearchedKey(string Key, IReadOnlyList<string> Values)
     {
         if (node is not MapNode map)
             return (node as ScalarNode)?.Text ?? TextOf(node);
+        var (kind, options) = SplitSection(map);
+        var list = $"({string.Join(", ", options)})";
+        if (kind is null)
+            return list;
+        return options.Length == 0 ? kind : $"{kind} {list}";
+    }
+
+    private static (string? Kind, string[] Options) SplitSection(MapNode map)
+    {
         var type = map.Entries.FirstOrDefault(entry => entry.Key is "kind" or "name" or "source");
-        var options = string.Join(", ", map.Entries.Where(entry => entry != type).Select(entry => $"{entry.Key} {LabelOf(entry.Value)}"));
-        return type is null ? $"({options})" : LabelOf(type.Value) + (options == "" ? "" : $" ({options})");
+        var options = map.Entries.Where(entry => entry != type).Select(entry => $"{entry.Key} {LabelOf(entry.Value)}");
+        return (type is null ? null : LabelOf(type.Value), [.. options]);
     }
 
     private static string TextOf(Node node) => node switch

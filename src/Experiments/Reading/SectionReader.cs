@@ -37,18 +37,18 @@ internal sealed class SectionReader(ValueReader values, ErrorList faults)
     private KeyReading ReadKey(Option key, MapNode map, string path)
     {
         var entry = map.Entries.LastOrDefault(e => e.Key == key.Name);
-        var given = entry is not null && (key.Nullable || entry.Value is not ScalarNode { IsNull: true });
+        var isNull = entry?.Value is ScalarNode { IsNull: true };
+        var given = entry is not null && (key.Nullable || !isNull);
         var place = entry?.Place ?? map.Place;
         if (!given && key.Required)
             faults.Add(place, path, $"missing; allowed: {Allowed.Values(key)}");
         if (key.Kind == OptionKind.Sections)
             return new KeyReading(key, given ? ReadSections(key, entry!, path) : null, place, given);
         if (key.Kind == OptionKind.Section)
-            return new KeyReading(key, ReadSection(key, given ? entry : null, map, path), place, given);
+            return new KeyReading(key, ReadSection(key, given ? entry : null, map, path), place, given && !isNull);
         if (!given)
             return new KeyReading(key, DefaultOf(key), place, false);
-        var isNull = entry!.Value is ScalarNode { IsNull: true };
-        return new KeyReading(key, isNull ? null : values.Read(key, entry.Value, path), place, true);
+        return new KeyReading(key, isNull ? null : values.Read(key, entry!.Value, path), place, true);
     }
 
     private SectionValues? ReadSection(Option key, MapEntry? entry, MapNode map, string path)
@@ -82,7 +82,7 @@ internal sealed class SectionReader(ValueReader values, ErrorList faults)
             var keys = $"{(section.Kind is null ? "allowed keys" : $"keys of {section.Kind.Name}")}: {string.Join(", ", names)}";
             faults.Add(entry.Place, Join(path, entry.Key), others != ""
                 ? $"not a key of {section.Kind!.Name} (it belongs to {others}); {keys}"
-                : $"unknown key; {keys}{Spelling.Suggest(entry.Key, names)}");
+                : $"unknown key{Spelling.Suggest(entry.Key, names)}; {keys}");
         }
     }
 

@@ -46,12 +46,16 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
         };
     }
 
-    private string? Word(Option key, ScalarNode scalar, string path) => key.Words.Count == 0 || key.Words.Contains(scalar.Text)
-        ? scalar.Text
-        : (string?)Fault(
-            scalar, path, $"'{Clip(scalar.Text)}' is unknown; allowed: {Allowed.Values(key)}{Hint(key, scalar.Text, path)}");
+    private string? Word(Option key, ScalarNode scalar, string path)
+    {
+        if (key.Words.Count == 0 || key.Words.Contains(scalar.Text))
+            return scalar.Text;
+        var suggestion = Spelling.Suggest(scalar.Text, key.Words);
+        var hint = Hint(suggestion, scalar.Text, path);
+        return (string?)Fault(scalar, path, $"'{Clip(scalar.Text)}' is unknown{suggestion}; allowed: {Allowed.Values(key)}{hint}");
+    }
 
-    private static string Hint(Option key, string word, string path) => Spelling.Suggest(word, key.Words) switch
+    private static string Hint(string suggestion, string word, string path) => suggestion switch
     {
         // FedBuff is published as an algorithm, but here it is a schedule.
         _ when path == "algorithm.name" && word.Equals("fedbuff", StringComparison.OrdinalIgnoreCase) =>
@@ -60,7 +64,7 @@ internal sealed partial class ValueReader(string folder, ErrorList faults)
         "" when path is "algorithm.name" or "model.kind" or "data.source" => "; if a plug-in defines it, pass that file too",
         "" when path.StartsWith("evaluation.metrics", StringComparison.Ordinal) =>
             "; for a metric of your own, define metrics(self, model, batch) in a starling.Task",
-        var suggestion => suggestion,
+        _ => "",
     };
 
     private object? FullPath(Option key, ScalarNode scalar, string path)

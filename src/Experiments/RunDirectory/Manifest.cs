@@ -169,6 +169,8 @@ public sealed record Manifest
     public static Manifest ReadComplete(RunFolder folder)
     {
         var manifest = Read(folder.Manifest);
+        if (manifest.Status == "diverged")
+            throw new InputException($"{folder.Path}: this run diverged, so it is not complete; `starling page` shows its curves.");
         return manifest.Hashes.Final is not null ? manifest : throw new InputException(
             $"{folder.Path}: this run is {manifest.Status}, not complete; finish it with `starling resume {folder.Path}`.");
     }

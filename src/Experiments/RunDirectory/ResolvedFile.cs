@@ -100,8 +100,11 @@ public sealed partial class ResolvedFile
     /// <summary>Whether a hash is of a resolved file, as this version or an earlier one forms it, with or without its rounds.</summary>
     /// <param name="hash">SHA-256, lower-case hexadecimal.</param>
     /// <param name="text">The file's text, which any version may have written.</param>
-    internal static bool IsOf(string hash, string text) =>
-        new[] { text, WithoutIdle(text) }.Any(form => HashOf(form) == hash || HashOf(WithoutRounds(form)) == hash);
+    internal static bool IsOf(string hash, string text)
+    {
+        string[] texts = [text, ResolvedKeys.Normalise(text)];
+        return texts.Concat(texts.Select(WithoutIdle)).Any(form => HashOf(form) == hash || HashOf(WithoutRounds(form)) == hash);
+    }
 
     private static string WithoutIdle(string text) => Idle().Replace(text, "");
 

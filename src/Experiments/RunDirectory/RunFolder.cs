@@ -88,6 +88,15 @@ public sealed class RunFolder(string path)
             : $"{folder}: this is not a run directory; specify one that contains experiment.yaml and manifest.json, such as runs/NAME/ID.");
     }
 
+    /// <summary>Returns the runs in a directory such as runs/NAME, or else the path itself.</summary>
+    internal static string[] ExpandDirectory(string path)
+    {
+        if (!Directory.Exists(path) || File.Exists(new RunFolder(path).Manifest))
+            return [path];
+        string[] runs = [.. Directory.GetDirectories(path).Where(run => !Lacks(new RunFolder(run).Manifest)).Order(StringComparer.Ordinal)];
+        return runs.Length > 0 ? runs : [path];
+    }
+
     // Of two runs that begin within one second, one alone makes the lock's file.
     private bool TryTake()
     {

@@ -31,9 +31,9 @@ internal static class EvaluationSchema
         {
             Required = false, MinExclusive = true, DefaultText = "no limit", Traits = [Trait.Clock.Needed],
         },
-        new("metrics", OptionKind.Words, "Additional test metrics, written as columns of metrics.csv.")
+        new("metrics", OptionKind.Words, "Additional metrics of the test set or of the uploads, written as columns of metrics.csv.")
         {
-            Words = [.. catalogue.Metrics.Select(metric => metric.Name)],
+            Words = [.. catalogue.Metrics.Select(metric => metric.Name).Union(UploadMetrics.Names)],
             DefaultText = "none",
             Validate = v => CheckMetrics(v, catalogue.Metrics),
         },
@@ -66,8 +66,13 @@ internal static class EvaluationSchema
             ? "is a regression metric, but the loss is for classification"
             : "is a classification metric, but half_squared_error is for regression";
         var fitting = metrics.Where(metric => metric.OfClasses == ofClasses).Select(metric => metric.Name).ToList();
-        foreach (var wrong in v.Get<ValueList<string>>("evaluation.metrics")!.Except(fitting))
-            v.Reject("evaluation.metrics", $"{wrong} {why}; allowed: {string.Join(", ", fitting)}");
+        foreach (var name in v.Get<ValueList<string>>("evaluation.metrics")!.Except(fitting))
+        {
+            if (metrics.Any(metric => metric.Name == name))
+                v.Reject("evaluation.metrics", $"{name} {why}; allowed: {string.Join(", ", fitting)}");
+            else if (v.Algorithm?.Kind == AlgorithmKind.Gossip)
+                v.Reject("evaluation.metrics", $"{name} describes uploads to a server, which {v.Algorithm.Name} lacks; remove it");
+        }
     }
 
     private static void CheckFineTuning(Validation v)

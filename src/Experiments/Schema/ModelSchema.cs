@@ -71,7 +71,8 @@ internal static class ModelSchema
         if (v.Get<string>("model.buffers.kind") == "frozen")
             v.Forbid("frozen buffers never change; remove this key", "model.buffers.freeze_after");
 
-        string[] ofLabels = ["evaluation.metrics", "evaluation.stop_at_accuracy"];
+        string[] metrics = v.ListTestMetrics().Length > 0 ? ["evaluation.metrics"] : [];
+        string[] ofLabels = [.. metrics, "evaluation.stop_at_accuracy"];
         if (kind.HasOwnLoss)
             v.Forbid($"a {name} model does not predict labels, so this cannot be measured; remove this key", ofLabels);
     }

@@ -13,7 +13,7 @@ internal static class Spelling
             .OrderBy(c => c.Distance)
             .ThenBy(c => c.Word, StringComparer.Ordinal)
             .FirstOrDefault();
-        return nearest.Word is null ? "" : $"; did you mean {nearest.Word}?";
+        return nearest.Word is null ? "" : $" (did you mean {nearest.Word}?)";
     }
 
     /// <summary>Insertions, deletions, replacements and swaps of neighbours that turn one word into the other.</summary>

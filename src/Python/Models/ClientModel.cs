@@ -28,7 +28,8 @@ internal sealed class ClientModel(PythonProgram program, PythonDefinition defini
             "local.optimizer", "local.curriculum", "local.adversarial", "local.privacy", "local.schedule.clock", "model.loss",
             "model.regulariser", "model.buffers", "local.drop_last", "local.shuffle", "local.groups");
         v.Forbid($"this needs gradients, but {cause}; remove it", "model.parts", "bilevel", "evaluation.fine_tune");
-        v.Forbid($"{definition.Name} has no outputs that Starling can see; return the metrics from its evaluate", "evaluation.metrics");
+        if (v.ListTestMetrics().Length > 0)
+            v.Forbid($"{definition.Name} has no outputs that Starling can see; return the metrics from its evaluate", "evaluation.metrics");
         if (v.Get<string>("device") != "cpu")
             v.Forbid($"{cause}; use cpu or auto, and choose the device in fit", "device");
     }

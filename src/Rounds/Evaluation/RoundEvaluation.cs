@@ -8,9 +8,6 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
     private readonly ModelEvaluation _models = new(setup, workers);
     private readonly ModelEvaluation? _beforeDrift = setup.Data.BeforeDrift is null ? null : new(setup.At(1), workers);
 
-    /// <inheritdoc cref="IExecutor.IsAbsent"/>
-    public Predicate<int> IsAbsent { get; init; } = _ => false;
-
     public LoggedColumns Logged { get; } = new(setup);
 
     /// <summary>Whether no round follows.</summary>
@@ -68,7 +65,7 @@ internal sealed class RoundEvaluation(RunSetup setup, Workers workers)
             TestLoss = testLoss,
             TestAccuracy = results.TestAccuracy,
             ConsensusDistance = models.ConsensusDistance,
-            MeanNodeAccuracy = EvaluationAt(record.Round).MeanAccuracy(models.NodeModels, NodeModels.ListEvaluated(setup, IsAbsent)),
+            MeanNodeAccuracy = EvaluationAt(record.Round).EvaluateNodes(models, record.Round),
             Extra = results.Requested is { } requested && record.Extra is { } timing
                 ? requested.Concat(timing).ToDictionary()
                 : results.Requested ?? record.Extra,
@@ -191,11 +188,10 @@ internal sealed class ModelEvaluation
             personal);
     }
 
-    /// <summary>Mean test accuracy of some nodes, given the models of all, or null where there is none.</summary>
-    public double? MeanAccuracy(IReadOnlyList<Vector> models, int[] nodes) =>
-        models.Count == 0 || _testRows.Length == 0 || !CountsClasses
-            ? null
-            : nodes.Average(node => EvaluateNode(node, models[node]).Accuracy);
+    /// <summary>Updates the <see cref="NodeAccuracies"/> and returns their mean, or null if there are none.</summary>
+    public double? EvaluateNodes(IModels models, int round) => _testRows.Length == 0 || !CountsClasses
+        ? null
+        : models.NodeAccuracies?.Measure(round, node => EvaluateNode(node, models.NodeModels[node]).Accuracy);
 
     private SampleResults EvaluateNode(int node, Vector model)
     {

@@ -13,7 +13,7 @@ internal static class ClientStep
     {
         var f = setup.At(broadcast.Round).ObjectiveOf(objective, client);
         var before = GradientCounter.Total;
-        var log = new MetricLog();
+        var log = new MetricLog { Requested = setup.Experiment.ListUploadMetrics() };
         using var logging = log.Collect();
         var local = setup.Federated.Local(state, broadcast, client, f, cancellation);
         var reply = new RoundReply(client, local.Message.Length, local.BytesDown, local.Digest)

@@ -21,6 +21,7 @@ internal static class ExtraColumns
         .. new RequestedMetrics(setup.Experiment).Columns,
         .. OfEveryRound.Where(column => column.IsIn(setup)),
         .. RequestedMetrics.AddsBalanced(setup) ? [RequestedMetrics.Balanced] : Array.Empty<RoundColumn>(),
+        .. setup.Experiment.ListUploadMetrics().Select(name => new RoundColumn(name, Unit.Number, "Mean over the simulated participants")),
     ];
 
     /// <summary>Returns a round's record with the values of <see cref="OfEveryRound"/>.</summary>

@@ -17,7 +17,8 @@ internal sealed class LoggedColumns(RunSetup setup)
     private HashSet<string> Reserved => field ??=
     [
         .. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Select(column => column.Name),
-        .. RequestedMetrics.BuiltIn.Concat(ExtraColumns.For(setup)).Select(column => column.Name),
+        .. RequestedMetrics.BuiltIn.Concat(ExtraColumns.For(setup)).Select(column => column.Name)
+            .Except(setup.Experiment.ListUploadMetrics()),
         .. _otherKeys,
     ];
 

@@ -120,7 +120,7 @@ public sealed class MetricsCsv : IDisposable
         if (RunFolder.Lacks(path))
             throw RunFolder.Lacking(path);
         using var reader = new StreamReader(SharedFile.OpenRead(path));
-        var text = reader.ReadToEnd();
+        var text = reader.ReadToEnd().Replace("\r\n", "\n", StringComparison.Ordinal);
         return text[..(text.LastIndexOf('\n') + 1)];
     }
 

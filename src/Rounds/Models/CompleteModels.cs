@@ -20,6 +20,8 @@ internal sealed class CompleteModels(RunSetup setup, IModels shared, Func<int, f
 
     public IReadOnlyList<Vector> NodeModels => this;
 
+    public NodeAccuracies? NodeAccuracies => shared.NodeAccuracies;
+
     /// <summary>Of the shared part, on which alone nodes are to agree.</summary>
     public double? ConsensusDistance => shared.ConsensusDistance;
 

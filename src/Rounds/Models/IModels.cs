@@ -12,6 +12,9 @@ public interface IModels
     /// <summary>The parameters of every node. Empty unless the algorithm is decentralised.</summary>
     IReadOnlyList<Vector> NodeModels => [];
 
+    /// <summary>Null unless the algorithm is decentralised.</summary>
+    internal NodeAccuracies? NodeAccuracies => null;
+
     /// <summary>Returns a node's parameters or a client's personalised parameters, or null if there are none.</summary>
     /// <param name="client">Client, 0-based.</param>
     Vector? PersonalModel(int client) => NodeModels.Count > 0 ? NodeModels[client] : null;

@@ -29,6 +29,8 @@ internal sealed class NodeModels(RunSetup setup, int dim, Func<int, Vector> read
 
     IReadOnlyList<Vector> IModels.NodeModels => this;
 
+    public NodeAccuracies NodeAccuracies => field ??= new(setup, isAbsent);
+
     /// <summary>(1/N) Σ ‖x_i − x̄‖², in double.</summary>
     public double? ConsensusDistance
     {

@@ -137,14 +137,20 @@ public sealed class RunComparison
     public void WriteHtml(string path) => WriteHtml(path, () => ComparedArms.From(_runs));
 
     /// <summary>Writes the page with a given comparison of its arms.</summary>
-    internal void WriteHtml(string path, Func<ComparedArms?> compare) => new ReportPage(
-        "Comparison", string.Join(" · ", Rows.Select(row => row.Label)), ListReportedRuns())
+    internal void WriteHtml(string path, Func<ComparedArms?> compare)
     {
-        Comparison = IfComparable(compare),
-        Static = Html.Charts(Charts()),
-        Below = Html.Section("Results", Html.Table(Columns, Table) + (BoundNote is { } note ? Html.Paragraph(note) : ""))
-            + Html.Section("Runs", Html.Facts(Rows.Zip(Runs, (row, run) => (row.Label, run.Directory)))),
-    }.Write(path);
+        var arms = IfComparable(compare);
+        var results = Html.Section("Results", Html.Table(Columns, Table) + (BoundNote is { } note ? Html.Paragraph(note) : ""));
+        var showsArms = arms is { Sweep: not null } or { Arms.Count: > 1 };
+        var names = Rows.Zip(Runs, (row, run) => (row.Label, $"{run.Experiment.Name}/{run.Id}"));
+        var reported = ListReportedRuns();
+        new ReportPage("Comparison", CountRuns(reported, arms?.Sweep), reported)
+        {
+            Comparison = arms,
+            Static = Html.Charts(Charts()) + (showsArms ? results : ""),
+            Below = (showsArms ? "" : results) + Html.Folded("Runs", Html.Facts(names)),
+        }.Write(path);
+    }
 
     /// <summary>Writes the curves as one SVG file.</summary>
     public void WriteSvg(string path) => ChartFigure.WriteSvg(path, Charts());
@@ -157,6 +163,17 @@ public sealed class RunComparison
         return run.Records.Count > 0
             ? (run, StudyRun.From(folder.Path, manifest, File.ReadAllText(folder.Experiment), run.Records))
             : throw new InputException($"{directory}: this run has no completed round; resume it with `starling resume {directory}`.");
+    }
+
+    private static string CountRuns(ReportedRun[] runs, ShownSweep? sweep)
+    {
+        (int Count, string Noun)[] counts =
+        [
+            (sweep?.Blocks[0].Rows.Count(row => !row.IsDetail) ?? runs.DistinctBy(one => one.Run.Group).Count(), "arm"),
+            (sweep?.Blocks.Sum(block => block.Head[0].Cells.Count) ?? 0, "setting"),
+            (runs.DistinctBy(one => one.Run.Seed).Count(), "seed"),
+        ];
+        return string.Join(" · ", counts.Where(one => one.Count > 0).Select(one => $"{one.Count} {one.Noun}{(one.Count == 1 ? "" : "s")}"));
     }
 
     private string[] FormatRow(ComparisonRow row, StudyRun run)

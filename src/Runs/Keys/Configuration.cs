@@ -1,4 +1,5 @@
 using Starling.Experiments.Setup.Data;
+using Starling.Experiments.Yaml;
 
 namespace Starling.Reports;
 
@@ -12,7 +13,6 @@ public static class Configuration
     internal const string Corrections = "corrections";
 
     private const string Fitted = "fitted";
-    private const int Indent = 2;
 
     /// <summary>Whether there is no server, so that what one client sends is what another one receives.</summary>
     /// <param name="text">The file as resolved.</param>
@@ -35,29 +35,13 @@ public static class Configuration
     public static IEnumerable<(string Name, string Value)> Of(string text)
     {
         if (!text.Contains($"\n{Fitted}: ", StringComparison.Ordinal))
-            return ListKeys(text);
-        var keys = ListKeys(text).ToLookup(key => key.Name == Fitted);
+            return ResolvedKeys.List(text);
+        var keys = ResolvedKeys.List(text).ToLookup(key => key.Name == Fitted);
         var words = FittedKeys.Parse(keys[true].First().Value);
         return keys[false].Select(RestoreWord).Distinct();
 
         (string Name, string Value) RestoreWord((string Name, string Value) key) =>
             words.Keys.FirstOrDefault(fitted => IsIn(key.Name, fitted)) is { } name ? (name, words[name]) : key;
-    }
-
-    private static IEnumerable<(string Name, string Value)> ListKeys(string text)
-    {
-        var sections = new Stack<string>();
-        foreach (var line in text.Split('\n').Where(line => line.Contains(':')))
-        {
-            var key = line.TrimStart();
-            while (sections.Count > (line.Length - key.Length) / Indent)
-                sections.Pop();
-            var colon = key.IndexOf(':', StringComparison.Ordinal);
-            if (colon == key.Length - 1)
-                sections.Push(key[..colon]);
-            else
-                yield return (string.Join('.', [.. sections.Reverse(), key[..colon]]), key[(colon + 1)..].Trim());
-        }
     }
 
     /// <summary>

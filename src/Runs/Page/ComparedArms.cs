@@ -87,20 +87,20 @@ internal sealed record ComparedArms(
         var finished = arms.SelectMany(arm => arm.Runs).Where(run => !run.IsDiverged).ToArray();
         var recorded = Studies.Records.Measure.BuiltIn
             .Where(measure => finished.Any(run => run.Evaluated.Contains(measure.Column)))
-            .Where(measure => finished.All(run => run.Evaluated.Contains(measure.Column) || UndefinedAuc.Affects(run, measure)))
+            .Where(measure => finished.All(run => measure.IsScoredBy(run.Evaluated) || UndefinedAuc.Affects(run, measure)))
             .Select(measure => measure.Column);
         return this with { Axes = [.. SweepGrouping.AxesOf(arms)], Measures = [.. recorded] };
     }
 
     private static ComparedArms FromSweep(SweepTable table) => new([], [], table.Notes, table.Caption)
     {
-        Sweep = new(table.Blocks, table.Sweep.Baselines, table.Sweep.Baseline, SvgDrawing.ForScreen(table.Figure(), keepsFont: true)),
+        Sweep = new(table.ShownBlocks, table.Sweep.Baselines, table.Sweep.Baseline, SvgDrawing.ForScreen(table.Figure(), keepsFont: true)),
     };
 
     private static ComparedArms FromArms(StudyTable table) => new(
         [.. table.Headings],
         [.. table.Comparison.Rows.Zip(table.Comparison.Arms, (row, arm) => new ComparedArm(Arm.GroupOf(arm.Runs[0]),
-            [.. table.Cells(row)], row.Verdict, row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High))],
+            table.ListShownCells(row), row.Verdict, row.Difference?.Mean, row.ShownInterval?.Low, row.ShownInterval?.High))],
         table.Notes, table.Caption + Shortened(table.Comparison));
 
     // The list above has results of whole runs, which look like a contradiction.

@@ -120,8 +120,9 @@ internal sealed record ListedRun(
         var all = Configuration.Of(experiment).ToArray();
         var keys = all.ToLookup(key => key.Name, key => key.Value);
         var measure = Studies.Records.Measure.All.FirstOrDefault(measure => measure.Judges(keys["data.source"].FirstOrDefault())
-            && Array.Exists(curves.ValuesOf(measure.Column), value => value is not null));
-        double[] measured = measure is null ? [] : [.. curves.ValuesOf(measure.Column).OfType<double>()];
+            && curves.HasValues(measure.Column));
+        var scored = state == "diverged" ? null : measure;
+        double[] measured = scored is null ? [] : [.. curves.ValuesOf(scored.Column).OfType<double>()];
         var done = (int)(Last(curves.Round) ?? 0);
         return new(
             id, folder, keys["name"].FirstOrDefault(""), keys["seed"].FirstOrDefault("0"),
@@ -131,8 +132,8 @@ internal sealed record ListedRun(
             Group = Configuration.GroupOf(all),
             Experiment = experiment,
             Measure = measure?.Column ?? "",
-            Result = measure is null ? null : AverageLastQuarter(curves, measure.Column),
-            OtherResults = measure is { IsShare: true } ? AverageOtherAccuracies(curves, measure) : null,
+            Result = scored is null ? null : AverageLastQuarter(curves, scored.Column),
+            OtherResults = scored is { IsShare: true } ? AverageOtherAccuracies(curves, scored) : null,
             Best = measured.Length > 0 ? measure!.Best(measured) : null,
             WallSeconds = Last(curves.WallSeconds) ?? 0,
             TestAccuracy = Last(curves.TestAccuracy),

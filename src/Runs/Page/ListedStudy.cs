@@ -25,4 +25,8 @@ internal sealed record ListedStudy(string Id, string Name)
 /// <param name="Name">The value of <c>--measure</c>.</param>
 /// <param name="Column">Its column in metrics.csv.</param>
 /// <param name="IsShare">Whether it is shown in per cent.</param>
-internal sealed record ListedMeasure(string Name, string Column, bool IsShare);
+internal sealed record ListedMeasure(string Name, string Column, bool IsShare)
+{
+    /// <inheritdoc cref="ListedRun.AverageLastQuarter"/>
+    public double? Score(RunCurves curves) => ListedRun.AverageLastQuarter(curves, Measure.Parse(Name).ChooseColumn(curves.HasValues));
+}

@@ -15,8 +15,8 @@ internal static class PageFiles
     private static readonly string[] _drawing =
     [
         "uPlot.iife.min.js", "text.js", "marks.js", "scales.js", "lines.js", "seeds.js", "experiments.js", "numbers.js", "chart.js",
-        "drawing.js", "save.js", "legend.js", "curves.js", "sweep.js", "verdict.js", "heatmap.js", "clients.js", "graph.js",
-        "hierarchy.js", "timeline.js", "traffic.js", "views.js",
+        "drawing.js", "save.js", "legend.js", "curves.js", "sweep.js", "verdict.js", "heatmap.js", "clients.js", "client-table.js",
+        "layout.js", "graph.js", "hierarchy.js", "timeline.js", "traffic.js", "views.js",
     ];
 
     /// <summary>The page.</summary>

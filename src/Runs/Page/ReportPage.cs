@@ -10,6 +10,8 @@ namespace Starling.Runs.Page;
 /// <param name="Runs">What the script draws.</param>
 internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<ReportedRun> Runs)
 {
+    private const string Details = """<section class="one-run"><h2>Clients, links and times</h2><div id="run"></div></section>""";
+
     /// <summary>Which of several experiments is better; null where nobody can say.</summary>
     public ComparedArms? Comparison { get; init; }
 
@@ -56,7 +58,7 @@ internal sealed record ReportPage(string Title, string Subtitle, IReadOnlyList<R
                 {Above}<div id="drawn" hidden="">
                 {(isOne ? "" : "<div id=\"compared\" hidden=\"\"></div>")}
                 <section><h2>Curves</h2><div id="curves"></div></section>
-                {(isOne ? "<section><h2>Clients, links and times</h2><div id=\"run\"></div></section>" : "")}
+                {(isOne ? Details : "")}
                 </div>
                 <div id="static">
                 {Static}</div>

@@ -3,18 +3,45 @@ using System.Numerics;
 namespace Starling.Runs.Page;
 
 /// <summary>What the page draws of a run: a value for each round, null where there is none.</summary>
-/// <param name="Round">Number of the round, from 1.</param>
-/// <param name="Bytes">Encoded bytes of all messages until then.</param>
-/// <param name="WallSeconds">Wall time until then, with evaluations.</param>
-/// <param name="SimulatedSeconds">Simulated or real time at the end of the round.</param>
-/// <param name="TestAccuracy">0 to 1.</param>
-/// <param name="TestLoss">Mean loss over the test samples.</param>
-/// <param name="TrainLoss">Training loss over the simulated clients.</param>
-/// <param name="ConsensusDistance">Decentralised: mean squared distance of the nodes from their mean.</param>
-internal sealed record RunCurves(
-    double?[] Round, double?[] Bytes, double?[] WallSeconds, double?[] SimulatedSeconds, double?[] TestAccuracy, double?[] TestLoss,
-    double?[] TrainLoss, double?[] ConsensusDistance)
+internal sealed record RunCurves
 {
+    private readonly Dictionary<Budget, double?[]> _spent;
+
+    private RunCurves(Dictionary<Budget, double?[]> spent, double?[] wallSeconds, MetricCurve[] measured)
+    {
+        _spent = spent;
+        Round = spent[Budget.Rounds];
+        WallSeconds = wallSeconds;
+        Measured = measured;
+        Metrics = [.. measured.Where(curve => !_members.Contains(curve.Name))];
+    }
+
+    /// <summary>Number of the round, from 1.</summary>
+    public double?[] Round { get; }
+
+    /// <summary>Encoded bytes of all messages until then.</summary>
+    public double?[] Bytes => _spent[Budget.Bytes];
+
+    /// <summary>Encoded bytes of the uploads until then.</summary>
+    public double?[] BytesUp => _spent[Budget.BytesUp];
+
+    /// <summary>Per-sample gradients until then.</summary>
+    public double?[] Gradients => _spent[Budget.Gradients];
+
+    /// <summary>Wall time until then, with evaluations.</summary>
+    public double?[] WallSeconds { get; }
+
+    /// <summary>Simulated or real time at the end of the round.</summary>
+    public double?[] SimulatedSeconds => _spent[Budget.Seconds];
+
+    public double?[] TestAccuracy => ValuesOf("test_accuracy");
+
+    public double?[] TestLoss => ValuesOf("test_loss");
+
+    public double?[] TrainLoss => ValuesOf("train_loss");
+
+    public double?[] ConsensusDistance => ValuesOf("consensus_distance");
+
     /// <summary>Rounds in a stretch of <see cref="Thin"/>, a power of two; 1 where no round was left out.</summary>
     public int Step { get; private init; } = 1;
 
@@ -27,13 +54,13 @@ internal sealed record RunCurves(
     private static readonly string[] _members = ["test_accuracy", "test_loss", "train_loss", "consensus_distance"];
 
     /// <summary>What the experiment asked for beside these, and ε.</summary>
-    public IReadOnlyList<MetricCurve> Metrics { get; private init; } = [];
+    public IReadOnlyList<MetricCurve> Metrics { get; }
 
     // All curves, those that are members first.
-    private MetricCurve[] Measured { get; init; } = [];
+    private MetricCurve[] Measured { get; }
 
     /// <summary>Memory that the curves take.</summary>
-    internal long MemoryBytes => Round.LongLength * BytesOfNumber * (8 + Metrics.Count);
+    internal long MemoryBytes => Round.LongLength * BytesOfNumber * (1 + _spent.Count + Measured.Length);
 
     /// <summary>The curves of a run without rounds.</summary>
     public static RunCurves None { get; } = From([], isDecentralised: false);
@@ -96,15 +123,17 @@ internal sealed record RunCurves(
     /// <summary>These rounds and the next ones, whose sums began anew.</summary>
     public RunCurves With(RunCurves next)
     {
-        var (bytes, seconds) = (Bytes.LastOrDefault() ?? 0, WallSeconds.LastOrDefault() ?? 0);
-        return Make(
-            [.. Round, .. next.Round], [.. Bytes, .. next.Bytes.Select(sum => bytes + sum)],
-            [.. WallSeconds, .. next.WallSeconds.Select(sum => seconds + sum)], [.. SimulatedSeconds, .. next.SimulatedSeconds],
-            [
-                .. Measured.Concat(next.Measured).DistinctBy(curve => curve.Name)
-                    .Select(curve => curve with { Values = [.. ValuesOf(curve.Name), .. next.ValuesOf(curve.Name)] }),
-            ]);
+        var spent = _spent.Keys.ToDictionary(
+            budget => budget, budget => Join(_spent[budget], next._spent[budget], isSum: budget is not (Budget.Rounds or Budget.Seconds)));
+        var measured = Measured.Concat(next.Measured).DistinctBy(curve => curve.Name)
+            .Select(curve => curve with { Values = Join(ValuesOf(curve.Name), next.ValuesOf(curve.Name), isSum: false) });
+        return new(spent, Join(WallSeconds, next.WallSeconds, isSum: true), [.. measured]);
+
+        static double?[] Join(double?[] first, double?[] second, bool isSum) =>
+            isSum && first is [.., var total] ? [.. first, .. second.Select(sum => total + sum)] : [.. first, .. second];
     }
+
+    public bool HasValues(string column) => Array.Exists(ValuesOf(column), value => value is not null);
 
     /// <summary>The values of a column; null in each round where there are none.</summary>
     /// <param name="column">Its name in metrics.csv.</param>
@@ -139,32 +168,17 @@ internal sealed record RunCurves(
         return extremes;
     }
 
-    private static RunCurves Make(
-        double?[] round, double?[] bytes, double?[] wallSeconds, double?[] simulatedSeconds, MetricCurve[] measured)
-    {
-        return new(
-            round, bytes, wallSeconds, simulatedSeconds, Values("test_accuracy"), Values("test_loss"), Values("train_loss"),
-            Values("consensus_distance"))
-        {
-            Measured = measured,
-            Metrics = [.. measured.Where(curve => !_members.Contains(curve.Name))],
-        };
-
-        double?[] Values(string column) => measured.First(curve => curve.Name == column).Values;
-    }
-
     private static RunCurves OfColumns(string[] measured, Func<string, double?[]> column, bool isDecentralised)
     {
         // Every run has this column, but only nodes fill it.
         if (!isDecentralised)
             measured = [.. measured.Where(name => name != Measure.NodeAccuracy.Column)];
-        double?[] bytes = [.. RoundCost.Accumulate(column).Select(cost => cost.SumBytes(isDecentralised))];
 
         // Microseconds: more digits would only take longer to send.
         var elapsed = 0.0;
         var wallSeconds = column("wall_seconds").Zip(column("evaluation_seconds"), (work, test) => elapsed += (work ?? 0) + (test ?? 0));
-        return Make(
-            column("round"), bytes, [.. wallSeconds.Select(sum => Math.Round(sum, 6))], column("simulated_seconds"),
+        return new(
+            Budgets.Accumulate(column, isDecentralised), [.. wallSeconds.Select(sum => Math.Round(sum, 6))],
             [.. measured.Select(name => new MetricCurve(name, MetricCurve.IsShareOf(name), Finite(column(name))))]);
 
         // What is infinite or no number has no place in a chart.
@@ -176,7 +190,7 @@ internal sealed record RunCurves(
     private RunCurves Select(int[] rounds, bool[][]? kept = null)
     {
         MetricCurve[] curves = [.. Measured.Select((curve, i) => curve with { Values = Of(curve.Values, kept?[i]) })];
-        return Make(Of(Round), Of(Bytes), Of(WallSeconds), Of(SimulatedSeconds), curves) with { Step = Step };
+        return new(_spent.ToDictionary(axis => axis.Key, axis => Of(axis.Value)), Of(WallSeconds), curves) { Step = Step };
 
         double?[] Of(double?[] column, bool[]? isKept = null)
         {
@@ -205,7 +219,7 @@ internal sealed record MetricCurve(string Name, bool IsShare, double?[] Values)
     [
         .. RoundRecord.Columns.Concat(ExtraColumns.OfEveryRound).Select(column => column.Name)
             .Except([TrainingColumns.Epsilon.Name, "staleness_mean", NetworkColumns.Cut.Name, NetworkColumns.Silent.Name])
-            .Except([NetworkColumns.MinPushWeight.Name, Measure.NodeAccuracy.Column]),
+            .Except([NetworkColumns.MinPushWeight.Name, Measure.NodeAccuracy.Column, TrainingColumns.ErrorNorm.Name, "alpha"]),
     ];
 
     /// <summary>The names that have a curve.</summary>

@@ -17,7 +17,9 @@ internal static class ClientsCsv
         var assigned = setup.ListClientProperties(run.Models.Model).Select(column => new ClientColumn(column.Name, column.ValueOf));
         if (setup.IsGossip && run.RealTimes is { } real)
             assigned = assigned.Append(new("compute_seconds", client => real.SumCompute(client) / NanosecondsPerSecond));
-        ClientColumn[] more = [.. assigned, .. AddNames(setup, added)];
+        List<ClientColumn> more = [.. assigned, .. AddNames(setup, added)];
+        if (run.Models.NodeAccuracies?.Values is { } accuracies)
+            more.Add(new("node_accuracy", node => accuracies[node]));
         using var file = new AtomicFile(path);
         using (var writer = new StreamWriter(file.Stream, leaveOpen: true) { NewLine = "\n" })
         {
@@ -37,8 +39,8 @@ internal static class ClientsCsv
         file.Commit();
     }
 
-    // Names may contain commas, so they come last. The server knows those of external clients.
-    private static IEnumerable<ClientColumn> AddNames(RunSetup setup, IReadOnlyList<ClientColumn> added)
+    /// <summary>Appends the names, which may contain commas. The server knows those of external clients.</summary>
+    public static IEnumerable<ClientColumn> AddNames(RunSetup setup, IReadOnlyList<ClientColumn> added)
     {
         var nodes = setup.Mixing?.NodeNames ?? setup.Problem.Graph?.NodeNames;
         if ((setup.Data.ClientNames ?? nodes) is not { } names)

@@ -68,6 +68,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         Inputs.CopyImported();
         ModelFiles.Write(folder, setup, run.Models, Math.Max(1, records.Count));
         ParticipationFile.Write(folder.In("participation.npz"), run);
+        RestoreNodeAccuracies(run);
         ClientsCsv.Write(folder.In("clients.csv"), run, ClientColumns, Sites ?? []);
         var hash = ModelFiles.Hash(run.Models);
         var observed = Observe(records, run.Totals) with
@@ -82,7 +83,7 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         var timeline = run.CreateTimeline(records.Count);
         if (timeline is not null)
             TraceEvents.Write(folder.In("timeline.json"), timeline);
-        var views = RunViews.From(folder, run, timeline);
+        var views = RunViews.From(folder, run, timeline, ClientColumns);
         views.Write(folder);
         new RunReport(folder, setup.Experiment, manifest, records, views).Write();
         manifest.Write(folder.Manifest);
@@ -169,6 +170,14 @@ public sealed class RunFiles(RunFolder folder, RunSetup setup)
         .. ListWorkerFindings(),
         .. observed,
     ]);
+
+    // After a resume or a failover, another process may have made the last evaluation.
+    private void RestoreNodeAccuracies(RunSoFar run)
+    {
+        if (run.Records is not [.., { MeanNodeAccuracy: not null, Round: var round }] || run.Models.NodeAccuracies?.Round == round)
+            return;
+        new ModelEvaluation(setup.At(round), ModelObservations.CreateWorkers(setup)).EvaluateNodes(run.Models, round);
+    }
 
     // The workers of a resumed run may never see again what the earlier ones found.
     private IEnumerable<RunFinding> ListWorkerFindings() =>

@@ -3,7 +3,8 @@ using Starling.Training.Evaluation;
 namespace Starling.Reports.Views;
 
 /// <summary>The distribution of accuracy across clients after the last evaluated round.</summary>
-/// <param name="Model">The evaluated model: <c>common</c> (the global model) or <c>own</c> (each client's model).</param>
+/// <param name="Model">The evaluated model: <c>common</c> (the global model) or <c>own</c> (each client's model).
+/// On the training samples of a graph's nodes, <c>common</c> stands for each node's own model.</param>
 /// <param name="Samples">The client's samples that were used: <c>training</c> or <c>test</c>.</param>
 /// <param name="Clients">Number of evaluated clients.</param>
 /// <param name="Mean">Mean accuracy of these clients, 0 to 1.</param>
@@ -13,25 +14,10 @@ public sealed record ClientAccuracies(string Model, string Samples, int Clients,
 {
     private const int Bars = 20;
 
-    /// <summary>What a run has measured.</summary>
-    /// <param name="folder">Its directory.</param>
-    internal static IReadOnlyList<ClientAccuracies> Read(RunFolder folder) =>
-    [
-        .. Read(folder.In("evaluation.npz"), ("client_accuracy", "common", "training")),
-        .. Read(folder.In("personal_clients.npz"), ("personal_accuracy", "own", "test"), ("global_accuracy", "common", "test")),
-    ];
-
-    private static ClientAccuracies[] Read(string path, params (string Array, string Model, string Samples)[] wanted)
+    internal static ClientAccuracies Summarise(MeasuredAccuracies measured)
     {
-        if (!File.Exists(path))
-            return [];
-        using var npz = NpzReader.Open(path);
-        return [.. wanted.Where(kind => npz.Contains(kind.Array))
-            .Select(kind => Summarise(kind.Model, kind.Samples, npz.ReadLastRow<double>(kind.Array)))];
-    }
-
-    private static ClientAccuracies Summarise(string model, string samples, double[] accuracies)
-    {
+        var (model, samples, byClient) = measured;
+        double[] accuracies = [.. byClient.Values];
         var histogram = new int[Bars];
         foreach (var accuracy in accuracies)
             histogram[Math.Min(Bars - 1, (int)(accuracy * Bars))]++;

@@ -20,8 +20,9 @@ public sealed record ClientsView(
     {
         var (setup, totals) = (run.Setup, run.Totals);
         var samples = Enumerable.Range(0, setup.ClientsWithData).Select(setup.Data.Partition.Count).Order().ToArray();
+        var labels = MapLabels(setup, [.. Enumerable.Range(0, setup.ClientsWithData)]);
         return new(
-            LabelsOf(setup), samples.Length == 0 ? null : [samples[0], samples[samples.Length / 2], samples[^1]],
+            labels, samples.Length == 0 ? null : [samples[0], samples[samples.Length / 2], samples[^1]],
             setup.Clients - samples.Length, setup.Clients - totals.Participants.Count(client => totals.Of(client).Rounds > 0),
             [
                 .. totals.Participants.OrderByDescending(client => BusyClient.StepsOf(client, setup, totals)).ThenBy(client => client)
@@ -29,17 +30,20 @@ public sealed record ClientsView(
             ]);
     }
 
-    private static HeatMap? LabelsOf(RunSetup setup)
+    /// <summary>Returns the label shares of some clients, one row for each. The row of an external client is empty.</summary>
+    internal static HeatMap? MapLabels(RunSetup setup, int[] clients)
     {
         var classes = setup.Data.Train.Classes;
         if (classes == 0 || setup.ClientsWithData == 0)
             return null;
-        var sums = new HeatMapSums(setup.ClientsWithData, classes);
-        for (var client = 0; client < setup.ClientsWithData; client++)
+        var sums = new HeatMapSums(clients.Length, classes);
+        foreach (var (row, client) in clients.Index())
         {
+            if (client >= setup.ClientsWithData)
+                continue;
             double samples = Math.Max(1, setup.Data.Partition.Count(client));
             foreach (var (label, count) in setup.Data.ClassCounts(client).Index())
-                sums.Add(client, label, count / samples);
+                sums.Add(row, label, count / samples);
         }
 
         return sums.MeansOverRows();

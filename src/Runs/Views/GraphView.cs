@@ -24,6 +24,11 @@ public sealed record GraphView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CycleView? Cycle { get; init; }
 
+    /// <inheritdoc cref="NodeAccuracies.Values"/>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal double?[]? Accuracies { get; init; }
+
     /// <summary>The graph of a run.</summary>
     /// <param name="mixing">Its mixing matrices.</param>
     /// <param name="mixings">Mixings in a round.</param>
@@ -37,6 +42,7 @@ public sealed record GraphView(
         return new(w.Nodes, report.Lambda, report.Fixed, mixings, distances, edges)
         {
             IsDirected = !report.Symmetric,
+            Accuracies = models.NodeAccuracies?.Values,
             Cycle = CycleView.FromMixing(mixing),
         };
     }

@@ -24,23 +24,29 @@ public sealed record RunViews
     /// <param name="folder">A folder with the arrays that it has: evaluation.npz, events.npz and personal_clients.npz.</param>
     /// <param name="run">The run so far.</param>
     /// <param name="timeline">What clients did in simulated or real time, or null.</param>
-    internal static RunViews From(RunFolder folder, RunSoFar run, Timeline? timeline) => new()
+    /// <param name="serverColumns">The columns of clients.csv that only the server knows.</param>
+    internal static RunViews From(RunFolder folder, RunSoFar run, Timeline? timeline, params IReadOnlyList<ClientColumn> serverColumns)
     {
-        IsDecentralised = run.Setup.Experiment.IsDecentralised,
-        Clients = run.Setup.Clients,
-        Parameters = run.Setup.Architecture.Parameters.Dim,
-        ObjectivePath = run.Setup.Architecture.Path,
-        Remark = run.Models.Remark,
-        Guarantee = PrivacyRows.Guarantee(run.Setup.Privacy?.Manifest(run.Records.Count)),
-        Participation = ParticipationView.Read(folder, run),
-        Data = ClientsView.FromRun(run),
-        Accuracies = ClientAccuracies.Read(folder),
-        Graph = run.Setup.Mixing is { } mixing ? GraphView.FromMixing(mixing, run.Setup.Gossip.Phases, run.Models) : null,
-        Hierarchy = HierarchyView.FromRun(run),
-        Timeline = timeline is null ? [] : TimedRound.FromTimeline(timeline),
-        IsRealTime = timeline is { IsReal: true },
-        Traffic = TrafficView.FromRecords(run.Setup, run.Records),
-    };
+        var measured = MeasuredAccuracies.Read(folder);
+        return new()
+        {
+            IsDecentralised = run.Setup.Experiment.IsDecentralised,
+            Clients = run.Setup.Clients,
+            Parameters = run.Setup.Architecture.Parameters.Dim,
+            ObjectivePath = run.Setup.Architecture.Path,
+            Remark = run.Models.Remark,
+            Guarantee = PrivacyRows.Guarantee(run.Setup.Privacy?.Manifest(run.Records.Count)),
+            Participation = ParticipationView.Read(folder, run),
+            Data = ClientsView.FromRun(run),
+            Accuracies = Array.ConvertAll(measured, ClientAccuracies.Summarise),
+            ClientTable = ClientTableView.FromRun(run, measured, serverColumns),
+            Graph = run.Setup.Mixing is { } mixing ? GraphView.FromMixing(mixing, run.Setup.Gossip.Phases, run.Models) : null,
+            Hierarchy = HierarchyView.FromRun(run),
+            Timeline = timeline is null ? [] : TimedRound.FromTimeline(timeline),
+            IsRealTime = timeline is { IsReal: true },
+            Traffic = TrafficView.FromRecords(run.Setup, run.Records),
+        };
+    }
 
     /// <summary>Number of clients or nodes N.</summary>
     public required int Clients { get; init; }
@@ -65,6 +71,11 @@ public sealed record RunViews
 
     /// <summary>The distribution of accuracy across clients, for each evaluated combination of model and samples.</summary>
     public IReadOnlyList<ClientAccuracies> Accuracies { get; init; } = [];
+
+    /// <summary>Null if an earlier version wrote the file.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ClientTableView? ClientTable { get; init; }
 
     /// <summary>The graph of a decentralised run.</summary>
     public GraphView? Graph { get; init; }

@@ -59,7 +59,7 @@ internal sealed class Waiting
     {
         Text = preparing.Length > 0
             ? $"Sending the samples to {Names(preparing)}."
-            : $"Round 1 is waiting for {Names(absent)} to join, for at most {deadlineSeconds} seconds.";
+            : $"Round 1 is waiting for {Names(absent)} {Word(Presence.Missing)} for at most {deadlineSeconds} seconds.";
         _isPause = false;
     }
 

@@ -127,7 +127,7 @@ internal sealed class LocalRuns(string root) : IRunSource, IDisposable
             {
                 Name = manifest.Name,
                 Inputs = RunInputs.Read(folder, manifest, experiment, MaxHashedBytes),
-                StudyResult = measure is null ? null : ListedRun.AverageLastQuarter(curves, measure.Column),
+                StudyResult = manifest.Status == "diverged" ? null : measure?.Score(curves),
                 StartedAt = StartOf(folder),
                 ChangedAt = $"{changed:O}",
             };

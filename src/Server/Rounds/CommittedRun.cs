@@ -30,7 +30,7 @@ internal sealed class CommittedRun
             Engine = new SynchronousEngine(Setup, workers, Executor);
         }
 
-        _evaluation = new(Setup, workers) { IsAbsent = Executor.IsAbsent };
+        _evaluation = new(Setup, workers);
         _sites = new(experiment, context, Executor);
         SiteMeans = new(Setup);
     }

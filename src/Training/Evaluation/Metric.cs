@@ -123,6 +123,8 @@ public sealed class ConfusionMatrix(int classes, long[] counts)
 /// <param name="Accuracies">Shares of correct samples, shape (M); empty where labels are numbers.</param>
 public sealed record ClientResults(double[] Losses, double[] Accuracies)
 {
+    private const string EvaluatedModel = "on their training samples, for the global model or each node's own";
+
     /// <summary>The columns of <c>evaluation.per_client</c>.</summary>
     /// <param name="ofClasses">Whether labels are classes.</param>
     public static IReadOnlyList<MetricColumn<ClientResults>> Columns(bool ofClasses) =>
@@ -132,12 +134,12 @@ public sealed record ClientResults(double[] Losses, double[] Accuracies)
     [
         new(
             $"client_{what}_worst_decile",
-            $"Mean {what} of the worst 10% of clients (rounded up), each evaluated on its training samples",
+            $"Mean {what} of the worst 10% of clients (rounded up), {EvaluatedModel}",
             r => WorstDecile(values(r), isShare),
             isShare),
         new(
             $"client_{what}_deviation",
-            $"Standard deviation of the {what} across clients, each evaluated on its training samples",
+            $"Standard deviation of the {what} across clients, {EvaluatedModel}",
             r => Deviation(values(r)),
             IsShare: false),
     ];

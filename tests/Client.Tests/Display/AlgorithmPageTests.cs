@@ -58,7 +58,7 @@ public sealed partial class AlgorithmPageTests
     }
 
     [Theory]
-    [InlineData("fedvag", "unknown algorithm 'fedvag'; `starling algorithms` lists all algorithms; did you mean fedavg?")]
+    [InlineData("fedvag", "unknown algorithm 'fedvag' (did you mean fedavg?); `starling algorithms` lists all algorithms")]
     [InlineData("nothing-like-it", "unknown algorithm 'nothing-like-it'; `starling algorithms` lists all algorithms")]
     public async Task UnknownAlgorithm_IsRefusedWithTheNearestName(string name, string fault)
     {

@@ -42,7 +42,7 @@ public sealed class ServerPageTests : IDisposable
         Assert.Contains("6 clients", ((string?)await browser.EvaluateAsync("document.getElementById('plan').innerText"))!.Replace("clients\t6", "6 clients"));
         Assert.Empty(await browser.FaultsAsync());
         await browser.EvaluateAsync("document.querySelector('#plan button').click()");
-        await browser.WaitAsync("document.querySelector('#runs .complete') && document.querySelectorAll('[data-view]').length === 6");
+        await browser.WaitAsync("document.querySelector('#runs .complete') && document.querySelectorAll('[data-view]').length === 7");
 
         var id = (string)(await browser.EvaluateAsync("document.querySelector('#runs input').value"))!;
         Assert.Equal(4u, (await server.Experiments.GetAsync(new() { Id = id }, RunningServer.Call(token))).RoundsDone);

@@ -25,7 +25,7 @@ public sealed class CatalogueTests
     public void ItsOptions_AreCheckedAsOthersAre()
     {
         Assert.EndsWith("compression.up.left_out: 6 is out of range; allowed: an integer >= 1 and <= 5", FaultOf("compression.up={ kind: most, left_out: 6 }"));
-        Assert.EndsWith(", most; did you mean most?", FaultOf("compression.up={ kind: mots }"));
+        Assert.Matches(@"\(did you mean most\?\); allowed: .*, most$", FaultOf("compression.up={ kind: mots }"));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ function participationView(run, { participation }, member) {
       rows: member, columns: "round", marks: margin(participation),
       show: kind === "taken" ? value => maps[kind].rows_each * maps[kind].columns_each === 1 ? "participated" : `${share(value)} participated`
         : value => `staleness ${digits(value)}`,
-      label: `Participation: ${member}s by round, ${ATTENDANCE[kind]}; the table below has the shares`,
+      label: `Participation: ${member}s by round, ${ATTENDANCE[kind]}; the table of ${member}s has the shares`,
     });
     place.replaceChildren(map.root);
   };
@@ -28,13 +28,10 @@ function participationView(run, { participation }, member) {
   }
 
   show("taken");
-  const { rows, rows_each: each } = participation.taken;
   return [
     choice, place,
     element("p", `The bars on the right show measured participation (the fraction of rounds), up to ${share(Math.max(...participation.measured))}.`
       + (participation.declared.some(value => value !== null) ? " The lines across them show the declared participation." : "")),
-    numbers("Participation", () => table([member, "measured", "declared"], participation.measured.map((value, row) =>
-      [range(row * each, Math.min(rows, (row + 1) * each) - 1), cell(value, share), cell(participation.declared[row], share)]))),
   ];
 }
 
@@ -57,11 +54,24 @@ function labelsView(run, { data }, member) {
   ];
 }
 
-function accuracyView(run, { accuracies }, member) {
-  if (accuracies.length === 0)
-    return `No per-${member} accuracy was measured. Set evaluation.per_client to evaluate the global model, or evaluation.personalised for personal models.`;
+// An all-reduce or a random walk is decentralised too, but has one global model and no graph.
+function nameEvaluatedModel({ model, samples }, graph) {
+  if (!graph)
+    return model === "own" ? "personal model" : "global model";
+  return model === "own" || samples === "training" ? "own model" : "averaged model";
+}
+
+// The histogram is for accuracies that the table of clients does not list.
+function accuracyView(run, { accuracies, graph, clients, client_table: clientTable }, member) {
+  if (accuracies.length === 0) {
+    return `No accuracy was measured on each ${member}'s data. Set evaluation.per_client to evaluate `
+      + `${graph ? "each node's own model" : "the global model"}, or evaluation.personalised for personal models.`;
+  }
+
+  if (clientTable?.rows.length === clients)
+    return null;
   const bars = 20;
-  const name = kind => `${kind.model === "own" ? "personal models" : "global model"}, ${kind.samples} data of each ${member}`;
+  const name = kind => `${nameEvaluatedModel(kind, graph)}, ${kind.samples} data of each ${member}`;
   const most = Math.max(...accuracies.flatMap(kind => kind.histogram));
   const drawing = shape("svg", {
     viewBox: `0 0 ${bars} ${most}`, preserveAspectRatio: "none", role: "img", class: "histogram",

@@ -15,7 +15,7 @@ const ROUNDS_COLUMN = {
 };
 const SEEDS_COLUMN = { id: "seeds", name: "seeds", read: ({ scored }) => scored.length || null };
 const LAST_COLUMNS = [
-  { id: "6", name: "final train loss", read: ({ scored }) => averageOver(scored, run => run.train_loss), show: digits },
+  { id: "6", name: "final train loss", read: ({ scored }) => averageOver(dropIfDiverged(scored), run => run.train_loss), show: digits },
   { id: "7", name: "bytes", read: ({ scored }) => averageOver(scored, run => run.bytes), show: bytes },
   { id: "8", name: "wall time", read: ({ scored }) => averageOver(scored, run => run.wall_seconds), show: duration },
   { id: "9", name: "began", read: ({ runs: [run] }) => run.started_at, show: dateText },
@@ -89,7 +89,7 @@ function createResultColumns({ name, isShare }, isValidation) {
     id: `mean:${name}`,
     name: nameMetric(name, isValidation),
     title: "Mean over the last quarter of the rounds",
-    read: ({ scored }) => averageOver(scored, read),
+    read: ({ scored }) => averageOver(dropIfDiverged(scored), read),
     show: isShare ? exactShare : digits,
   };
   const spread = {
@@ -97,7 +97,7 @@ function createResultColumns({ name, isShare }, isValidation) {
     name: "SD",
     title: `Standard deviation of ${name} over the seeds`,
     read: ({ scored }) => {
-      const values = scored.map(read).filter(Number.isFinite);
+      const values = dropIfDiverged(scored).map(read).filter(Number.isFinite);
       return values.length > 1 ? deviation(values) : null;
     },
     show: value => isShare ? (100 * value).toFixed(2) : String(Number(value.toPrecision(2))),
@@ -112,7 +112,7 @@ function createBestColumn(firsts, isValidation) {
     id: "5",
     name: metrics.length === 1 ? `best ${nameMetric(metrics[0], isValidation)}` : "best",
     read: ({ scored }) => {
-      const values = scored.map(run => run.best).filter(Number.isFinite);
+      const values = dropIfDiverged(scored).map(run => run.best).filter(Number.isFinite);
       if (values.length === 0)
         return null;
       return findKind(scored).isLoss ? Math.min(...values) : Math.max(...values);
@@ -121,16 +121,14 @@ function createBestColumn(firsts, isValidation) {
   };
 }
 
+// As in a study's table, an experiment has no result if one of its seeds has diverged.
+function dropIfDiverged(scored) {
+  return scored.some(run => run.state === "diverged") ? [] : scored;
+}
+
 function averageOver(some, read) {
   const values = some.map(read).filter(Number.isFinite);
   return values.length > 0 ? mean(values) : null;
-}
-
-// Keys are texts, but 2 must sort before 10. Numbers come before words.
-function compareValues(one, other) {
-  if (isNaN(one) !== isNaN(other))
-    return isNaN(one) ? 1 : -1;
-  return isNaN(one) ? (one > other) - (one < other) : one - other;
 }
 
 function statesOf(runs) {

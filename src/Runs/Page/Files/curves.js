@@ -20,7 +20,7 @@ class Curves {
     this.form = element("form", "", {},
       element("fieldset", "", {}, element("legend", "X axis"), ...Object.entries(AXES).map(([key, axis]) => choice("radio", "x", key, axis.name))),
       element("fieldset", "", {}, element("legend", "Log scale"),
-        choice("checkbox", "logX", "1", "x axis"), choice("checkbox", "logY", "1", "losses")),
+        choice("checkbox", "logX", "1", "x axis"), choice("checkbox", "logY", "1", "y axis")),
       this.seedsField, element("fieldset", "", {}, element("legend", "Smoothing"), this.smoothing));
     this.whole = element("button", "Reset zoom", { type: "button" });
     this.short = element("button", "Zoom to shortest run", { type: "button" });
@@ -82,8 +82,9 @@ class Curves {
     const x = this.axis;
     this.mark(entries);
     this.renameTimeAxis(nameTime(list));
-    const timeless = x === "simulated_seconds" ? entries.filter(({ runs }) => runs.every(run => curves.get(run.id)[x].every(value => value === null))) : [];
-    const reason = list.some(hasExternalClients) ? "it needs a devices section, or external clients and a server-based algorithm" : "the experiment has no devices section";
+    const timeless = entries.filter(({ runs }) => runs.every(run => curves.get(run.id)[x].every(value => value === null)));
+    const timeReason = list.some(hasExternalClients) ? "it needs a devices section, or external clients and a server-based algorithm" : "the experiment has no devices section";
+    const reason = x === "gradients" ? "they were not counted" : timeReason;
     this.lacking.hidden = list.length > 0 && timeless.length === 0;
     this.lacking.textContent = list.length === 0
       ? this.list.length === 0 ? "No run is selected." : "The selected runs have not completed a round yet."
@@ -100,7 +101,7 @@ class Curves {
       this.addRemark(`Bands are drawn for up to ${MAX_BANDS} curves. Hide or deselect some to see them.`);
     const zoom = view.zoom ? view.zoom.split("_").map(Number) : null;
     for (const chart of this.shown) {
-      const isLogY = Boolean(view.logY && chart.kind.isLoss && !this.isDifference);
+      const isLogY = Boolean(view.logY && chart.kind.mark !== share && !this.isDifference);
       const lines = visible.map(entry => this.line(entry, chart.kind)).filter(line => line);
       const isLarge = chart.figure.classList.contains("large");
       chart.draw(lines, { x, isLogX: Boolean(view.logX), isLogY, zoom, smoothing: view.smooth }, isLarge ? undefined : outer);

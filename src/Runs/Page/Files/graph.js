@@ -1,21 +1,45 @@
-// Nodes without a server: their graph, and how far their models are apart.
+// Nodes without a server: their graph, coloured by their results.
 "use strict";
 
 const MOST_NUMBERED = 60; // nodes that have their number in the picture
+const GRAPH_WIDTH = 480;
+const [BEST_COLOUR, WORST_COLOUR, UNSCORED_COLOUR] = ["#fff7ed", "#f97316", "#cbd5e1"]; // dark numbers are legible on all of them
 
-function graphView(run, { graph, hierarchy }) {
+function graphView(run, { graph, hierarchy, client_table: clientTable }) {
   if (hierarchy)
     return hierarchyView(hierarchy);
   if (!graph)
     return "This run has no graph: every client is connected to the server.";
   const hasCycle = graph.cycle?.graphs.length > 0;
-  const rows = () => graph.distances.map((distance, node) => [String(node), cell(distance, digits)]);
-  return [
-    ...hasCycle ? drawCycle(graph) : [drawGraph(graph, graph.edges, graph.is_directed)],
-    element("p", `${graph.nodes} nodes. The distance from the centre shows how far a node's model is from the average model (L2 norm), `
-      + `at most ${digits(Math.max(...graph.distances))}. ${hasCycle ? describeCycle(graph.cycle) : describeFirstGraph(graph)}`),
-    numbers("Graph", () => table(["node", "distance from the mean"], rows())),
+  // One layout for all graphs of a sequence, so that the slider moves no node.
+  const places = placeNodes(graph.nodes, hasCycle ? graph.cycle.graphs.flat() : graph.edges);
+  const scale = createNodeScale(graph, clientTable);
+  const draw = (edges, isDirected) => drawGraph(places, scale, edges, isDirected);
+  const picture = element("div", "", {}, ...hasCycle ? drawCycle(graph, draw) : [draw(graph.edges, graph.is_directed)]);
+  const save = element("button", "SVG", { type: "button", class: "save", "aria-label": "Save the graph as SVG" });
+  save.addEventListener("click", () => give("graph.svg", new XMLSerializer().serializeToString(picture.querySelector("svg")), "image/svg+xml"));
+  const sentences = [
+    `${graph.nodes} nodes, coloured by ${scale.name} from ${scale.show(scale.best)} (light) to ${scale.show(scale.worst)} (dark).`,
+    ...scale.values.includes(null) ? ["Grey nodes were not evaluated."] : [],
+    hasCycle ? describeCycle(graph.cycle) : describeFirstGraph(graph),
   ];
+  return [save, picture, element("p", sentences.join(" "))];
+}
+
+function createNodeScale({ accuracies, distances }, clientTable) {
+  const values = accuracies ?? distances;
+  const sorted = values.filter(value => value !== null).sort((a, b) => a - b);
+  if (accuracies)
+    return { values, name: nameNodeAccuracy(clientTable), show: exactShare, best: sorted.at(-1), worst: sorted[0] };
+  return { values, name: "distance from the mean model", show: digits, best: sorted[0], worst: sorted.at(-1) };
+}
+
+function chooseNodeColour({ best, worst }, value) {
+  if (value === null)
+    return UNSCORED_COLOUR;
+  const strength = (value - best) / (worst - best || 1);
+  const dark = rgb(WORST_COLOUR);
+  return `rgb(${rgb(BEST_COLOUR).map((light, i) => Math.round(light + strength * (dark[i] - light))).join()})`;
 }
 
 function describeEdges(isDirected) {
@@ -47,72 +71,69 @@ function describeCycle(cycle) {
 }
 
 // One graph of a sequence, and a slider that selects it.
-function drawCycle(graph) {
+function drawCycle(graph, draw) {
   const { graphs, length, is_directed: isDirected } = graph.cycle;
   const slider = element("input", "", { type: "range", name: "graph", min: 1, max: graphs.length, value: 1 });
   const position = element("output");
   const picture = element("div");
   const showSelected = () => {
     position.textContent = `${count(slider.value)} of ${count(length)}`;
-    picture.replaceChildren(drawGraph(graph, graphs[slider.value - 1], isDirected));
+    picture.replaceChildren(draw(graphs[slider.value - 1], isDirected));
   };
   slider.addEventListener("input", showSelected);
   showSelected();
   return [element("div", "", { class: "controls" }, element("label", "Graph ", {}, slider), position), picture];
 }
 
-function drawGraph(graph, edges, isDirected) {
-  const [size, middle] = [520, 260];
-  const farthest = Math.max(...graph.distances) || 1;
-  const places = graph.distances.map((distance, node) => {
-    const [angle, radius] = [2 * Math.PI * node / graph.nodes, 60 + 170 * distance / farthest];
-    return [middle + radius * Math.sin(angle), middle - radius * Math.cos(angle)];
-  });
-  const heaviest = Math.max(...edges.map(edge => edge.weight), 0);
+// Colours and fonts are attributes, so that the saved file needs no style sheet.
+function drawGraph(places, scale, edges, isDirected) {
+  const border = 16;
+  const half = GRAPH_WIDTH / 2 - border;
+  const top = places.reduce((least, [, y]) => Math.min(least, y), 0);
+  const points = places.map(([x, y]) => [round(border + half * (x + 1)), round(border + half * (y - top))]);
+  const bottom = 2 * border - 2 * half * top;
   const drawing = shape("svg", {
-    viewBox: `0 0 ${size} ${size}`, role: "img", class: "drawn graph", "aria-label": "The graph; the table below has the distances",
+    viewBox: `0 0 ${GRAPH_WIDTH} ${Math.ceil(bottom + 48)}`, role: "img", class: "drawn graph",
+    "aria-label": "The graph; the table of nodes has its numbers", "font-family": "Helvetica, Arial, sans-serif", "font-size": 13, "text-anchor": "middle",
   });
-  for (const { from, to, weight } of edges) {
-    const [[x1, y1], [x2, y2]] = [places[from], places[to]];
-    drawing.append(shape("line", { class: "link", x1, y1, x2, y2, "stroke-width": 0.4 + 2 * weight / heaviest }));
-    if (isDirected) {
-      const [x, y, degrees] = [x1 + 0.7 * (x2 - x1), y1 + 0.7 * (y2 - y1), Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI];
-      drawing.append(shape("path", { class: "arrow", d: "M4 0L-4 4V-4Z", transform: `translate(${x} ${y}) rotate(${degrees})` }));
-    }
-  }
-
-  const isNumbered = graph.nodes <= MOST_NUMBERED;
-  places.forEach(([cx, cy], node) => {
-    drawing.append(shape("circle", { class: "f0", cx, cy, r: isNumbered ? 10 : 3 }, "",
-      shape("title", {}, `node ${node}: ${digits(graph.distances[node])} from the mean`)));
-    if (isNumbered)
-      drawing.append(shape("text", { class: "number", x: cx, y: cy + 4, "text-anchor": "middle" }, String(node)));
-  });
+  drawEdges(drawing, points, edges, isDirected);
+  drawNodes(drawing, points, scale);
+  drawColourBar(drawing, scale, bottom + 10);
   return drawing;
 }
 
-// Beneath the graph: how far nodes are apart, and how far mixing alone would leave them.
-function consensusView(run, { graph }, member, curves) {
-  if (!graph)
-    return null;
-  const first = curves.consensus_distance.findIndex(value => value > 0);
-  if (first < 0)
-    return "The consensus distance was not measured in any round.";
-  const place = element("div", "", { class: "single" });
-  const start = curves.consensus_distance[first];
-  const lines = [{ id: run.id, place: 0, label: "measured", isThin: curves.step > 1, round: curves.round, x: curves.round, y: curves.consensus_distance }];
-  if (graph.is_fixed && graph.lambda > 0 && graph.lambda < 1) {
-    // Distances shrink by λ with each mixing, and their squares by λ².
-    const factor = graph.lambda ** (2 * graph.mixings);
-    lines.push({
-      id: "bound", place: 1, label: "upper bound for mixing without training", round: curves.round, x: curves.round,
-      y: curves.round.map(round => round < curves.round[first] ? null : start * factor ** (round - curves.round[first]))
-        .map(value => value > start * 1e-6 ? value : null),
-    });
+function drawEdges(drawing, points, edges, isDirected) {
+  const heaviest = Math.max(...edges.map(edge => edge.weight), 0);
+  for (const { from, to, weight } of edges) {
+    const [[x1, y1], [x2, y2]] = [points[from], points[to]];
+    drawing.append(shape("line", { class: "link", x1, y1, x2, y2, stroke: SOFT, "stroke-width": 0.4 + 2 * weight / heaviest }));
+    if (isDirected) {
+      const [x, y, degrees] = [x1 + 0.7 * (x2 - x1), y1 + 0.7 * (y2 - y1), Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI];
+      drawing.append(shape("path", { class: "arrow", d: "M4 0L-4 4V-4Z", fill: SOFT, transform: `translate(${x} ${y}) rotate(${degrees})` }));
+    }
   }
+}
 
-  const chart = new Chart({ key: "consensus_distance", title: "Consensus distance", show: digits, mark: digits }, place);
-  const key = element("ul", "", { class: "key" }, ...lines.map(line => element("li", "", {}, markIn(line.place), line.label)));
-  return Object.assign([key, place, element("p", "Mean squared distance of the nodes' models from their mean.")],
-    { whenShown: () => chart.draw(lines, { x: "round", isLogX: false, isLogY: true, zoom: null }) });
+function drawNodes(drawing, points, scale) {
+  const isNumbered = points.length <= MOST_NUMBERED;
+  // On a crowded circle, outlines would hide the colours.
+  const stroke = points.length <= MAX_PLACED ? SOFT : "none";
+  points.forEach(([cx, cy], node) => {
+    const value = scale.values[node];
+    const title = shape("title", {}, `node ${node}: ${value === null ? "not evaluated" : `${scale.name} ${scale.show(value)}`}`);
+    drawing.append(shape("circle", { cx, cy, r: isNumbered ? 12 : 5, fill: chooseNodeColour(scale, value), stroke }, "", title));
+    if (isNumbered)
+      drawing.append(shape("text", { class: "number", x: cx, y: cy + 4.5, fill: INK }, String(node)));
+  });
+}
+
+function drawColourBar(drawing, { name, show, best, worst }, y) {
+  const middle = GRAPH_WIDTH / 2;
+  const stops = [BEST_COLOUR, WORST_COLOUR].map((colour, offset) => shape("stop", { offset, "stop-color": colour }));
+  drawing.append(
+    shape("linearGradient", { id: "node-colours" }, "", ...stops),
+    shape("rect", { x: middle - 60, y, width: 120, height: 12, fill: "url(#node-colours)", stroke: SOFT }),
+    shape("text", { x: middle - 68, y: y + 11, "text-anchor": "end" }, show(best)),
+    shape("text", { x: middle + 68, y: y + 11, "text-anchor": "start" }, show(worst)),
+    shape("text", { x: middle, y: y + 30 }, name));
 }

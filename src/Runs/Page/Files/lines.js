@@ -3,6 +3,7 @@
 
 const MAX_EXACT = 500; // rounds of a line that is drawn with all of them
 const METRICS = new Map(); // what experiments asked for beside CHARTS: name of a column → its chart
+METRICS.set("consensus_distance", { key: "consensus_distance", title: "Consensus distance", show: digits, mark: digits });
 
 // The columns of a run. Its metrics come with their names, and are columns like the others.
 function columnsOf({ metrics, ...columns }) {

@@ -11,7 +11,7 @@ charts.draw(runs, curves);
 if (reported.length === 1) {
   // What stands out is above the curves.
   const [{ run, views }] = reported;
-  showRun(document.getElementById("run"), run, { findings: [], views }, curves.get(run.id));
+  showRun(document.getElementById("run"), run, { findings: [], views });
 } else {
   const said = comparison ?? "These runs have no evaluation metric in common.";
   showComparison(document.getElementById("compared"), arms(runs), said, charts);

@@ -205,6 +205,7 @@ async function showDetails(wanted) {
   }
 
   document.getElementById("details").hidden = wanted.length === 0;
+  document.getElementById("details").classList.toggle("one-run", wanted.length === 1);
   // The warnings of a single experiment belong above its curves. A comparison has them with its table.
   const warnings = document.getElementById("warnings");
   warnings.hidden = arms(wanted).length !== 1 || Boolean(findComparedStudy());
@@ -229,7 +230,7 @@ async function showDetails(wanted) {
   const inputs = before.text ? [...place.querySelectorAll("input[type=range], input:checked")].map(({ name, value }) => [name, value]) : [];
   const found = JSON.parse(text);
   warnings.replaceChildren(...listFindings(found.findings.filter(({ severity }) => severity !== "advice")));
-  showRun(place, run, found, curves.get(run.id));
+  showRun(place, run, found);
   place.prepend(tilesOf(run, found.views, curves.get(run.id)));
   place.append(element("section", "", { "aria-labelledby": "configuration-heading" },
     element("h2", "Configuration", { id: "configuration-heading" }), ...configurationOf(found.configuration)));

@@ -16,6 +16,8 @@ function resultKind({ measure }) {
 const AXES = {
   round: { name: "rounds", label: "round", show: count },
   bytes: { name: "bytes", label: "total bytes sent", show: bytes },
+  bytes_up: { name: "uploads", label: "bytes uploaded", show: bytes },
+  gradients: { name: "gradients", label: "per-sample gradients", show: value => scaled(value, ["", "k", "M", "G", "T"], 1000).trim() },
   simulated_seconds: { name: "simulated time", label: "simulated time", show: duration, steps: timeSteps },
   wall_seconds: { name: "wall time", label: "wall time", show: duration, steps: timeSteps },
 };

@@ -94,3 +94,10 @@ function table(head, rows) {
     element("thead", "", {}, element("tr", "", {}, ...head.map(text => element("th", text, { scope: "col" })))),
     element("tbody", "", {}, ...rows.map(([name, ...cells]) => element("tr", "", {}, element("th", name, { scope: "row" }), ...cells))));
 }
+
+// Keys are texts, but 2 must sort before 10. Numbers come before words.
+function compareValues(one, other) {
+  if (isNaN(one) !== isNaN(other))
+    return isNaN(one) ? 1 : -1;
+  return isNaN(one) ? (one > other) - (one < other) : one - other;
+}

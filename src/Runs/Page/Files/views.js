@@ -2,11 +2,11 @@
 "use strict";
 
 const VIEWS = [
+  { key: "graph", title: "Topology", make: graphView, isLeading: true },
+  { key: "clients", title: "Clients", make: clientTableView, isLeading: true },
   { key: "participation", title: "Participation", make: participationView },
   { key: "labels", title: "Label distribution per client", make: labelsView },
   { key: "accuracy", title: "Accuracy per client", make: accuracyView },
-  { key: "graph", title: "Topology", make: graphView },
-  { key: "consensus", title: "Consensus", make: consensusView },
   { key: "timeline", title: "Timeline of a round", make: timelineView },
   { key: "traffic", title: "Communication", make: trafficView },
 ];
@@ -22,6 +22,7 @@ function tilesOf(run, views, curves) {
     ...epsilon ? [[`ε ${epsilon}`, `with ${delta}${hasExternalClients(run) ? "; simulated, no protection" : ""}`]] : [],
     ...staleness !== undefined ? [...time, [digits(staleness), "mean staleness of the latest updates"]] : [],
     ...run.result !== null && measure ? [[measure.show(run.result), `${measure.title.toLowerCase()}, last quarter`], [measure.show(run.best), "best"]] : [],
+    ...run.state === "diverged" ? [["–", "no result, because it diverged"]] : [],
     ...Object.entries(run.other_results ?? {}).map(([key, value]) => [exactShare(value), `${key.replaceAll("_", " ")}, last quarter`]),
     ...staleness === undefined ? time : [],
     [bytes(run.bytes), "total traffic"], [duration(run.wall_seconds), "wall time"],
@@ -35,12 +36,13 @@ function listFindings(findings) {
 }
 
 // details: { findings, views }; views is null in the first seconds of a run.
-function showRun(parent, run, { findings, views }, curves) {
+function showRun(parent, run, { findings, views }) {
+  const leading = element("div", "", { class: "leading-views" });
   const grid = element("div", "", { class: "views" });
   const isOver = run.state === "complete" || !views;
   parent.replaceChildren(
     ...views?.guarantee ? [element("p", `Differential privacy: ${views.guarantee}.`)] : [],
-    ...listFindings(findings), ...isOver ? [] : [element("p", `After round ${count(views.participation.taken.columns)}:`)], grid);
+    ...listFindings(findings), ...isOver ? [] : [element("p", `After round ${count(views.participation.taken.columns)}:`)], leading, grid);
   if (!views) {
     grid.append(element("p", run.state === "complete"
       ? "This run is from an earlier version of Starling, which did not write views.json."
@@ -52,11 +54,10 @@ function showRun(parent, run, { findings, views }, curves) {
 
   // What there is nothing of is said below the others, to whoever misses it.
   const member = views.is_decentralised ? "node" : "client";
-  const all = VIEWS.map(({ key, title, make }) => ({ key, title, made: make(run, views, member, curves) })).filter(view => view.made !== null);
-  for (const { key, title, made } of all.filter(({ made }) => typeof made !== "string")) {
-    grid.append(element("section", "", { class: "view", "aria-labelledby": `view-${key}`, "data-view": key },
+  const all = VIEWS.map(view => ({ ...view, made: view.make(run, views, member) })).filter(view => view.made !== null);
+  for (const { key, title, made, isLeading } of all.filter(({ made }) => typeof made !== "string")) {
+    (isLeading ? leading : grid).append(element("section", "", { class: "view", "aria-labelledby": `view-${key}`, "data-view": key },
       element("h3", title, { id: `view-${key}` }), ...made));
-    made.whenShown?.();
   }
 
   const lacking = all.filter(({ made }) => typeof made === "string");

@@ -1,50 +1,5 @@
 namespace Starling.Runs.Studies.Comparisons;
 
-/// <summary>How arms are compared.</summary>
-internal sealed record ComparisonOptions
-{
-    /// <summary>Name of the arm that the others are compared with; null: the first one.</summary>
-    public string? Baseline { get; init; }
-
-    /// <summary>The metric that is compared; null: the first default metric that all runs have.</summary>
-    public Measure? Measure { get; init; }
-
-    /// <summary>The budget that is held equal. The default is rounds.</summary>
-    public Budget At { get; init; }
-
-    /// <summary>How a run is scored. The default is the mean of the last quarter.</summary>
-    public RunResultKind Result { get; init; }
-
-    /// <summary>The accuracy or loss to which rounds are counted; null: the result of the baseline.</summary>
-    public double? Target { get; init; }
-
-    /// <summary>
-    /// Whether to compute what studies of format 1 stored, in order to verify them. They did not check <see cref="Comparability"/>, scored
-    /// each run on its own evaluations, and averaged exploded losses.
-    /// </summary>
-    public bool AsFormat1 => Format == 1;
-
-    /// <summary>
-    /// The study format whose rules apply. Before format 4, an algorithm with personal models got a verdict on its global model.
-    /// </summary>
-    public int Format { get; init; } = StudyFile.NewestFormat;
-
-    /// <summary>Whether <see cref="Measure"/> was filled in with the default, and not selected by the user.</summary>
-    public bool IsDefaultMeasure { get; init; }
-
-    public bool HasSelectedMeasure => Measure is not null && !IsDefaultMeasure;
-
-    /// <summary>Other names for the arms, or null.</summary>
-    public ArmLabels? Labels { get; init; }
-
-    /// <summary>Returns the arms with their labels and their usable seeds, and the options that refer to these arms.</summary>
-    public (IReadOnlyList<Arm> Arms, ComparisonOptions Options) PrepareArms(IReadOnlyList<Arm> arms)
-    {
-        var (renamed, baseline) = Labels?.Rename(arms, Baseline) ?? (arms, Baseline);
-        return (UndefinedAuc.RemoveSeeds(renamed, Measure), this with { Baseline = baseline, Labels = null });
-    }
-}
-
 /// <summary>An arm with its row, and the comparison that scored its runs.</summary>
 internal sealed record ArmResult(Arm Arm, ArmRow Row, ArmComparison Comparison);
 
@@ -278,7 +233,9 @@ internal sealed class ArmComparison
             .Where(point => point.Round == run.Rounds || !others.Any(other => other.Skips(point, Measure, Budget.Rounds)));
     }
 
-    private double RoundsToTarget(StudyRun run) => CommonCurve(run)
+    private double RoundsToTarget(StudyRun run) => FindTargetRound(CommonCurve(run));
+
+    private double FindTargetRound(IEnumerable<Evaluation> curve) => curve
         .Where(point => Target is { } target && Measure.Reaches(point.Value, target))
         .Select(point => (double)point.Round).FirstOrDefault(double.PositiveInfinity);
 
@@ -291,6 +248,8 @@ internal sealed class ArmComparison
     {
         var runs = RunsOf(arm);
         var reached = runs.Select(RoundsToTarget).ToArray();
+        var median = Training.Data.ColumnStatistics.ComputeMedian(reached);
+        var reachedAlone = runs.Select(run => FindTargetRound(run.Curve(Measure, Budget.Rounds)));
         return new(arm.Name, runs.Count, runs.Count(HasDiverged), ResultsOf(arm, Options.At, Cheapest), difference)
         {
             IsBaseline = arm == Arms[0],
@@ -298,11 +257,13 @@ internal sealed class ArmComparison
             Obstacle = ObstacleOf(arm, Options.At, Cheapest),
             Measure = Measure,
             Reached = reached.Count(double.IsFinite),
-            RoundsToTarget = Training.Data.ColumnStatistics.ComputeMedian(reached),
+            RoundsToTarget = median,
+            ReachedEarlier = Training.Data.ColumnStatistics.ComputeMedian(reachedAlone) < median,
             RoundsBySeed = reached,
             SecondsToTarget = Training.Data.ColumnStatistics.ComputeMedian(runs.Select(FindSecondsToTarget)),
             Seconds = Spent(arm, Budget.Seconds),
             Bytes = Spent(arm, Budget.Bytes),
+            BytesUp = Spent(arm, Budget.BytesUp),
             Gradients = Spent(arm, Budget.Gradients),
         };
     }

@@ -44,6 +44,15 @@ internal sealed record ArmRow(string Name, int Seeds, int Diverged, double[]? Re
     /// <summary>Per-sample gradients of a run, averaged over the seeds; null if unknown.</summary>
     public required double? Gradients { get; init; }
 
+    /// <summary>The part of <see cref="Bytes"/> that was uploaded.</summary>
+    public double? BytesUp { get; init; }
+
+    /// <summary>Whether the arm reached the target earlier, in evaluations that do not count because other arms skipped them.</summary>
+    public bool ReachedEarlier { get; init; }
+
+    /// <summary>What a terminal or a page puts before the rounds and the time to the target. Stored tables have nothing there.</summary>
+    public string BoundSign => ReachedEarlier && double.IsFinite(RoundsToTarget) ? "≤ " : "";
+
     /// <summary>Mean result over the seeds.</summary>
     public double? Mean => Results?.Average();
 

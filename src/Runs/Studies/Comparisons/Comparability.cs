@@ -92,6 +92,9 @@ internal static class Comparability
         if (runs.Any(run => run.UsedModel == UsedModel.Chosen))
             return new("personal models", "the table scores only one of the models among which the clients choose");
 
+        if (measure == Measure.NodeAccuracy && runs.Any(run => run.UsedModel == UsedModel.Personal && !run.Has(measure)))
+            return new("personal models", "the table scores a global model that the clients do not use; use --measure personal_accuracy");
+
         // The global model of an algorithm such as Ditto is trained too, so the user may ask for it.
         if (options.HasSelectedMeasure || runs.All(run => run.UsedModel != UsedModel.Personal))
             return null;

@@ -5,6 +5,8 @@ namespace Starling.Runs.Studies.Notes;
 /// <param name="numbers">Shows their results.</param>
 internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
 {
+    public const string SingleSeed = ", from a single seed. Another seed may change the ranking; add --seeds 5 to `starling run`.";
+
     /// <summary>The caption of a table without results.</summary>
     public const string AllDiverged =
         "Every run diverged, so there is no result. A smaller local.learning_rate or local.clip_norm usually helps.";
@@ -61,7 +63,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
             return AllDiverged;
         var first = Scored();
         if (seeds == 1)
-            return $"{first}, from a single seed. Another seed may change the ranking; add --seeds 5.";
+            return first + SingleSeed;
         var paired = comparison.Arms.Count == 1
             ? ""
             : $" Differences are paired by seed. {DescribeConfidence(comparison.Arms.Count - 1, comparison.Level)}";
@@ -79,6 +81,7 @@ internal sealed class StudyNotes(ArmComparison comparison, StudyNumbers numbers)
     private string Most() => comparison.Options.At switch
     {
         Budget.Bytes => NumberFormat.Bytes(comparison.Most),
+        Budget.BytesUp => $"{NumberFormat.Bytes(comparison.Most)} of uploads",
         Budget.Gradients => $"{NumberFormat.Count(Math.Round(comparison.Most))} gradients",
         Budget.Seconds => $"{NumberFormat.Duration(comparison.Most, 3)} of {Quantity.NameTime(comparison.HasRealTime)}",
         _ when HasRoundsPerSeed() => $"{NumberFormat.Count(comparison.Most)} rounds on average",

@@ -27,7 +27,7 @@ internal sealed class SweepNotes(SweepComparison sweep, StudyNumbers numbers)
         var hasOneBudget = scored.All(comparison => comparison.Most == scored[0].Most);
         var first = new StudyNotes(scored[0], numbers).Scored(hasOneBudget ? null : "each setting's rounds");
         if (sweep.Seeds == 1)
-            return $"{first}, from a single seed. Another seed may change the ranking; add --seeds 5.";
+            return first + StudyNotes.SingleSeed;
         var results = $"{first}, ± standard deviation over {sweep.Seeds} seeds.";
         if (sweep.Family == 0)
             return results;

@@ -81,8 +81,15 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
             (NodeAccuracy.Column, hasAccuracy && setup.IsGossip), ("consensus_distance", setup.IsGossip),
         ];
         return standard.Where(one => one.IsRecorded).Select(one => one.Column)
-            .Concat(ExtraColumns.For(setup).Where(column => column.IsEvaluated).Select(column => column.Name));
+            .Concat(ExtraColumns.For(setup).Where(column => column.IsEvaluated).Select(column => column.Name))
+            .Concat(setup.Experiment.ListUploadMetrics());
     }
+
+    /// <summary>Returns the column that scores a run. With one global model, every node has the test accuracy of that model.</summary>
+    public string ChooseColumn(Func<string, bool> hasValues) => this == NodeAccuracy && !hasValues(Column) ? Accuracy.Column : Column;
+
+    /// <summary>Whether a run with these evaluation columns has a score.</summary>
+    public bool IsScoredBy(IEnumerable<string> columns) => columns.Contains(ChooseColumn(columns.Contains));
 
     /// <summary>Returns the measures of <c>evaluation.metrics</c> among some columns, with balanced accuracy first.</summary>
     public static IEnumerable<Measure> SelectRequested(IEnumerable<string> columns)
@@ -105,7 +112,7 @@ internal sealed record Measure(string Column, string Title, bool IsShare)
     };
 
     /// <summary>The error for an experiment or run that has only other evaluation columns, or null if it has this one.</summary>
-    public string? ErrorFor(string name, IEnumerable<string> columns) => columns.Contains(Column) ? null
+    public string? ErrorFor(string name, IEnumerable<string> columns) => IsScoredBy(columns) ? null
         : $"--measure: {name} does not record {Column}; use one of {string.Join(", ", columns)}"
             + (this == NodeAccuracy || Column == "consensus_distance" ? "." : ", or request the metric in the evaluation section.");
 
@@ -159,6 +166,9 @@ internal enum Budget
     /// <summary>Encoded bytes of all messages.</summary>
     Bytes,
 
+    /// <summary>Encoded bytes of the uploads, including discarded ones.</summary>
+    BytesUp,
+
     /// <summary>Gradients of single samples that clients compute.</summary>
     Gradients,
 
@@ -168,10 +178,25 @@ internal enum Budget
 
 internal static class Budgets
 {
+    /// <summary>Returns what a run has spent until each round, for tables and curves alike. Unknown values are null.</summary>
+    public static Dictionary<Budget, double?[]> Accumulate(Func<string, double?[]> readColumn, bool isDecentralised)
+    {
+        var costs = RoundCost.Accumulate(readColumn).ToArray();
+        return new()
+        {
+            [Budget.Rounds] = readColumn("round"),
+            [Budget.Bytes] = [.. costs.Select(cost => cost.SumBytes(isDecentralised))],
+            [Budget.BytesUp] = [.. costs.Select(cost => cost.Up.Total)],
+            [Budget.Gradients] = [.. costs.Select(cost => cost.Gradients?.Total)],
+            [Budget.Seconds] = readColumn("simulated_seconds"),
+        };
+    }
+
     /// <summary>What the horizontal axis of a curve over a budget measures.</summary>
     public static Quantity ToQuantity(this Budget budget, string timeName) => budget switch
     {
         Budget.Bytes => new("all messages", Unit.Bytes),
+        Budget.BytesUp => new("uploads", Unit.Bytes),
         Budget.Seconds => new(timeName, Unit.Seconds),
         Budget.Gradients => new("per-sample gradients", Unit.Count),
         _ => Quantity.Rounds,

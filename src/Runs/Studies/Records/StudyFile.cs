@@ -21,7 +21,10 @@ internal sealed record StudyFile
     /// The version of new studies. Format 3 added sweeps, <see cref="Measure"/> and two columns of runs.csv. From format 4 on, runs use
     /// the corrected rules. For the tables of each format, see <see cref="ComparisonOptions.Format"/>.
     /// </summary>
-    public const int NewestFormat = 8;
+    public const int NewestFormat = 9;
+
+    /// <summary>The last format in which every heading of a sweep repeats its kind and all its options.</summary>
+    public const int FormatWithoutKindHeadings = 8;
 
     /// <summary>The last format whose runs lack the <see cref="RunOrigins.MetricCorrections"/>.</summary>
     public const int FormatWithoutMetricCorrections = 7;
@@ -102,7 +105,7 @@ internal sealed record StudyFile
 
     /// <summary>Whether its stored tables can differ from those that this version makes of the same runs.</summary>
     [JsonIgnore]
-    public bool HasEarlierTables => Format <= FormatWithoutTunedColumns;
+    public bool HasEarlierTables => Format <= (Varied is null ? FormatWithoutTunedColumns : FormatWithoutKindHeadings);
 
     /// <summary>Reads the study of a folder; null where there is none.</summary>
     /// <exception cref="InputException">It cannot be read.</exception>
@@ -165,7 +168,7 @@ internal sealed record StudyFile
     public IEnumerable<string> ChangesIn(string folder) =>
         from run in Arms.SelectMany(arm => arm.Runs).Distinct()
         let metrics = new RunFolder(Path.GetFullPath(Path.Combine(folder, run.Folder))).Metrics
-        where File.Exists(metrics) && StudiedRun.HashOf(metrics) != run.MetricsSha256
+        where File.Exists(metrics) && StudiedRun.HashMetrics(metrics) != run.MetricsSha256
         select $"{metrics}: this file was changed after the study; delete its run directory and rerun the study command.";
 
     /// <summary>Returns the arms and seeds of the last table if others have been added since, and otherwise null.</summary>
@@ -251,7 +254,11 @@ internal sealed record StudiedRun(ulong Seed, string Folder, string MetricsSha25
     /// <param name="directory">Its run directory.</param>
     /// <param name="study">The folder of the study.</param>
     public static StudiedRun FromDirectory(ulong seed, string directory, string study) =>
-        new(seed, Path.GetRelativePath(study, directory).Replace('\\', '/'), HashOf(new RunFolder(directory).Metrics));
+        new(seed, Path.GetRelativePath(study, directory).Replace('\\', '/'), HashMetrics(new RunFolder(directory).Metrics));
+
+    /// <summary>SHA-256 of a metrics.csv with the line endings that Starling writes, which Git may have converted.</summary>
+    public static string HashMetrics(string path) => Convert.ToHexStringLower(
+        SHA256.HashData(Encoding.UTF8.GetBytes(File.ReadAllText(path).Replace("\r\n", "\n", StringComparison.Ordinal))));
 
     /// <summary>SHA-256 of a file, lower-case hexadecimal.</summary>
     public static string HashOf(string path)

@@ -25,16 +25,7 @@ internal sealed class StudyRun
         (Folder, Manifest, ExperimentText, _values) = (folder, manifest, experiment, values);
         IsScoredOnSiteModels = manifest.Sites is not null && SiteColumns.UsePersonalColumns(values);
         Keys = Configuration.Of(experiment).DistinctBy(key => key.Name).ToDictionary();
-
-        var isDecentralised = Configuration.IsDecentralised(experiment);
-        var costs = RoundCost.Accumulate(ValuesOf).ToArray();
-        _spent = new()
-        {
-            [Budget.Rounds] = values["round"],
-            [Budget.Bytes] = [.. costs.Select(cost => cost.SumBytes(isDecentralised))],
-            [Budget.Gradients] = [.. costs.Select(cost => cost.Gradients?.Total)],
-            [Budget.Seconds] = values["simulated_seconds"],
-        };
+        _spent = Budgets.Accumulate(ValuesOf, Configuration.IsDecentralised(experiment));
     }
 
     /// <summary>Full path of the run directory.</summary>
@@ -180,7 +171,7 @@ internal sealed class StudyRun
 
     /// <summary>The evaluations, and what was spent until each; none where nobody knows that.</summary>
     public IEnumerable<Evaluation> Curve(Measure measure, Budget budget) =>
-        from point in _spent[budget].Zip(ValuesOf(measure.Column)).Index()
+        from point in _spent[budget].Zip(ReadScores(measure)).Index()
         where point.Item is (not null, not null)
         select new Evaluation(point.Index + 1, point.Item.First!.Value, point.Item.Second!.Value);
 
@@ -190,7 +181,7 @@ internal sealed class StudyRun
 
     /// <summary>Whether this run had the round of another run's evaluation at the same cost, but did not evaluate it.</summary>
     public bool Skips(Evaluation other, Measure measure, Budget budget) =>
-        other.Round <= Rounds && _spent[budget][other.Round - 1] == other.Spent && ValuesOf(measure.Column)[other.Round - 1] is null;
+        other.Round <= Rounds && _spent[budget][other.Round - 1] == other.Spent && ReadScores(measure)[other.Round - 1] is null;
 
     /// <summary>Whether two runs are evaluated after the same rounds.</summary>
     public bool HasScheduleOf(StudyRun other) =>
@@ -201,7 +192,12 @@ internal sealed class StudyRun
     /// <summary>Returns the value of an evaluation column in each round.</summary>
     public double?[] ValuesOf(string column) => _values.GetValueOrDefault(column) ?? new double?[Rounds];
 
-    private bool IsEvaluated(string column) => ValuesOf(column).Any(value => value is not null);
+    private HashSet<string> FilledColumns =>
+        field ??= [.. _values.Where(column => column.Value.Any(value => value is not null)).Select(column => column.Key)];
+
+    private double?[] ReadScores(Measure measure) => ValuesOf(measure.ChooseColumn(IsEvaluated));
+
+    private bool IsEvaluated(string column) => FilledColumns.Contains(column);
 
     private bool Exploded(string column) =>
         Explosion.Between(Array.Find(_values[column], loss => loss is not null), Array.FindLast(_values[column], loss => loss is not null));

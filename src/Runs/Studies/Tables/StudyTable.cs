@@ -26,14 +26,17 @@ internal sealed class StudyTable : IStudyTable
         _notes = [.. notes.All(), .. StudyNote.RankAll(NoteRank.Invalid, remarks)];
         Caption = notes.Caption();
         var (baseline, several) = (comparison.Rows[0], comparison.Rows.Count > 1);
+        Column bytes = comparison.Options.At == Budget.BytesUp
+            ? new("bytes up", IsText: false, row => Times(row.BytesUp, baseline.BytesUp))
+            : new("bytes", IsText: false, row => Times(row.Bytes, baseline.Bytes));
         Column?[] columns =
         [
             new("", IsText: true, row => Escapes.OneLine(row.Name)),
             new(comparison.Measure.Title, IsText: false, Result),
             several ? new($"vs {Escapes.OneLine(baseline.Name)}", IsText: false, Difference) : null,
             several ? new("", IsText: true, row => row.Wording) : null,
-            comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, Reached),
-            baseline.Bytes is null || !several ? null : new("bytes", IsText: false, row => Times(row.Bytes, baseline.Bytes)),
+            comparison.Target is null ? null : new($"to {_numbers.Target}", IsText: false, Reached) { MayBeBound = true },
+            baseline.Bytes is null || !several ? null : bytes,
             baseline.Gradients is null || !several ? null : new("grads", IsText: false, row => Times(row.Gradients, baseline.Gradients)),
         ];
         _columns = [.. columns.OfType<Column>()];
@@ -57,6 +60,9 @@ internal sealed class StudyTable : IStudyTable
 
     /// <summary>The cells of a row.</summary>
     public IEnumerable<string> Cells(ArmRow row) => _columns.Select(column => column.Cell(row));
+
+    /// <summary>Returns the cells for a terminal or a page, with <see cref="ArmRow.BoundSign"/>.</summary>
+    public string[] ListShownCells(ArmRow row) => [.. _columns.Select(one => (one.MayBeBound ? row.BoundSign : "") + one.Cell(row))];
 
     /// <summary>The differences and all other notes, one sentence each.</summary>
     public IReadOnlyList<string> Notes => [.. RankedNotes.Select(note => note.Text)];
@@ -107,7 +113,7 @@ internal sealed class StudyTable : IStudyTable
     {
         var best = Comparison.Rows.Where(row => row is { Mean: not null, Obstacle: null })
             .MaxBy(row => row.Measure.IsMaximised ? row.Mean : -row.Mean);
-        Column[] columns = [.. _columns.Where(column => column.Heading is not ("" or "bytes" or "grads")).Prepend(_columns[0])];
+        Column[] columns = [_columns[0], .. _columns.Where(column => column.Heading is not ("" or "bytes" or "bytes up" or "grads"))];
         var rows = Comparison.Rows.Select(row => string.Join(" & ", columns.Select((column, i) => LatexCell(row, column, i, row == best))));
         if (Comparison.Rows.Count > 1 && columns[2].Heading.Length > MaxLatexHeading)
             columns[2] = columns[2] with { Heading = "vs baseline" };
@@ -180,5 +186,8 @@ internal sealed class StudyTable : IStudyTable
     private int WidthOf(Column[] columns) =>
         columns.Sum(column => Comparison.Rows.Select(column.Cell).Append(column.Heading).Max(cell => cell.Length) + 2) - 2;
 
-    private sealed record Column(string Heading, bool IsText, Func<ArmRow, string> Cell);
+    private sealed record Column(string Heading, bool IsText, Func<ArmRow, string> Cell)
+    {
+        public bool MayBeBound { get; init; }
+    }
 }

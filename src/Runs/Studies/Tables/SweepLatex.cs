@@ -9,10 +9,11 @@ internal static class SweepLatex
     /// <summary>Transposes a table that is too wide if that makes it narrower. Columns that still do not fit continue below.</summary>
     public static IReadOnlyList<SweepBlock> FitToPage(IReadOnlyList<SweepBlock> blocks)
     {
-        if (MeasureWidth(blocks) <= MaxWidth)
-            return blocks;
+        SweepBlock[] upright = [.. blocks.Select(block => block.GroupByKind())];
+        if (MeasureWidth(upright) <= MaxWidth)
+            return upright;
         SweepBlock[] transposed = [.. blocks.Select(Transpose)];
-        var narrower = MeasureWidth(transposed) < MeasureWidth(blocks) ? transposed : blocks;
+        var narrower = MeasureWidth(transposed) < MeasureWidth(upright) ? transposed : upright;
         for (var columns = Math.Min(CountColumns(narrower), MaxWidth / ColumnGap); ; columns--)
         {
             SweepBlock[] parts = [.. narrower.SelectMany(block => Split(block, columns))];
@@ -39,14 +40,25 @@ internal static class SweepLatex
         return string.Join('\n', [.. title, .. block.Head.Select(WriteRow), @"\midrule", .. block.Rows.Select(WriteRow)]);
     }
 
-    private static string WriteRow(SweepRow row) =>
-        $@"{(row.IsDetail ? @"\quad " : "")}{string.Join(" & ", row.Cells.Prepend(row.Name).Select(Escapes.Latex))} \\";
+    private static string WriteRow(SweepRow row)
+    {
+        List<string> cells = [(row.IsDetail ? @"\quad " : "") + Escapes.Latex(row.Name)];
+        var rules = "";
+        foreach (var (text, start, count) in row.ListSpans())
+        {
+            cells.Add(count == 1 ? Escapes.Latex(text) : $@"\multicolumn{{{count}}}{{c}}{{{Escapes.Latex(text)}}}");
+            if (count > 1)
+                rules += $@" \cmidrule(l){{{start + 2}-{start + count + 1}}}";
+        }
+
+        return $@"{string.Join(" & ", cells)} \\{rules}";
+    }
 
     private static int CountColumns(IReadOnlyList<SweepBlock> blocks) => blocks.Max(block => block.Head[0].Cells.Count);
 
     private static int MeasureWidth(IReadOnlyList<SweepBlock> blocks) => blocks.SelectMany(block => block.Head.Concat(block.Rows))
-        .SelectMany(row => row.Cells.Prepend(row.Name).Index())
-        .GroupBy(cell => cell.Index).Sum(column => ColumnGap + column.Max(cell => cell.Item.Length));
+        .SelectMany(row => row.MeasureCells().Prepend(row.Name.Length).Index())
+        .GroupBy(cell => cell.Index).Sum(column => ColumnGap + column.Max(cell => cell.Item));
 
     // The heading of a detail has the name of its arm above its own.
     private static SweepBlock Transpose(SweepBlock block)
@@ -63,10 +75,6 @@ internal static class SweepLatex
     private static IEnumerable<SweepBlock> Split(SweepBlock block, int columns)
     {
         for (var start = 0; start < block.Head[0].Cells.Count; start += columns)
-        {
-            yield return new(block.Title, [.. block.Head.Select(Slice)], [.. block.Rows.Select(Slice)]);
-
-            SweepRow Slice(SweepRow row) => row with { Cells = [.. row.Cells.Skip(start).Take(columns)] };
-        }
+            yield return block.SliceColumns(start, columns);
     }
 }

@@ -1,17 +1,5 @@
 namespace Starling.Runs.Studies.Tables;
 
-/// <summary>A line of a sweep's table.</summary>
-/// <param name="Name">Its first cell.</param>
-/// <param name="Cells">A cell for each setting.</param>
-/// <param name="IsDetail">Whether it belongs to the arm above it.</param>
-internal sealed record SweepRow(string Name, IReadOnlyList<string> Cells, bool IsDetail = false);
-
-/// <summary>The part of a sweep's table that has one value of the second key.</summary>
-/// <param name="Title">The second key and its value; empty if there is none.</param>
-/// <param name="Head">The values of the first key, then the recorded values.</param>
-/// <param name="Rows">The arms and their details.</param>
-internal sealed record SweepBlock(string Title, IReadOnlyList<SweepRow> Head, IReadOnlyList<SweepRow> Rows);
-
 /// <summary>The table of a sweep, for a terminal, Markdown and LaTeX. Its rows are the arms, and its columns are the values.</summary>
 internal sealed class SweepTable : IStudyTable
 {
@@ -31,12 +19,7 @@ internal sealed class SweepTable : IStudyTable
         var notes = new SweepNotes(sweep, _numbers);
         RankedNotes = [.. notes.All(), .. StudyNote.RankAll(NoteRank.Invalid, remarks)];
         Caption = notes.Caption();
-        Blocks =
-        [
-            .. from block in sweep.Blocks
-               select new SweepBlock(
-                   block.Title, [.. HeadOf(block.Settings)], [.. sweep.Names.SelectMany(name => RowsOf(name, block.Settings))]),
-        ];
+        Blocks = CreateBlocks(marksBounds: false);
     }
 
     /// <summary>The arms in their settings.</summary>
@@ -46,6 +29,9 @@ internal sealed class SweepTable : IStudyTable
 
     /// <summary>The cells.</summary>
     public IReadOnlyList<SweepBlock> Blocks { get; }
+
+    /// <summary>The same for a terminal or a page, with <see cref="ArmRow.BoundSign"/>.</summary>
+    public IReadOnlyList<SweepBlock> ShownBlocks => CreateBlocks(marksBounds: true);
 
     /// <summary>The notes, one sentence each.</summary>
     public IReadOnlyList<string> Notes => [.. RankedNotes.Select(note => note.Text)];
@@ -61,7 +47,7 @@ internal sealed class SweepTable : IStudyTable
         ".md" => string.Join("\n\n", Blocks.Select(MarkdownOf)),
         ".tex" when Options.Format <= StudyFile.FormatWithoutSweepTimes => SweepLatex.Write(Blocks),
         ".tex" => SweepLatex.Write(SweepLatex.FitToPage(Blocks)),
-        _ => string.Join("\n\n", Blocks.SelectMany(TextOf)),
+        _ => string.Join("\n\n", Blocks.SelectMany(block => TextOf(block.GroupByKind()))),
     };
 
     public override string ToString()
@@ -84,7 +70,7 @@ internal sealed class SweepTable : IStudyTable
     public IEnumerable<SweepBlock> ListBriefBlocks()
     {
         var omitted = Results.SelectMany(result => result.Arm.Origin?.TunedKeys ?? []).Append(Sweep.OtherAccuracyTitle).ToHashSet();
-        return Blocks.Select(block => block with
+        return ShownBlocks.Select(block => block with
         {
             Head = [block.Head[0]],
             Rows = [.. block.Rows.Where(row => !row.IsDetail || !omitted.Contains(row.Name))],
@@ -95,13 +81,23 @@ internal sealed class SweepTable : IStudyTable
 
     private ComparisonOptions Options => Sweep.Comparisons[0].Options;
 
+    private SweepBlock[] CreateBlocks(bool marksBounds) =>
+    [
+        .. from block in Sweep.Blocks
+           let rows = Sweep.Names.SelectMany(name => RowsOf(name, block.Settings, marksBounds))
+           select new SweepBlock(block.Title, [.. HeadOf(block.Settings)], [.. rows])
+           {
+               KindRows = Options.Format > StudyFile.FormatWithoutKindHeadings ? SweepHeadings.GroupByKind(block.Settings) : null,
+           },
+    ];
+
     private IEnumerable<SweepRow> HeadOf(Setting[] settings) =>
     [
         new(settings[0].Names[0], Array.ConvertAll(settings, setting => setting.Labels[0])),
         .. SweepAxis.RecordedIn(Sweep, settings).Select(recorded => new SweepRow(recorded.Title, recorded.Texts)),
     ];
 
-    private IEnumerable<SweepRow> RowsOf(string name, Setting[] settings)
+    private IEnumerable<SweepRow> RowsOf(string name, Setting[] settings, bool marksBounds)
     {
         var results = Array.ConvertAll(settings, setting => Sweep.ResultOf(name, setting));
         var tuned = results.SelectMany(result => result?.Arm.Origin?.TunedKeys ?? []).Distinct();
@@ -112,13 +108,15 @@ internal sealed class SweepTable : IStudyTable
             Detail(Sweep.OtherAccuracyTitle, result =>
                 result.Comparison.OtherAccuracies(result.Arm) is { } others ? _numbers.Summary(others) : null),
             Sweep.ShowsTime ? Detail(Quantity.NameTime(Sweep.HasRealTime), result => FormatTime(result.Row.Seconds)) : null,
-            hasTarget ? Detail($"rounds to {_numbers.Target}", result => StudyTable.Reached(result.Row)) : null,
+            hasTarget ? Detail($"rounds to {_numbers.Target}", result => MarkBound(result, StudyTable.Reached(result.Row))) : null,
             Detail("ratio of rounds", result => result.Row.RoundsRatio?.ToString()),
-            hasTarget ? Detail($"time to {_numbers.Target}", result => FormatTime(result.Row.SecondsToTarget)) : null,
+            hasTarget ? Detail($"time to {_numbers.Target}", result => MarkBound(result, FormatTime(result.Row.SecondsToTarget))) : null,
             .. tuned.Select(key => Detail(key, result =>
                 result.Arm.Origin?.Tuning?.Chosen.GetValueOrDefault(key) is { } value ? Escapes.OneLine(value) : null)),
         ];
         return [new(Escapes.OneLine(name), Array.ConvertAll(results, Result)), .. details.OfType<SweepRow>()];
+
+        string? MarkBound(ArmResult result, string? cell) => marksBounds && cell is not null ? result.Row.BoundSign + cell : cell;
 
         SweepRow? Detail(string title, Func<ArmResult, string?> cell) =>
             Array.ConvertAll(results, result => result is null ? null : cell(result)) is var cells && cells.Any(text => text is not null)
@@ -150,18 +148,26 @@ internal sealed class SweepTable : IStudyTable
         SweepRow[] rows = [.. block.Head, .. block.Rows];
         var names = Array.ConvertAll(rows, row => row.IsDetail ? $"  {row.Name}" : row.Name);
         var (left, width) = (names.Max(name => name.Length), rows.Skip(1).Max(row => row.Cells.Max(cell => cell.Length)));
-        int[] widths = [.. rows[0].Cells.Select(value => Math.Max(width, value.Length) + 2)];
+        int[] widths = [.. rows[0].MeasureCells().Select(length => Math.Max(width, length) + 2)];
         for (int start = 0, end = 1; start < widths.Length; start = end++)
         {
             while (end < widths.Length && left + widths[start..(end + 1)].Sum() <= TableWidth)
                 end++;
-            var columns = Enumerable.Range(start, end - start);
-            var cells = rows.Select(row => string.Concat(columns.Select(i => row.Cells[i].PadLeft(widths[i]))));
+            var part = block.SliceColumns(start, end - start);
+            var cells = part.Head.Concat(part.Rows).Select(row => AlignCells(row, widths[start..end]));
             List<string> lines = [.. names.Zip(cells, (name, text) => name.PadRight(left) + text)];
             lines.Insert(block.Head.Count, new string('─', lines[0].Length));
             yield return string.Join('\n', block.Title == "" ? lines : lines.Prepend(block.Title));
         }
     }
+
+    private static string AlignCells(SweepRow row, int[] widths) => string.Concat(row.ListSpans().Select(span =>
+    {
+        var width = widths.Skip(span.Start).Take(span.Count).Sum() - 2;
+        if (span.Count == 1)
+            return "  " + span.Text.PadLeft(width);
+        return "  " + $" {span.Text} ".PadLeft(((width + span.Text.Length) / 2) + 1, '─').PadRight(width, '─');
+    }));
 
     private static string MarkdownOf(SweepBlock block)
     {

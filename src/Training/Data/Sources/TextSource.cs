@@ -46,7 +46,7 @@ internal static class TextSource
         v.Forbid("not supported with text data; use 0, and a data directory with one file per client", "data.external_clients");
         v.Forbid("not supported with text data; remove it", "bilevel");
         v.Forbid("needs class labels, but text samples have none; use probability or probabilities", "participation.label_alpha");
-        if (v.Get<ValueList<string>>("evaluation.metrics")?.FirstOrDefault(name => name != TestMetrics.Perplexity.Name) is { } metric)
+        if (v.ListTestMetrics().FirstOrDefault(name => name != TestMetrics.Perplexity.Name) is { } metric)
             v.Reject("evaluation.metrics", $"{metric} is not supported with text data; allowed: perplexity");
         if (v.Integer("data.stride") < v.Integer("data.context"))
         {

@@ -64,8 +64,8 @@ public sealed class StoredParametersTests : IDisposable
         SafeTensorsWriter.Write(_folder["b"], [.. tensors, new("2.bias", [5, 2], new float[10])]);
 
         var names = Assert.Throws<InputException>(() => Start("a"));
-        Assert.Contains("the model has no '2.bia'; did you mean 2.bias?", names.Faults[0], StringComparison.Ordinal);
-        Assert.Contains("'2.bias' is missing; did you mean 2.bia?", names.Faults[1], StringComparison.Ordinal);
+        Assert.Contains("the model has no '2.bia' (did you mean 2.bias?)", names.Faults[0], StringComparison.Ordinal);
+        Assert.Contains("'2.bias' is missing (did you mean 2.bia?)", names.Faults[1], StringComparison.Ordinal);
         Assert.Contains("'2.bias' has shape (5, 2), but the model's has (10)", Assert.Throws<InputException>(() => Start("b")).Message, StringComparison.Ordinal);
     }
 

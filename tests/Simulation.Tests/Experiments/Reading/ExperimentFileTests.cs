@@ -46,13 +46,13 @@ public sealed class ExperimentFileTests
         Assert.Equal(
         [
             "exp.yaml:1: rounds: 'ten' is not allowed; allowed: an integer >= 1",
-            "exp.yaml:2: dta: unknown key; allowed keys: name, seed, rounds, device, precision, parallelism, data, model, bilevel, local, algorithm, compression, participation, aggregation, attack, secure_aggregation, federation, topology, hierarchy, devices, network, availability, schedule, evaluation, output, max_memory, fitted, corrections; did you mean data?",
+            "exp.yaml:2: dta: unknown key (did you mean data?); allowed keys: name, seed, rounds, device, precision, parallelism, data, model, bilevel, local, algorithm, compression, participation, aggregation, attack, secure_aggregation, federation, topology, hierarchy, devices, network, availability, schedule, evaluation, output, max_memory, fitted, corrections",
             "exp.yaml:5: data.clients: 0 is out of range; allowed: an integer >= 1, or 0 with external_clients",
             "exp.yaml:6: data.partition.alpha: -1 is out of range; allowed: a number > 0",
-            "exp.yaml:7: model.kind: 'mpl' is unknown; allowed: linear, mlp, cnn, lenet5, resnet18, resnet18-gn, char-lstm, gpt, torchscript, game, subspace, external; did you mean mlp?",
+            "exp.yaml:7: model.kind: 'mpl' is unknown (did you mean mlp?); allowed: linear, mlp, cnn, lenet5, resnet18, resnet18-gn, char-lstm, gpt, torchscript, game, subspace, external",
             "exp.yaml:9: local.learning_rate: missing; allowed: a number > 0",
             "exp.yaml:10: local.epochs: given together with steps; give exactly one of steps, epochs",
-            "exp.yaml:12: local.learning_rte: unknown key; allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy, groups, drop_last, shuffle, partial_work; did you mean learning_rate?",
+            "exp.yaml:12: local.learning_rte: unknown key (did you mean learning_rate?); allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy, groups, drop_last, shuffle, partial_work",
             "exp.yaml:13: algorithm.mu: not a key of fedavg (it belongs to fedprox, fedacg, moon, fedasync, fedzo, dadao); keys of fedavg: name, weighting, server_learning_rate",
         ],
         faults);

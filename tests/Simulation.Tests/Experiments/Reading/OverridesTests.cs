@@ -23,7 +23,7 @@ public sealed class OverridesTests
     [Theory]
     [InlineData("rounds", "--set rounds: expected key=value, such as local.learning_rate=0.1")]
     [InlineData("local..steps=1", "--set local..steps=1: expected key=value, such as local.learning_rate=0.1")]
-    [InlineData("local.stps=1", "--set local.stps=1: local.stps: unknown key; allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy, groups, drop_last, shuffle, partial_work; did you mean steps?")]
+    [InlineData("local.stps=1", "--set local.stps=1: local.stps: unknown key (did you mean steps?); allowed keys: steps, epochs, batch_size, learning_rate, learning_rate_decay, momentum, weight_decay, clip_norm, optimizer, schedule, curriculum, adversarial, privacy, groups, drop_last, shuffle, partial_work")]
     [InlineData("rounds=-1", "--set rounds=-1: rounds: -1 is out of range; allowed: an integer >= 1")]
     [InlineData("rounds=[1, 2]", "--set rounds=[1, 2]: rounds: a list is not allowed; allowed: an integer >= 1")]
     public void Set_FaultsNameTheAssignment(string set, string fault) => Assert.Equal(fault, Sample.FaultOf(set));

@@ -100,8 +100,7 @@ public sealed class ObservationTests
             Run(_ => _round, participants: [0, 1, 2, 3, 4, 5])),
         ["empty_rounds"] = (
             Run(t => _round with { Participants = t % 20 == 0 ? 0 : 6 }, sets: "participation={ kind: bernoulli, probability: 0.3 }"),
-            "5 of 100 rounds had no participants and left the model unchanged. Set participation: { kind: uniform, count: … } so that "
-                + "every round has participants.",
+            "5 of 100 rounds had no participants and left the model unchanged.",
             Run(t => _round with { Participants = t % 20 == 0 && t < 100 ? 0 : 6 })),
         ["few_did_most"] = (
             Run(_ => _round with { Participants = 2 }, participants: [1, 2]) with { Clients = 10 },
