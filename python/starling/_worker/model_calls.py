@@ -55,6 +55,7 @@ class ModelForm(Protocol):
     def take_back(self, model: Dict[str, Any]) -> None:
         """Ends the use of the worker's model by user code."""
 
+
 NO_USER_MODULE = "this experiment's model is computed by the engine: use f.gradient, or select a module defined in this file"
 
 

@@ -6,7 +6,8 @@ internal static class Shares
     /// <summary>The option that adds quantity skew to a partition with label skew.</summary>
     public static Option Sigma { get; } =
         Option.NonNegative("sigma", 0, "Quantity skew: the standard deviation of the log sizes. With 0, the shares are equal.")
-            with { IsLater = true, Max = 10 };
+            with
+        { IsLater = true, Max = 10 };
 
     /// <summary>Returns parts of <paramref name="total"/>: one each, and the rest in proportion to exp(σ z), z standard normal.</summary>
     public static int[] CutLogNormal(int count, int total, double sigma, RandomStream random)
