@@ -61,6 +61,25 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         _files, _sets, _out, _seeds, _tune, _vary, _measure, _keepCheckpoints, _launcher, _page, _server.All, _displays.All,
     }.Does(ExecuteAsync);
 
+    private async Task<int> ReportLeftRunsAsync(Task<int> study, ParseResult parsed, ServerConnection? server)
+    {
+        if (server is null)
+            return await study;
+        int code;
+        try
+        {
+            code = await study;
+        }
+        catch (Exception e) when (e is OperationCanceledException or ServerException)
+        {
+            code = Failures.Report(e, terminal.Error);
+        }
+
+        if (code != ExitCode.Done)
+            new StudyCancellation(server, StudyFolder(parsed)).SuggestCommand(terminal.Error);
+        return code;
+    }
+
     private async Task<int> ExecuteAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var (names, sets) = (parsed.GetValue(_files)!, parsed.GetValue(_sets)!);
@@ -70,11 +89,12 @@ internal sealed class RunCommand(Terminal terminal, Catalogue catalogue)
         if (parsed.GetValue(_tune) is ["-"])
         {
             var search = new SearchCommand(terminal, catalogue, StudyCommand.ServedBy(terminal, server), _measure.Read(parsed));
-            return await search.ExecuteAsync(names[0], sets, Path.Combine(StudyFolder(parsed), Study.TrialFolder), cancellation);
+            var trials = Path.Combine(StudyFolder(parsed), Study.TrialFolder);
+            return await ReportLeftRunsAsync(search.ExecuteAsync(names[0], sets, trials, cancellation), parsed, server);
         }
 
         if (parsed.GetValue(_seeds) is { } seeds)
-            return await StudyAsync(parsed, SeedsOf(seeds), server, cancellation);
+            return await ReportLeftRunsAsync(StudyAsync(parsed, SeedsOf(seeds), server, cancellation), parsed, server);
 
         // Load the data of several files before the first one runs, so that no fault of the last one appears hours later.
         var recent = names.Length > 1 && server is null ? new RecentSource() : null;

@@ -153,7 +153,8 @@ internal sealed class StudyCommand(Terminal terminal, Displays displays, Catalog
     private void ExplainInterruption(Study study, bool isRemote)
     {
         terminal.Error.WritePath($"Finished runs ({study.KeptRuns} of {study.Runs}) are kept in ", study.Folder);
-        terminal.Error.WriteLine(isRemote ? "Started runs continue on the server." : "Started runs keep their finished rounds.");
+        if (!isRemote)
+            terminal.Error.WriteLine("Started runs keep their finished rounds.");
         terminal.Error.WriteLine("Run the same command again to resume the study.");
     }
 

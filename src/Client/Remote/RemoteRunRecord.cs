@@ -6,7 +6,16 @@ namespace Starling.Client.Remote;
 /// <summary>A file in a study's directory with the server's id of a run, from its submission until it has been fetched.</summary>
 internal sealed class RemoteRunRecord(string folder, RunSetup setup)
 {
+    private const string Prefix = ".remote-";
+
     private readonly string _path = ChoosePath(folder, setup);
+
+    /// <summary>Returns the ids of all records in a directory.</summary>
+    public static IEnumerable<string> ListIds(string folder)
+    {
+        var paths = Directory.Exists(folder) ? Directory.GetFiles(folder, $"{Prefix}*") : [];
+        return paths.Where(path => Path.GetExtension(path) != ".tmp").Select(path => File.ReadAllText(path).Trim());
+    }
 
     /// <summary>Returns the recorded id, or null.</summary>
     public string? ReadId() => File.Exists(_path) ? File.ReadAllText(_path).Trim() : null;
@@ -31,6 +40,6 @@ internal sealed class RemoteRunRecord(string folder, RunSetup setup)
     private static string ComputeName(RunSetup setup, ProgramSource? program, string[] inputs)
     {
         string[] hashes = [setup.File.Hash, program?.Sha256 ?? "", .. inputs];
-        return ".remote-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', hashes))));
+        return Prefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', hashes))));
     }
 }

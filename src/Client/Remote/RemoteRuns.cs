@@ -39,6 +39,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         var (kept, run) = UseSetup(experiment, setup => KeepOrSubmit(setup, known, observer, cancellation), cancellation);
         if (run is null)
             return kept;
+        observer.ReportId(run.Id);
         var display = new RemoteRunDisplay(observer, terminal, experiment, _notices);
         var directory = FollowAsync(run, display, cancellation).GetAwaiter().GetResult();
         if (display.Status.State != Api.State.Diverged)
@@ -50,6 +51,21 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         if (directory is not null)
             observer.ReportDivergence(display.Status.Message);
         return directory;
+    }
+
+    public void CancelIfOutdated(Experiment experiment, string id, CancellationToken cancellation)
+    {
+        try
+        {
+            if (UseSetup(experiment, setup => IsCurrent(setup, id), cancellation))
+                return;
+            if (StudyCancellation.TryCancelAsync(server, id, cancellation).GetAwaiter().GetResult())
+                terminal.Error.WriteLine($"note: {id} was cancelled, because its inputs have changed.");
+        }
+        catch (StarlingException e) when (e is InputException or ServerException)
+        {
+            // The server lacks the run, or is away. A run that needs the server reports that itself.
+        }
     }
 
     public IReadOnlyList<string> ListWarnings() => _warnings.List();
@@ -113,6 +129,13 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
         return run;
     }
 
+    private static bool IsCurrent(RunSetup setup, string id)
+    {
+        var submitted = new SubmittedRuns(new(setup));
+        return submitted.Manifests.ReadInputs(id) is not null && !submitted.IsOutdated(id)
+            && new RemoteRunRecord(setup.Experiment.Output.Directory, setup).ReadId() is not null;
+    }
+
     private static string GetId(StoredRun run) => Path.GetFileName(run.Folder.Path);
 
     private static string WriteDiverged(RunSetup setup, RemoteRunDisplay display)
@@ -134,7 +157,7 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
     // Returns the fetched directory, or null if the run has diverged and the server cannot send it.
     private async Task<string?> FollowAsync(FollowedRun run, RemoteRunDisplay display, CancellationToken cancellation)
     {
-        var watch = new RemoteWatch(terminal, display, server, _hasAnswered) { ReportsDivergence = false };
+        var watch = new RemoteWatch(terminal, display, server, _hasAnswered) { IsPartOfStudy = true };
         var code = await watch.FollowAsync(run.Id, run.Experiment.Output.Directory, cancellation);
         cancellation.ThrowIfCancellationRequested();
         var manifests = new SubmittedManifests(run.Experiment, run.File);
@@ -192,7 +215,10 @@ internal sealed class RemoteRuns(Terminal terminal, ServerConnection server, int
     {
         using var fitted = new FittedFiles(server);
         var file = await RetryAsync(() => fitted.Resolve(setup, cancellation), cancellation);
-        var id = (await RetryAsync(() => server.Submit(file, cancellation), cancellation)).Id;
+        cancellation.ThrowIfCancellationRequested();
+
+        // An interrupted submission could leave a run on the server whose id nobody knows.
+        var id = (await RetryAsync(() => server.Submit(file, CancellationToken.None), cancellation)).Id;
         submitted.Manifests.Add(id, setup);
         lock (_followed)
         {

@@ -18,8 +18,8 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
     private double _seconds;
     private long _replayedRounds;
 
-    /// <summary>Whether a divergence is written as an error. For a study, it is a result.</summary>
-    public bool ReportsDivergence { get; init; } = true;
+    /// <summary>For a study, a divergence is a result, and an interruption is reported once for all runs.</summary>
+    public bool IsPartOfStudy { get; init; }
 
     /// <summary>Watches an experiment to its end, and fetches its run directory where a folder is given.</summary>
     /// <param name="root">Folder of run directories, or null: nothing is fetched.</param>
@@ -47,9 +47,13 @@ internal sealed class RemoteWatch(Terminal terminal, IRunDisplay display, Server
 
             return ExitCode.Done;
         }
-        catch (ServerException e) when (e.Code == ExitCode.Diverged && !ReportsDivergence)
+        catch (ServerException e) when (e.Code == ExitCode.Diverged && IsPartOfStudy)
         {
             return e.Code;
+        }
+        catch (OperationCanceledException) when (IsPartOfStudy && cancellation.IsCancellationRequested)
+        {
+            return ExitCode.Interrupted;
         }
         catch (Exception failure)
         {

@@ -98,6 +98,10 @@ internal sealed class ExperimentsService(
         {
             throw new RpcException(new(StatusCode.Unavailable, "The server is stopping; the experiment will resume after a restart."));
         }
+        catch (InvalidOperationException) when (context.CancellationToken.IsCancellationRequested)
+        {
+            // The watcher has left just before a write.
+        }
     }
 
     public override async Task FetchRun(FetchRunRequest request, IServerStreamWriter<FileChunk> responseStream, ServerCallContext context)

@@ -64,6 +64,7 @@ public sealed class StudySupplementTests : IDisposable
     [InlineData("/people/a7", "tester", "b64decode(\"L3Blb3BsZS9hNy94\")", true)]
     [InlineData(@"C:\People\a7", "tester", @"C:\\People\\a7\\x", true)]
     [InlineData("/people/a7", "tester", "attester /people/a77", false)]
+    [InlineData("/", "starling", "import starling", false)]
     [InlineData("/", "root", "MNIST(root='a/ b')", false)]
     public void TheReview_NamesTheEntriesThatRevealTheAuthor(string home, string user, string text, bool reveals)
     {

@@ -19,6 +19,7 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
     [Theory]
     [InlineData("running", 1)]
     [InlineData("cancelled", 1)]
+    [InlineData("stopped", 1)]
     [InlineData("unknown", 2)]
     public async Task AResumedStudy_SubmitsARunAgain_OnlyIfTheServerLacksIt(string name, int submissions)
     {
@@ -29,8 +30,19 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         var record = await InterruptStudy(file, folder);
         if (name == "cancelled")
             await served.RunAsync("cancel", File.ReadAllText(record).Trim());
+        if (name == "stopped")
+        {
+            Assert.StartsWith("1 run of", (await served.RunAsync("cancel", folder)).Item2);
+            Assert.Contains("has no active runs", (await served.RunAsync("cancel", folder)).Item2);
+            Assert.Contains("has no study", (await served.RunAsync("cancel", Path.GetDirectoryName(folder)!)).Item3);
+        }
+
         if (name == "unknown")
+        {
             File.WriteAllText(record, "of-another-server");
+            Assert.Contains("has none of this study's", (await served.RunAsync("cancel", folder)).Item3);
+        }
+
         served.Hold.Release();
 
         var (code, _, error) = await served.RunAsync("run", file, "--seeds", "1", "--out", folder);
@@ -38,6 +50,23 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
         Assert.True(code == ExitCode.Done, error);
         Assert.Equal(submissions, await server.List(newest: 0, CancellationToken.None).CountAsync(experiment => experiment.Name == name));
         Assert.False(File.Exists(record));
+        Assert.DoesNotContain("inputs have changed", error);
+    }
+
+    [Fact]
+    public async Task ARepeatedStudy_CancelsTheRunOfAnEditedFile()
+    {
+        served.Hold.Release();
+        var folder = served.In("edited");
+        var record = await InterruptStudy(served.Write("edited.yaml", Yaml.Replace("rounds: 4", "rounds: 1000000")), folder);
+        var id = File.ReadAllText(record).Trim();
+        using var server = new ServerConnection(new Uri(served.Url), null);
+
+        var (code, _, error) = await served.RunAsync("run", served.Write("edited.yaml", Yaml), "--seeds", "1", "--out", folder);
+
+        Assert.False(await StudyCancellation.TryCancelAsync(server, id, CancellationToken.None));
+        Assert.True(code == ExitCode.Done, error);
+        Assert.Contains($"{id} was cancelled, because its inputs have changed", error);
     }
 
     [Fact]
@@ -78,12 +107,15 @@ public sealed class InterruptedStudyTests(ServedFolder served) : IClassFixture<S
     {
         Directory.CreateDirectory(folder);
         using var stop = new CancellationTokenSource();
-        var command = new RunCommand(new(TextWriter.Null, TextWriter.Null, IsInteractive: false), Catalogue.BuiltIn).Create();
+        using var errors = new StringWriter();
+        var command = new RunCommand(new(TextWriter.Null, errors, IsInteractive: false), Catalogue.BuiltIn).Create();
         var parsed = command.Parse([file, "--seeds", "1", "--out", folder, "--server", served.Url]);
         var study = Task.Run(() => parsed.InvokeAsync(new() { EnableDefaultExceptionHandler = false }, stop.Token));
         await Wait.Until(() => study.IsCompleted || FindRecords(folder).Any(), "the run is submitted");
         await stop.CancelAsync();
         Assert.Equal(ExitCode.Interrupted, await study);
+        Assert.Equal(1, errors.ToString().AsSpan().Count("Interrupted."));
+        Assert.Contains($"starling cancel {folder} --server", errors.ToString());
         return Assert.Single(FindRecords(folder));
     }
 }

@@ -83,6 +83,8 @@ public sealed class RemoteRunsTests(ServedFolder served) : IClassFixture<ServedF
 
         public void ReportLocation(string location) => Seen.Add(location);
 
+        public void ReportId(string id) => throw new NotSupportedException();
+
         public void ReportDivergence(string message) => throw new NotSupportedException();
 
         public void Started(RunSetup setup, string directory, int roundsDone) => throw new NotSupportedException();

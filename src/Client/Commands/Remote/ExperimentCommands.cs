@@ -30,11 +30,7 @@ internal sealed class ExperimentCommands(Terminal terminal)
         });
 
     public Command Cancel() => CreateForEach(
-        "cancel", "Stop experiments on a server. You can resume them later.", async (server, id, cancellation) =>
-        {
-            var over = await server.Cancel(id, cancellation);
-            return $"{over.Id} was cancelled after round {over.RoundsDone} of {over.Rounds}.";
-        });
+        "cancel", "Stop experiments on a server, given their ids or a study's directory. You can resume them later.", CancelAsync);
 
     public Command Delete() => CreateForEach(
         "delete", "Permanently delete inactive experiments and their results from a server.", async (server, id, cancellation) =>
@@ -55,6 +51,19 @@ internal sealed class ExperimentCommands(Terminal terminal)
                 server, experiment, parsed.GetValue(_folder)!, terminal.Error.WriteLine, cancellation);
             terminal.Out.WriteVerbatim(terminal.Out.ShortenPath(folder));
         });
+
+    private static async Task<string> CancelAsync(ServerConnection server, string id, CancellationToken cancellation)
+    {
+        try
+        {
+            var over = await server.Cancel(id, cancellation);
+            return $"{over.Id} was cancelled after round {over.RoundsDone} of {over.Rounds}.";
+        }
+        catch (InputException) when (Directory.Exists(id))
+        {
+            return await new StudyCancellation(server, id).CancelAsync(cancellation);
+        }
+    }
 
     // A rejected id does not stop the others, but an unreachable server does. The exit code is that of the first rejection.
     private Command CreateForEach(string name, string summary, Func<ServerConnection, string, CancellationToken, Task<string>> action)

@@ -13,6 +13,9 @@ internal interface IRemoteRuns
     /// <returns>The run directory, or null if it must run in this process.</returns>
     string? Run(Experiment experiment, KnownRuns known, IRemoteRunObserver observer, CancellationToken cancellation);
 
+    /// <summary>Cancels an unfinished run that was submitted for an experiment, if its settings or inputs have changed since.</summary>
+    void CancelIfOutdated(Experiment experiment, string id, CancellationToken cancellation);
+
     /// <summary>Says what limits the runs that were kept or received so far, one sentence each.</summary>
     IReadOnlyList<string> ListWarnings();
 }
@@ -20,6 +23,9 @@ internal interface IRemoteRuns
 /// <summary>Follows a run of a study that a server trains.</summary>
 internal interface IRemoteRunObserver : IRunObserver
 {
+    /// <summary>Receives the server's id of the run.</summary>
+    void ReportId(string id);
+
     /// <summary>Receives a few words on where the run is, such as "queued" or "on gpu-2", or none.</summary>
     void ReportLocation(string location);
 

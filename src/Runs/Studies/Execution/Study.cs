@@ -240,6 +240,7 @@ internal sealed class Study
         ],
         _elsewhere)
     {
+        Pending = _elsewhere is null ? null : new(Folder),
         Warn = Warn,
         Waiting = Waiting,
         KeepsCheckpoints = KeepsCheckpoints,
@@ -249,6 +250,7 @@ internal sealed class Study
 
     private StudyRunner CreateTrialRunner() => new(Path.Combine(Folder, TrialFolder), _trials, _elsewhere)
     {
+        Pending = _elsewhere is null ? null : new(Path.Combine(Folder, TrialFolder)),
         Waiting = Waiting,
         KeepsCheckpoints = KeepsCheckpoints,
         RoundFinished = RoundFinished,

@@ -74,6 +74,9 @@ internal sealed class StudyRunner
     /// <summary>For each run, the directory that <see cref="Assess"/> has found, or null. Such a run is not loaded again.</summary>
     public IReadOnlyList<string?>? Kept { get; init; }
 
+    /// <summary>Lets outdated runs on a server be cancelled. It is null if a run is not identified by its arm, setting and seed.</summary>
+    public PendingRuns? Pending { get; init; }
+
     /// <summary>Rounds of all runs together.</summary>
     public long Rounds { get; }
 
@@ -114,6 +117,8 @@ internal sealed class StudyRunner
         var missing = new List<(int, Experiment)>();
         foreach (var (i, run) in _runs.Index())
         {
+            if (Pending?.ReadId(run) is { } id)
+                _elsewhere?.CancelIfOutdated(DirectOutput(run), id, cancellation);
             if (Kept?[i] is not { } kept)
             {
                 missing.Add((i, DirectOutput(run)));
@@ -195,6 +200,7 @@ internal sealed class StudyRunner
             // Another process may have had the claim before.
             _known.Value.Refresh(run.Experiment.Name);
             _folders[index] = NameRunInErrors(run, () => Run(run, counter, cancellation));
+            Pending?.Remove(run);
             lock (_lock)
                 ended(run, counter.Folder is null);
         }
@@ -256,6 +262,8 @@ internal sealed class StudyRunner
         public string? Folder { get; private set; }
 
         public string Location { get; private set; } = "";
+
+        public void ReportId(string id) => runner.Pending?.Add(run, id);
 
         public void ReportLocation(string location) => Location = location;
 

@@ -17,8 +17,8 @@ internal sealed partial class PersonalTraces
             words.Add(string.Join(@"[\\/]+", home.TrimEnd('/', '\\').Split('/', '\\').Select(Regex.Escape)));
         }
 
-        // "root" identifies nobody, and is a common argument of datasets.
-        if (user is not ("" or "root"))
+        // "root" identifies nobody, and is a common argument of datasets. "starling", the user of the images, is in every manifest.
+        if (user is not ("" or "root" or "starling"))
             words.Add($@"(?<![\p{{L}}\d])(?i:{Regex.Escape(user)})");
         _pattern = words.Count == 0 ? null : new($@"(?:{string.Join('|', words)})(?![\p{{L}}\d])", RegexOptions.CultureInvariant);
     }
